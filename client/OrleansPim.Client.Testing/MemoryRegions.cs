@@ -24,8 +24,8 @@ internal sealed class MemoryRegions
     {
         _time = time;
         var ids = new RandomIdSource();
-        _settings = new LedgerSettings(
-            new RegionSet([.. Enumerable.Range(0, Count).Select(index => NewRegion(index, ids))]), ids, time, new RegisterOptions(), new LedgerOptions(), "in-memory", NullLogger.Instance);
+        var regions = new RegionSet([.. Enumerable.Range(0, Count).Select(index => NewRegion(index, ids))]) { IsUpgradeFinalized = true };
+        _settings = new LedgerSettings(regions, ids, time, new RegisterOptions(), new LedgerOptions(), "in-memory", NullLogger.Instance);
         _instruments = new GrainInstruments(meters);
     }
 

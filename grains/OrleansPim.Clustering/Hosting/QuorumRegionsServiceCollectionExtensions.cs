@@ -21,7 +21,9 @@ public static class QuorumRegionsServiceCollectionExtensions
         var options = new QuorumRegionsOptions();
         configure(options);
         services.AddDocuments();
-        services.TryAddSingleton(new SupervisorOptions { RebuildsByItself = options.MayRepair });
+
+        // Membership and grain state are registers and need no blob format, so older releases of the library stay able to use these regions.
+        services.TryAddSingleton(new SupervisorOptions { RebuildsByItself = options.MayRepair, FormsFinalized = false });
         services.AddSingleton(provider => new QuorumRegions(options, provider));
         services.AddSingleton(provider => provider.GetRequiredService<QuorumRegions>().Set);
         services.AddSingleton(provider => new RegionSupervisor(

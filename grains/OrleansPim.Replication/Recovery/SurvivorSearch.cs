@@ -111,7 +111,12 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
 
     private (AcceptedAt Accepted, ClusterConfiguration Configuration) Describe(WitnessRecord witness) => (
         new AcceptedAt(Ballot.Zero, witness.Version),
-        new ClusterConfiguration(witness.Deployment, regions.ConfigurationId, witness.Incarnations) { Version = witness.Version, SealStage = regions.Seals.Stage });
+        new ClusterConfiguration(witness.Deployment, regions.ConfigurationId, witness.Incarnations)
+        {
+            Version = witness.Version,
+            SealStage = regions.Seals.Stage,
+            IsUpgradeFinalized = regions.IsUpgradeFinalized,
+        });
 
     private ClusterConfiguration NewestOf(List<SurvivingStore> stores, List<(AcceptedAt Accepted, ClusterConfiguration Configuration)> configurations)
     {

@@ -13,7 +13,8 @@ namespace OrleansPim.Replication.Regions;
 public sealed record ClusterConfiguration(
     Guid Deployment, long ConfigurationId, IReadOnlyDictionary<RegionName, StoreIncarnation> Incarnations)
 {
-    private const uint Reader = 3;
+    private const uint Reader = 4;
+    private const uint ReaderOfFinalizedUpgrade = 4;
     private const uint ReaderOfRecovery = 3;
     private const uint ReaderOfChange = 2;
     private const uint ReaderOfTheRest = 1;
@@ -33,6 +34,9 @@ public sealed record ClusterConfiguration(
 
     /// <summary>Whether what lies in the regions is sealed.</summary>
     public SealStage SealStage { get; init; }
+
+    /// <summary>Whether blobs may be written in format 3. Releases before 0.3.0 cannot read such a configuration, and so serve nothing.</summary>
+    public bool IsUpgradeFinalized { get; init; }
 
     /// <summary>Incarnations whose votes an operator took away: until they were rebuilt, or until no quorum would be left without them.</summary>
     public IReadOnlyDictionary<RegionName, StoreIncarnation> Withheld { get; init; } = FrozenDictionary<RegionName, StoreIncarnation>.Empty;
@@ -72,7 +76,10 @@ public sealed record ClusterConfiguration(
     {
         var message = new ConfigurationMessage
         {
-            MinimumReader = Recovery is { IsUnderWay: true } ? ReaderOfRecovery : Change is null ? ReaderOfTheRest : ReaderOfChange,
+            MinimumReader = IsUpgradeFinalized ? ReaderOfFinalizedUpgrade
+                : Recovery is { IsUnderWay: true } ? ReaderOfRecovery
+                : Change is null ? ReaderOfTheRest : ReaderOfChange,
+            IsUpgradeFinalized = IsUpgradeFinalized,
             Deployment = ByteString.CopyFrom(Deployment.ToByteArray()),
             ConfigurationId = ConfigurationId,
             SealStage = (uint)SealStage,
@@ -112,6 +119,7 @@ public sealed record ClusterConfiguration(
                 Change = ReadChange(message.Change, incarnations),
                 Recovery = ClusterRecovery.ReadFrom(message),
                 SealStage = (SealStage)Math.Min(message.SealStage, (uint)SealStage.Demanded),
+                IsUpgradeFinalized = message.IsUpgradeFinalized,
                 Withheld = ReadIncarnations(message.Withheld),
                 Former = [.. message.Former.Where(RegionName.IsValid).Select(name => new RegionName(name))],
             }

@@ -11,6 +11,7 @@ public sealed class RegionSet
     private readonly Lock _learning = new();
     private long _version;
     private long _outranking;
+    private volatile bool _isUpgradeFinalized;
 
     /// <summary>Makes the set.</summary>
     /// <param name="regions">Three or five regions with different names.</param>
@@ -49,6 +50,14 @@ public sealed class RegionSet
     /// <summary>The recovery for which subscribers are held, as this process knows it; <see langword="null"/> if there is none.</summary>
     /// <remarks>Known before any store gets a vote under the configuration that names it.</remarks>
     public ClusterRecovery? Recovery { get; private set; }
+
+    /// <summary>Whether the deployment may write blob format 3, which releases before 0.3.0 cannot read. Reading never depends on it.</summary>
+    /// <remarks>False until this process has read a configuration that says so. It can change at any time: read it once for each decision.</remarks>
+    public bool IsUpgradeFinalized
+    {
+        get => _isUpgradeFinalized;
+        internal set => _isUpgradeFinalized = value;
+    }
 
     /// <summary>The newest version of the configuration that this process knows; 0 before the first.</summary>
     internal long Version => Volatile.Read(ref _version);

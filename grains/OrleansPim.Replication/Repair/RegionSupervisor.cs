@@ -94,7 +94,9 @@ public sealed class RegionSupervisor
     /// <inheritdoc cref="FormAsync(CancellationToken)"/>
     internal async Task FormAsync(Guid? restored, ClusterRecovery? recovery, CancellationToken cancellationToken)
     {
-        await new RegionForming(_regions, _configurationRegister, _context).RunAsync(restored, recovery, cancellationToken);
+        // A vault may hold blobs of the newest format, so a restored deployment must keep older releases out.
+        var isFinalized = restored is not null || _options.FormsFinalized;
+        await new RegionForming(_regions, _configurationRegister, _context).RunAsync(restored, recovery, isFinalized, cancellationToken);
         await InspectAsync(cancellationToken);
     }
 
@@ -178,6 +180,18 @@ public sealed class RegionSupervisor
             : $"Region {name} gets no vote before it was rebuilt and verified: pim region rebuild {name}";
     }
 
+    /// <summary>Allows blob format 3 in the whole deployment, permanently. The caller has checked that no older process runs.</summary>
+    /// <remarks>Idempotent. Other processes follow with their next inspection.</remarks>
+    /// <exception cref="ReplicationException">The outcome is unknown: call it again.</exception>
+    internal async Task FinalizeUpgradeAsync(CancellationToken cancellationToken)
+    {
+        await _configurationRegister.ChangeAsync(
+            before => before is null ? throw new CorruptReplicasException("The configuration is gone.")
+                : before.IsUpgradeFinalized ? before : before with { IsUpgradeFinalized = true },
+            cancellationToken);
+        _regions.IsUpgradeFinalized = true;
+    }
+
     /// <summary>Completes when no rebuild is running.</summary>
     public Task WaitForRebuildAsync() => _rebuilds.Running;
 
@@ -226,6 +240,7 @@ public sealed class RegionSupervisor
         if (Configuration is not { } configuration)
             return;
         _regions.ConfigurationId = configuration.ConfigurationId;
+        _regions.IsUpgradeFinalized = configuration.IsUpgradeFinalized;
         _regions.Learn(configuration.Version);
         _regions.Learn(configuration.Recovery);
     }

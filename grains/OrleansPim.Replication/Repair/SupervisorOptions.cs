@@ -17,4 +17,7 @@ public sealed class SupervisorOptions
 
     /// <summary>The time between two comparisons of all stores, besides those that have a cause; 1 min to 30 d, default 24 h.</summary>
     public TimeSpan ScrubInterval { get; set; } = TimeSpan.FromHours(24);
+
+    /// <summary>Whether a new deployment writes the newest format from the start. If not, older releases can use it until it is finalized.</summary>
+    public bool FormsFinalized { get; set; } = true;
 }

@@ -12,8 +12,9 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
     /// <inheritdoc cref="RegionSupervisor.FormAsync(CancellationToken)"/>
     /// <param name="restored">The deployment that comes back into new stores; <see langword="null"/> for one that never was.</param>
     /// <param name="recovery">What is under way from the first moment on; <see langword="null"/> if nothing is.</param>
+    /// <param name="isFinalized">Whether the deployment writes the newest format from the start.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    public async Task RunAsync(Guid? restored, ClusterRecovery? recovery, CancellationToken cancellationToken)
+    public async Task RunAsync(Guid? restored, ClusterRecovery? recovery, bool isFinalized, CancellationToken cancellationToken)
     {
         // A deployment that any store knows was formed: what is missing then was lost, and is restored or rebuilt, never made anew here.
         var findings = await configuration.LookAsync(cancellationToken);
@@ -40,7 +41,9 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
 
         // Silos noted down how far the regions had come that are gone. Nobody knows that here, but versions are far fewer than seconds.
         var version = recovery?.Since.ToUnixTimeSeconds() ?? 0;
-        await configuration.ChangeAsync(before => before ?? Describe(deployment, marked) with { Recovery = recovery, Version = version }, cancellationToken);
+        await configuration.ChangeAsync(
+            before => before ?? Describe(deployment, marked) with { Recovery = recovery, Version = version, IsUpgradeFinalized = isFinalized },
+            cancellationToken);
     }
 
     private async Task MarkAsync(Region region, MarkerFinding finding, Guid deployment, CancellationToken cancellationToken)

@@ -1,0 +1,64 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Regions.Wire;
+using OrleansPim.Replication.Repair;
+using OrleansPim.TestKit.Regions;
+
+namespace OrleansPim.Tests.Replication.Repair;
+
+public sealed class UpgradeFinalizingTests
+{
+    /// <summary>The highest configuration reader of the releases that cannot read blob format 3.</summary>
+    private const uint OlderReader = 3;
+
+    private readonly SimulatedCluster _cluster = new(3, seed: 1, isFormed: false);
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task New_deployment_is_finalized_and_keeps_older_releases_out()
+    {
+        var supervisor = NewSupervisor(_cluster.Regions, formsFinalized: true);
+        Assert.False(_cluster.Regions.IsUpgradeFinalized);
+
+        await _cluster.DriveAsync(supervisor.FormAsync(Cancellation));
+
+        Assert.True(_cluster.Regions.IsUpgradeFinalized);
+        Assert.True(ReaderOf(supervisor) > OlderReader);
+    }
+
+    [Fact]
+    public async Task Existing_deployment_stays_readable_for_older_releases_until_it_is_finalized()
+    {
+        var first = NewSupervisor(_cluster.Regions, formsFinalized: false);
+        await _cluster.DriveAsync(first.FormAsync(Cancellation));
+        var upgraded = _cluster.NewProcess();
+        var second = NewSupervisor(upgraded, formsFinalized: true);
+        await _cluster.DriveAsync(second.FormAsync(Cancellation));
+        Assert.False(upgraded.IsUpgradeFinalized);
+        Assert.True(ReaderOf(second) <= OlderReader);
+
+        await _cluster.DriveAsync(second.FinalizeUpgradeAsync(Cancellation));
+        await _cluster.DriveAsync(first.InspectAsync(Cancellation));
+
+        Assert.True(upgraded.IsUpgradeFinalized);
+        Assert.True(_cluster.Regions.IsUpgradeFinalized);
+        Assert.True(ReaderOf(first) > OlderReader);
+    }
+
+    [Fact]
+    public async Task Deployment_restored_from_a_vault_is_always_finalized()
+    {
+        var supervisor = NewSupervisor(_cluster.Regions, formsFinalized: false);
+        var recovery = new ClusterRecovery(_cluster.Ids.NextId(), _cluster.Time.GetUtcNow(), RecoveryCause.Restored);
+
+        await _cluster.DriveAsync(supervisor.FormAsync(_cluster.Ids.NextId(), recovery, Cancellation));
+
+        Assert.True(_cluster.Regions.IsUpgradeFinalized);
+    }
+
+    private static uint ReaderOf(RegionSupervisor supervisor) => ConfigurationMessage.Parser.ParseFrom(supervisor.Configuration!.ToBytes()).MinimumReader;
+
+    private RegionSupervisor NewSupervisor(RegionSet regions, bool formsFinalized) =>
+        new(regions, _cluster.Ids, _cluster.Time, _cluster.Options, new SupervisorOptions { FormsFinalized = formsFinalized }, NullLogger.Instance);
+}
