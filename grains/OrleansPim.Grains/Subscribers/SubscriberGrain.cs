@@ -107,7 +107,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     {
         _relief.End();
         _restores.End();
-        return _ledger.FlushAsync(FlushTimeout);
+        return _ledger.FinishAsync(FlushTimeout);
     }
 
     /// <inheritdoc/>

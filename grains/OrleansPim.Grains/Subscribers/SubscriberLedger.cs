@@ -219,6 +219,9 @@ internal sealed class SubscriberLedger(
             await _ledger.FlushAsync(timeout);
     }
 
+    /// <inheritdoc cref="Ledger{TState}.FinishAsync"/>
+    public Task FinishAsync(TimeSpan timeout) => _ledger?.FinishAsync(timeout) ?? Task.CompletedTask;
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

@@ -10,7 +10,7 @@ namespace OrleansPim.Replication.Blobs;
 /// The next region is asked as soon as one fails, or is slow: a hedged request as in Dean, Barroso, "The Tail at Scale" (2013).
 /// Regions without a vote are asked last; what they hold is proven by its name as well.
 /// </remarks>
-internal sealed class BlobRead(RegionSet regions, ReadOrder order, LedgerOptions options, TimeProvider time, BlobKey key, BlobHash hash)
+internal sealed class BlobRead(RegionSet regions, LedgerOptions options, TimeProvider time, BlobKey key, BlobHash hash)
 {
     private readonly List<BlobHole> _holes = [];
     private readonly List<RegionAnswer> _unavailable = [];
@@ -26,7 +26,7 @@ internal sealed class BlobRead(RegionSet regions, ReadOrder order, LedgerOptions
     public async Task<ReadOnlyMemory<byte>?> RunAsync(CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var waiting = new Queue<Region>(order.Of(regions));
+        var waiting = new Queue<Region>(ReadOrder.Of(regions, time));
         var running = new List<Task>();
         while (_content is null && (waiting.Count > 0 || running.Count > 0))
         {
@@ -34,7 +34,7 @@ internal sealed class BlobRead(RegionSet regions, ReadOrder order, LedgerOptions
                 running.Add(AskAsync(region, stop.Token));
             await WaitForAnswerAsync(running, hedged: waiting.Count > 0);
             if (region is not null && !running.Exists(read => read.IsCompleted))
-                order.MoveBack(region);
+                ReadOrder.MoveBack(region, time);
             running.RemoveAll(read => read.IsCompleted);
         }
 
@@ -70,7 +70,7 @@ internal sealed class BlobRead(RegionSet regions, ReadOrder order, LedgerOptions
         }
         catch (RegionUnavailableException exception)
         {
-            order.MoveBack(region);
+            ReadOrder.MoveBack(region, time);
             _unavailable.Add(new RegionAnswer(region.Name, $"{exception.Reason}: {exception.Message}"));
         }
         catch (OperationCanceledException)
@@ -91,21 +91,3 @@ internal sealed class BlobRead(RegionSet regions, ReadOrder order, LedgerOptions
 /// <param name="Region">Which region.</param>
 /// <param name="Version">The token of the damaged copy it holds; <see langword="null"/> if it holds none.</param>
 internal readonly record struct BlobHole(Region Region, BlobVersion? Version);
-
-/// <summary>Which region is asked first for a blob: those without a vote last, and of the others whoever was slow or failed longest ago.</summary>
-/// <remarks>
-/// A region that is silent keeps its vote. Asked first for each blob, it would cost a photo the patience for a slow region with every megabyte.
-/// Not thread-safe: all calls on one scheduler.
-/// </remarks>
-internal sealed class ReadOrder
-{
-    private readonly Dictionary<RegionName, int> _movedBack = [];
-    private int _moves;
-
-    /// <summary>The regions in this order.</summary>
-    public IEnumerable<Region> Of(RegionSet regions) =>
-        regions.Regions.OrderByDescending(region => region.Standing.HasVote).ThenBy(region => _movedBack.GetValueOrDefault(region.Name));
-
-    /// <summary>A region did not answer soon, or not at all.</summary>
-    public void MoveBack(Region region) => _movedBack[region.Name] = ++_moves;
-}

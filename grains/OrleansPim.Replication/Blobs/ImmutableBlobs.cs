@@ -18,7 +18,6 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     private const int MaximumRenewals = 5;
 
     private readonly LateCopies _late = new(time);
-    private readonly ReadOrder _order = new();
 
     /// <summary>Regions that have not taken a written blob yet, and copies that are being written back.</summary>
     public BackgroundWork Background { get; } = new();
@@ -131,7 +130,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     /// <exception cref="QuorumUnavailableException">No region that answered holds it intact; another may.</exception>
     public async Task<ReadOnlyMemory<byte>?> TryReadAsync(BlobKey key, BlobHash hash, CancellationToken cancellationToken)
     {
-        var read = new BlobRead(regions, _order, options, time, key, hash);
+        var read = new BlobRead(regions, options, time, key, hash);
         var content = await read.RunAsync(cancellationToken);
         if (content is { } good)
         {

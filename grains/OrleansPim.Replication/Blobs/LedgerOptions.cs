@@ -23,4 +23,7 @@ public sealed class LedgerOptions
     /// <summary>How long a read of an immutable blob waits for one region before it asks the next as well; 1 ms to 10 s, default 250 ms.</summary>
     [Range(typeof(TimeSpan), "00:00:00.001", "00:00:10")]
     public TimeSpan HedgeDelay { get; set; } = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>After a pause of this length a ledger is no longer busy, and finishes its upkeep.</summary>
+    internal TimeSpan IdleDelay { get; set; } = TimeSpan.FromSeconds(5);
 }

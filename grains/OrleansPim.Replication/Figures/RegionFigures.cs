@@ -36,6 +36,9 @@ public sealed class RegionFigures
     /// <summary>How fast reads are answered.</summary>
     internal Promptness Reads { get; } = new();
 
+    /// <summary>How long reads take.</summary>
+    internal ReadLatency Latency { get; } = new();
+
     /// <summary>How fast promises are given.</summary>
     internal Promptness Promises { get; } = new();
 

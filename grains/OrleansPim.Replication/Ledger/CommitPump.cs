@@ -28,6 +28,7 @@ internal sealed class CommitPump<TState>(
     private readonly List<PendingEntry> _pending = [];
     private List<PendingRead> _readers = [];
     private EntryChain _decidedChain = opened.Chain;
+    private bool _isUpkeepWaiting;
 
     /// <summary>The state at the newest entry that is committed.</summary>
     public TState Committed { get; private set; } = state;
@@ -46,6 +47,9 @@ internal sealed class CommitPump<TState>(
 
     /// <summary>Completes when nobody waits any more; never fails.</summary>
     public Task Idle { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Commits the results of upkeep when no entry follows that would.</summary>
+    public IdleUpkeep IdleUpkeep => field ??= new IdleUpkeep(settings, IsUpkeepDue, FinishUpkeepAsync);
 
     /// <summary>Commits one entry.</summary>
     /// <param name="draft">Decided against <see cref="Decided"/> without a pause since.</param>
@@ -97,6 +101,24 @@ internal sealed class CommitPump<TState>(
         Drop(closed);
     }
 
+    // Only as the leader: upkeep is no reason to fence another writer.
+    private bool IsUpkeepDue() => Dropped is null && heads.IsLeader && (upkeep.IsRunning || upkeep.HasResults);
+
+    private async Task FinishUpkeepAsync()
+    {
+        await Task.WhenAny(upkeep.WhenIdleAsync());
+        _isUpkeepWaiting = true;
+        StartPump();
+        await Idle;
+    }
+
+    private bool TakeUpkeep()
+    {
+        var isWaiting = _isUpkeepWaiting;
+        _isUpkeepWaiting = false;
+        return isWaiting && heads.IsLeader && upkeep.HasResults && upkeep.Complete(Head).CalculateLength() <= LedgerHead.MaximumLength;
+    }
+
     private void StartPump()
     {
         if (Idle.IsCompleted)
@@ -107,15 +129,18 @@ internal sealed class CommitPump<TState>(
     {
         // Calls that are queued on the scheduler already get their turn first, and go out in the same commit.
         await Task.Yield();
-        while (Dropped is null && _pending.Count + _readers.Count > 0)
+        while (Dropped is null)
         {
+            var writes = TakeUpkeep() || _pending.Count > 0;
+            if (!writes && _readers.Count == 0)
+                return;
             var readers = _readers;
             _readers = [];
             var startedAt = settings.Time.GetTimestamp();
             ReplicationException? failure = null;
             try
             {
-                if (_pending.Count > 0)
+                if (writes)
                     await CommitAsync();
                 else
                     await heads.ConfirmAsync(CancellationToken.None);
@@ -145,19 +170,21 @@ internal sealed class CommitPump<TState>(
     private async Task CommitAsync()
     {
         using var span = ReplicationTrace.StartCommit(_pending, static pending => pending.Cause);
-        var (head, count) = await NextHeadAsync();
+        var (head, count) = _pending.Count > 0 ? await NextHeadAsync() : (upkeep.Complete(Head), 0);
         if (Head.Condemned.Count > 0)
             head = await SpareAsync(head, _pending[..count]);
         var isCurrent = await heads.WriteAsync(head);
         var committed = _pending[..count];
         _pending.RemoveRange(0, count);
-        Committed = committed[^1].After;
+        Committed = count > 0 ? committed[^1].After : Committed;
         Head = head;
         foreach (var pending in committed)
             pending.Outcome.SetResult(null);
         if (!isCurrent)
             throw new FencedException($"Ledger {blobs.Keys.Id} has newer entries of another writer.");
         upkeep.Settle(head, Committed);
+        if (count > 0)
+            IdleUpkeep.NoteCommit();
     }
 
     private async Task<(LedgerHead Head, int Count)> NextHeadAsync()
@@ -239,6 +266,7 @@ internal sealed class CommitPump<TState>(
         Dropped ??= reason;
         Forget(reason);
         Refuse(long.MinValue, reason);
+        IdleUpkeep.Stop();
     }
 
     private void Forget(ReplicationException reason)

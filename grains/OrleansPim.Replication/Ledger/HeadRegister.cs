@@ -13,6 +13,9 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
 {
     private HeadStamp _stamp;
 
+    /// <summary>Whether the next write needs no acquisition, which would fence another writer.</summary>
+    public bool IsLeader => register.IsLeader;
+
     /// <summary>Reads the head linearizably; acquires the leadership at once when a write is sure to follow.</summary>
     /// <returns>The head; <see langword="null"/> if none was ever written.</returns>
     /// <exception cref="ReplicationException">Nothing was done.</exception>

@@ -107,20 +107,37 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     public Task SnapshotAsync() => _upkeep.SnapshotNowAsync(Committed, Head.Chain);
 
     /// <summary>Lets commits, folds and laggards finish, for a bounded time.</summary>
-    public async Task FlushAsync(TimeSpan timeout)
+    public Task FlushAsync(TimeSpan timeout) => FlushAsync(Task.WhenAll(_pump.Idle, _upkeep.WhenIdleAsync()), timeout);
+
+    /// <summary>The same before the ledger is closed: also commits the results of upkeep, which would be garbage otherwise.</summary>
+    public Task FinishAsync(TimeSpan timeout)
     {
-        using var stop = new CancellationTokenSource();
-        await Task.WhenAny(Task.WhenAll(_pump.Idle, _upkeep.WhenIdleAsync()), Task.Delay(timeout, _settings.Time, stop.Token));
-        stop.CancelHere();
-        await _register.FlushAsync(timeout);
-        await Blobs.Blobs.Background.WhenIdleAsync(timeout, _settings.Time);
+        return FlushAsync(RunAsync(), timeout);
+
+        async Task RunAsync()
+        {
+            await _pump.Idle;
+            await _pump.IdleUpkeep.RunAsync();
+        }
     }
+
+    /// <inheritdoc cref="IdleUpkeep.Pending"/>
+    public Task WhenUpkeepEndsAsync() => _pump.IdleUpkeep.Pending;
 
     /// <summary>Ends the leadership and drops the memory.</summary>
     public async ValueTask DisposeAsync()
     {
         await _pump.CloseAsync();
         await _register.DisposeAsync();
+    }
+
+    private async Task FlushAsync(Task work, TimeSpan timeout)
+    {
+        using var stop = new CancellationTokenSource();
+        await Task.WhenAny(work, Task.Delay(timeout, _settings.Time, stop.Token));
+        stop.CancelHere();
+        await _register.FlushAsync(timeout);
+        await Blobs.Blobs.Background.WhenIdleAsync(timeout, _settings.Time);
     }
 
     private static async Task<Ledger<TState>?> OpenAsync(

@@ -21,7 +21,9 @@ internal static class ReplicaReader
         try
         {
             var blob = await region.Store.ReadAsync(name.Key, deadline.Token);
-            region.Figures.Reads.Learn(clock.ElapsedSince(began) > clock.Promptly);
+            var took = clock.ElapsedSince(began);
+            region.Figures.Reads.Learn(took > clock.Promptly);
+            region.Figures.Latency.Add(took);
             var answer = blob is { } found ? Judge(region, found, name, configurationId, standing) : ReplicaAnswer.Absent;
             if (answer.Kind is AnswerKind.Absent or AnswerKind.Blank or AnswerKind.Damaged)
                 answer = await ConfirmHoleAsync(region, standing, answer, deadline.Token);
@@ -31,10 +33,12 @@ internal static class ReplicaReader
         }
         catch (RegionUnavailableException exception)
         {
+            region.Figures.Latency.Add(clock.ReplicaTimeout);
             return ReplicaAnswer.Unavailable($"{exception.Reason}: {exception.Message}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
+            region.Figures.Latency.Add(clock.ReplicaTimeout);
             return ReplicaAnswer.Unavailable("did not answer within the replica timeout");
         }
     }

@@ -17,6 +17,7 @@ internal sealed class SubscriberBook(RegisterWorld world)
     {
         TailSoftLimit = 1536,
         MinimumReplayLength = 4096,
+        IdleDelay = TimeSpan.FromMilliseconds(300),
         BlobTimeout = TimeSpan.FromSeconds(0.5),
         HedgeDelay = TimeSpan.FromMilliseconds(50),
     };

@@ -15,6 +15,12 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     private ReplicationException? _foldFailure;
     private WrittenSnapshot? _snapshot;
 
+    /// <summary>Whether a fold or a snapshot is written, and no head references it yet.</summary>
+    public bool HasResults => _fold is not null || _snapshot is not null;
+
+    /// <summary>Whether a fold or a snapshot is being written.</summary>
+    public bool IsRunning => !_folding.IsCompleted || !_snapshotting.IsCompleted;
+
     /// <summary>The head with everything that was finished since; call <see cref="Settle"/> once it is committed.</summary>
     public LedgerHead Complete(LedgerHead head)
     {

@@ -1,0 +1,86 @@
+using Google.Protobuf;
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Upkeep;
+using OrleansPim.TestKit;
+
+namespace OrleansPim.Tests.Replication.Ledger.Upkeep;
+
+public sealed class IdleUpkeepTests
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+
+    private readonly LedgerWorld _world = new(seed: 1);
+
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Changes_that_come_one_per_activation_leave_a_short_tail_and_no_unreferenced_blob(bool isClosedAtOnce) => GrainScheduler.RunAsync(async () =>
+    {
+        var contents = Enumerable.Range(0, 60).Select(number => $"{number}:".PadRight(1_200, 'x')).ToArray();
+        foreach (var content in contents)
+        {
+            await using var ledger = await _world.CreateAsync();
+            await _world.AppendAsync(ledger, content);
+            await (isClosedAtOnce ? ledger.FinishAsync(Timeout) : PauseAsync(ledger));
+            Assert.InRange(ledger.Head.TailLength, 0, _world.Options.TailSoftLimit);
+        }
+
+        await using var last = await _world.OpenAsync();
+        var segments = await last.Blobs.FindSegmentsAsync(last.Head, 0, CancellationToken.None);
+        Assert.Equal(contents, last.Committed.Contents);
+        Assert.NotEmpty(last.Head.Snapshots);
+        Assert.Equal(Names(segments.Select(segment => segment.Sha256)), StoredNames(LedgerKeys.SegmentPrefix));
+        Assert.Equal(Names(last.Head.Snapshots.Select(snapshot => snapshot.Sha256)), StoredNames(LedgerKeys.SnapshotPrefix));
+    });
+
+    [Fact]
+    public Task Change_that_makes_nothing_due_is_one_commit() => GrainScheduler.RunAsync(async () =>
+    {
+        await using var ledger = await _world.CreateAsync();
+        await _world.AppendAsync(ledger, "short");
+
+        await PauseAsync(ledger);
+        await ledger.FinishAsync(Timeout);
+
+        Assert.Equal(1, _world.Cluster.RecordAt(0, LedgerWorld.HeadKey)!.Accepted.Version);
+    });
+
+    [Fact]
+    public Task Commit_without_an_entry_never_overwrites_the_entry_of_another_writer() => GrainScheduler.RunAsync(async () =>
+    {
+        await using var former = await _world.CreateAsync();
+        var contents = await _world.FillAsync(former, entries: 1, length: 5_000);
+        await using var other = await _world.CreateAsync();
+        await _world.AppendAsync(other, "newer");
+
+        await former.FinishAsync(Timeout);
+
+        Assert.True(former.IsDropped);
+        Assert.Equal([.. contents, "newer"], (await _world.OpenAsync()).Committed.Contents);
+    });
+
+    [Fact]
+    public Task Ledger_is_busy_from_several_commits_in_a_row_until_a_pause() => GrainScheduler.RunAsync(() =>
+    {
+        var upkeep = new IdleUpkeep(_world.Settings, () => false, () => Task.CompletedTask);
+        for (var commit = 0; commit < IdleUpkeep.BusyCommits; commit++)
+        {
+            Assert.False(upkeep.IsBusy);
+            upkeep.NoteCommit();
+        }
+
+        Assert.True(upkeep.IsBusy);
+        _world.Cluster.Time.Advance(_world.Options.IdleDelay);
+        Assert.False(upkeep.IsBusy);
+        return Task.CompletedTask;
+    });
+
+    private static string[] Names(IEnumerable<ByteString> hashes) => [.. hashes.Select(hash => BlobHash.Of(hash).ToString()).Order(StringComparer.Ordinal)];
+
+    private string[] StoredNames(string prefix) => [.. _world.KeysUnder(prefix).Select(key => key[^BlobHash.TextLength..]).Order(StringComparer.Ordinal)];
+
+    private async Task PauseAsync(Ledger<TallyState> ledger)
+    {
+        _world.Cluster.Time.Advance(_world.Options.IdleDelay);
+        await ledger.WhenUpkeepEndsAsync();
+    }
+}
