@@ -36,6 +36,12 @@ public sealed class GatewayOptions
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
     public TimeSpan AuthenticationCacheDuration { get; set; } = TimeSpan.Zero;
 
+    /// <summary>
+    /// The memory for cached page lists, thumbnails and verified passwords, in bytes; up to 64 GiB. Default 0: an eighth of the heap limit, at most 384 MiB.
+    /// </summary>
+    [Range(0L, 64L * 1024 * 1024 * 1024)]
+    public long CacheBudgetBytes { get; set; }
+
     /// <summary>The wrong passwords for one account from one address, within <see cref="DenialWindow"/>, after which the pair pauses; 1 to 10,000, default 20.</summary>
     [Range(1, 10_000)]
     public int MaximumDenialsPerAccount { get; set; } = 20;

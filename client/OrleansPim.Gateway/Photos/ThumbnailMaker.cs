@@ -131,9 +131,6 @@ internal static class ThumbnailLimits
     /// <summary>The most scans of a JPEG: a usual progressive one has 10. Each costs the time of the whole picture, however short it is.</summary>
     public const int Scans = 24;
 
-    /// <summary>All thumbnails that are remembered, in bytes.</summary>
-    public const long CacheBytes = 64 * 1024 * 1024;
-
     /// <summary>How many requests wait for their turn; more are told to come back.</summary>
     public const int Waiting = 64;
 

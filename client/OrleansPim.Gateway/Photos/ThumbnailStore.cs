@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Dispatch;
 using OrleansPim.Gateway.Resources;
 
@@ -6,9 +7,9 @@ namespace OrleansPim.Gateway.Photos;
 
 /// <summary>Thumbnails, made when they are asked for and remembered in memory for a while. Nothing else depends on them.</summary>
 /// <remarks>Thread-safe. Half of the processors at most make thumbnails, one photo in memory each, so that phones go on being answered.</remarks>
-internal sealed class ThumbnailStore : IDisposable
+internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDisposable
 {
-    private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = ThumbnailLimits.CacheBytes });
+    private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBudget.Of(options.Value).Thumbnails });
     private readonly SemaphoreSlim _turns = new(Math.Max(1, Environment.ProcessorCount / 2));
     private int _waiting;
 
@@ -62,7 +63,7 @@ internal sealed class ThumbnailStore : IDisposable
         {
             var thumbnail = ThumbnailMaker.Make(bytes, size);
             using var entry = _cache.CreateEntry(key);
-            entry.Size = thumbnail.Body.Length;
+            entry.Size = thumbnail.Body.Length + CacheBudget.EntryOverhead;
             entry.Value = thumbnail;
             return thumbnail;
         }

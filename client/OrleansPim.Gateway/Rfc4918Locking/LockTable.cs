@@ -18,7 +18,13 @@ internal sealed class LockTable(TimeProvider time)
     /// <summary>The longest that a lock lasts without being refreshed.</summary>
     public static readonly TimeSpan MaximumTimeout = TimeSpan.FromHours(1);
 
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
+
     private readonly ConcurrentDictionary<SubscriberId, ImmutableList<ActiveLock>> _locks = new();
+    private long _sweptAt = time.GetTimestamp();
+
+    /// <summary>How many subscribers have an entry, expired locks included.</summary>
+    public int Subscribers => _locks.Count;
 
     /// <summary>The locks of a subscriber that have not ended.</summary>
     public IReadOnlyList<ActiveLock> Of(SubscriberId subscriber)
@@ -42,6 +48,7 @@ internal sealed class LockTable(TimeProvider time)
     {
         var fresh = wanted with { Token = NewToken(), Expires = time.GetUtcNow() + wanted.Timeout };
         ActiveLock? rival = null;
+        Sweep();
         Of(subscriber);
         Update(subscriber, locks =>
         {
@@ -82,6 +89,16 @@ internal sealed class LockTable(TimeProvider time)
     {
         if (_locks.ContainsKey(subscriber))
             Update(subscriber, locks => locks.RemoveAll(held => ActiveLock.Same(held.Root, href) || ActiveLock.IsBelow(held.Root, href)));
+    }
+
+    // Without this, the expired locks of subscribers who never return would stay until the process ends.
+    private void Sweep()
+    {
+        var last = Volatile.Read(ref _sweptAt);
+        if (time.GetElapsedTime(last) < SweepInterval || Interlocked.CompareExchange(ref _sweptAt, time.GetTimestamp(), last) != last)
+            return;
+        foreach (var subscriber in _locks.Keys)
+            Of(subscriber);
     }
 
     private void Update(SubscriberId subscriber, Func<ImmutableList<ActiveLock>, ImmutableList<ActiveLock>> change)

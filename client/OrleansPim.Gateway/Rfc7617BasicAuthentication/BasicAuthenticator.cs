@@ -155,11 +155,12 @@ internal readonly record struct CredentialFingerprint(ulong High, ulong Low)
 /// </remarks>
 internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, TimeProvider time)
 {
-    /// <summary>The most credentials remembered at once.</summary>
+    /// <summary>The most credentials remembered at once, however large the budget is.</summary>
     public const int MaximumEntries = 65_536;
 
     private readonly ConcurrentDictionary<CredentialFingerprint, Entry> _entries = new();
     private readonly Lock _makingRoom = new();
+    private readonly int _capacity = (int)Math.Clamp(CacheBudget.Of(options.Value).Credentials / CacheBudget.EntryOverhead, 4, MaximumEntries);
     private readonly TimeSpan _duration = options.Value.AuthenticationCacheDuration;
 
     /// <summary>Who these credentials belong to, if that was confirmed recently.</summary>
@@ -172,7 +173,8 @@ internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, Time
     /// <summary>Notes that the grain confirmed the credentials just now.</summary>
     public void Add(CredentialFingerprint fingerprint, AuthenticatedDevice device)
     {
-        if (_entries.Count >= MaximumEntries)
+        // Counting takes all locks of the dictionary, so it is done for new entries only.
+        if (!_entries.ContainsKey(fingerprint) && _entries.Count >= _capacity)
             MakeRoom();
         _entries[fingerprint] = new Entry(device, time.GetTimestamp());
     }
@@ -187,9 +189,9 @@ internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, Time
     {
         lock (_makingRoom)
         {
-            if (_entries.Count < MaximumEntries)
+            if (_entries.Count < _capacity)
                 return;
-            foreach (var (fingerprint, _) in _entries.ToArray().OrderBy(pair => pair.Value.ConfirmedAt).Take(MaximumEntries / 4))
+            foreach (var (fingerprint, _) in _entries.ToArray().OrderBy(pair => pair.Value.ConfirmedAt).Take(_capacity / 4))
                 _entries.TryRemove(fingerprint, out _);
         }
     }

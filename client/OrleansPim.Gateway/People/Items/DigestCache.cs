@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.People.Frame;
 
 namespace OrleansPim.Gateway.People.Items;
@@ -35,14 +36,14 @@ internal interface IDigestList<TSelf>
 /// It never answers by itself. Each request brings what the subscriber's grain says now, and whatever differs is synchronised first, as a phone does it; if
 /// that fails, so does the request. Thread-safe.
 /// </remarks>
-internal sealed class DigestCache : IDisposable
+internal sealed class DigestCache(IOptions<GatewayOptions> options) : IDisposable
 {
-    /// <summary>The most memory for all subscribers, in bytes: 256 MiB.</summary>
-    private const long MaximumBytes = 256 * 1024 * 1024;
+    /// <summary>What a list without items costs, with its key, its dictionaries and its semaphore.</summary>
+    private const int EmptyListBytes = 4 * CacheBudget.EntryOverhead;
 
     private static readonly TimeSpan Idle = TimeSpan.FromMinutes(30);
 
-    private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = MaximumBytes });
+    private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBudget.Of(options.Value).Digests });
     private readonly Lock _lock = new();
 
     /// <summary>The list as it is now.</summary>
@@ -76,7 +77,8 @@ internal sealed class DigestCache : IDisposable
 
     public void Dispose() => _cache.Dispose();
 
-    private void Remember(object key, object known, long size) => _cache.Set(key, known, new MemoryCacheEntryOptions { Size = size + 1, SlidingExpiration = Idle });
+    private void Remember(object key, object known, long size) =>
+        _cache.Set(key, known, new MemoryCacheEntryOptions { Size = size + EmptyListBytes, SlidingExpiration = Idle });
 
     [SuppressMessage("Design", "CA1001", Justification = "The semaphore holds no handle, and requests may still wait for it when the cache drops it.")]
     private sealed class Known<TList>

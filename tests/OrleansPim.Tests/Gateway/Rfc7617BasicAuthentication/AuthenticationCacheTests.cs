@@ -52,5 +52,18 @@ public sealed class AuthenticationCacheTests
         Assert.True(cache.WasRight(new CredentialFingerprint(AuthenticationCache.MaximumEntries, 0)));
     }
 
+    [Fact]
+    public void Many_subscribers_stay_within_the_budget()
+    {
+        var options = new GatewayOptions { CacheBudgetBytes = 1024 * 1024 };
+        var cache = new AuthenticationCache(Options.Create(options), _time);
+        var fingerprints = Enumerable.Range(0, 10_000).Select(index => new CredentialFingerprint((ulong)index, 0)).ToList();
+
+        fingerprints.ForEach(fingerprint => cache.Add(fingerprint, _device));
+
+        var budget = CacheBudget.Of(options).Credentials;
+        Assert.InRange(fingerprints.Count(cache.WasRight) * CacheBudget.EntryOverhead, budget / 2, budget);
+    }
+
     private AuthenticationCache NewCache() => new(Options.Create(new GatewayOptions { AuthenticationCacheDuration = TimeSpan.FromSeconds(5) }), _time);
 }
