@@ -8,6 +8,7 @@ using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Register;
 using OrleansPim.Silo.Certificates;
 using OrleansPim.Silo.Gateways;
+using OrleansPim.Silo.Placement;
 
 namespace OrleansPim.Silo.Hosting;
 
@@ -43,6 +44,7 @@ internal static class OrleansRuntime
             silo.Configure<ClusterOptions>(options => Name(options, settings))
                 .ConfigureEndpoints(address, siloPort, gatewayPort)
                 .UsePimMembership();
+            PlacementPlanner.AddTo(silo.Services);
             if (settings.UsesClusterTls)
                 silo.UseClusterTls();
         });
