@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
@@ -86,6 +87,7 @@ internal sealed class BackgroundOrder<TWork>(CancellationToken stopping)
     // Begins under the lock.
     private async Task RunAsync(TWork work, Func<TWork, CancellationToken, Task> runAsync, Action<Exception> broke)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Repair);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         _stop = stop.Cancel;
         try

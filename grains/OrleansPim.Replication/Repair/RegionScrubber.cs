@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Scrubbing;
+using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
@@ -93,6 +95,7 @@ public sealed class RegionScrubber
     /// <summary>Looks for ever, until stopped.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Scrub);
         while (!cancellationToken.IsCancellationRequested)
         {
             try

@@ -4,6 +4,8 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
 using OrleansPim.Silo.Trust;
 using OrleansPim.Silo.Trust.Orders;
@@ -37,6 +39,7 @@ internal static class VerificationEndpoint
             throw new UnavailableException($"The subscriber is held ({hold.Reason}), and nothing is deleted that may bring back what is missing.");
         if (standing.IsLeaving)
             await client.Subscriber(subscriber).DeleteAccountAsync(cancellationToken);
+        RegionTraffic.AttributeTo(TrafficCause.Gc);
         var collected = await garbage.CollectAsync(
             subscriber, standing.Sequence ?? 0, grace is { } seconds ? TimeSpan.FromSeconds(seconds) : SubscriberGarbage.DefaultGrace, cancellationToken);
         return TypedResults.Ok(new CollectionReport(
@@ -50,6 +53,7 @@ internal static class VerificationEndpoint
 
     private static async Task<Ok<GarbageReport>> FindGarbageAsync(string id, SubscriberGarbage garbage, CancellationToken cancellationToken)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Gc);
         var subscriber = SubscriberId.Parse(id);
         var found = await garbage.FindAsync(subscriber, cancellationToken);
         return TypedResults.Ok(new GarbageReport(
@@ -60,6 +64,7 @@ internal static class VerificationEndpoint
     private static async Task<Ok<VerificationReport>> VerifyAsync(
         string id, SubscriberVerification verification, CancellationToken cancellationToken)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Scrub);
         var subscriber = SubscriberId.Parse(id);
         var findings = await verification.RunAsync(subscriber, cancellationToken);
         return TypedResults.Ok(new VerificationReport(

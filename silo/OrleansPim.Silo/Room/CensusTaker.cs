@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Options;
 using OrleansPim.Client.Administration;
 using OrleansPim.Gateway;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Hosting;
@@ -48,6 +49,7 @@ internal sealed partial class CensusTaker(
 
     private async Task<RegionCensus?> CountAsync(CancellationToken cancellationToken)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Survey);
         var (quota, startedAt, counts) = (gateway.Value.SubscriberQuota, time.GetTimestamp(), new List<RegionCensus>());
 
         // One without a vote may hold anything, or nothing.

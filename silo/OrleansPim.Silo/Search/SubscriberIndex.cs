@@ -61,6 +61,7 @@ internal sealed class SubscriberIndex(
 
     private async Task RunAsync(long began)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Survey);
         await Task.Yield();
         var former = _view;
         var rest = new ArraySegment<IndexEntry>([.. former.Parts.SelectMany(part => part)]);

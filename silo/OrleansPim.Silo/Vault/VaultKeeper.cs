@@ -5,6 +5,7 @@ using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Trust.Orders;
 using OrleansPim.Vault.Forks;
@@ -168,6 +169,7 @@ internal sealed partial class VaultKeeper(
 
     private async Task<VaultState> TakeTurnAsync(bool mayBegin, CancellationToken cancellationToken)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Vault);
         await _turn.TakeAsync(cancellationToken);
         try
         {
@@ -192,6 +194,7 @@ internal sealed partial class VaultKeeper(
 
     private Task<T> AskAsync<T>(Func<VaultWriter, Task<T>> ask, CancellationToken cancellationToken) => _scheduler.StartNew(async () =>
     {
+        RegionTraffic.AttributeTo(TrafficCause.Vault);
         await _turn.TakeAsync(cancellationToken);
         try
         {
@@ -213,6 +216,7 @@ internal sealed partial class VaultKeeper(
 
     private async Task RehearseAsync(CancellationToken cancellationToken)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Vault);
         await _turn.TakeAsync(cancellationToken);
         try
         {

@@ -17,6 +17,9 @@ public sealed class MeteredRegionStore(IRegionStore inner, RegionName region, Re
     private readonly OperationGauge _writes = new(instruments, time, region.Value, "write");
     private readonly OperationGauge _deletions = new(instruments, time, region.Value, "delete");
     private readonly OperationGauge _listings = new(instruments, time, region.Value, "list");
+    private readonly ByteGauge _bytesRead = new(instruments, region.Value, "read");
+    private readonly ByteGauge _bytesWritten = new(instruments, region.Value, "write");
+    private readonly ByteGauge _bytesListed = new(instruments, region.Value, "list");
 
     /// <summary>How the store has failed and how fast it answers.</summary>
     public StoreHealth Health { get; } = new(time);
@@ -34,6 +37,7 @@ public sealed class MeteredRegionStore(IRegionStore inner, RegionName region, Re
         {
             var blob = await inner.ReadAsync(key, cancellationToken).ConfigureAwait(false);
             outcome = ReplicaOutcome.Ok;
+            _bytesRead.Add(key.Value, blob?.Content.Length ?? 0);
             return blob;
         }
         catch (Exception exception)
@@ -58,6 +62,7 @@ public sealed class MeteredRegionStore(IRegionStore inner, RegionName region, Re
         {
             var version = await inner.TryWriteAsync(key, content, expected, cancellationToken).ConfigureAwait(false);
             outcome = version is null ? ReplicaOutcome.Lost : ReplicaOutcome.Ok;
+            _bytesWritten.Add(key.Value, content.Length);
             return version;
         }
         catch (Exception exception)
@@ -104,6 +109,7 @@ public sealed class MeteredRegionStore(IRegionStore inner, RegionName region, Re
         {
             var page = await inner.ListAsync(prefix, after, limit, cancellationToken).ConfigureAwait(false);
             outcome = ReplicaOutcome.Ok;
+            _bytesListed.Add(prefix, page.Blobs.Sum(blob => blob.Key.Value.Length));
             return page;
         }
         catch (Exception exception)

@@ -18,6 +18,7 @@ public sealed class ReplicaInstruments
     {
         var meter = meters.Create(MeterName);
         Operations = meter.CreateCounter<long>("pim.replica.ops", description: "Operations on region stores by outcome.");
+        Bytes = meter.CreateCounter<long>("pim.replica.bytes", description: "Bytes read from and sent to region stores, by cause.");
         Duration = meter.CreateHistogram(
             "pim.replica.op.duration",
             unit: "s",
@@ -26,6 +27,8 @@ public sealed class ReplicaInstruments
     }
 
     internal Counter<long> Operations { get; }
+
+    internal Counter<long> Bytes { get; }
 
     internal Histogram<double> Duration { get; }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Standing;
@@ -60,6 +61,7 @@ internal sealed class RebuildQueue(RegionSet regions, ConfigurationRegister conf
 
     private async Task RebuildAsync(Region region, RegionRebuild rebuild, ClusterConfiguration configuration, CancellationToken cancellationToken)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Repair);
         try
         {
             if (!orders.Admits(region.Name))

@@ -18,6 +18,7 @@ public sealed partial class MetricsTests(RunningNode node)
     [InlineData("pim_commit_duration_seconds_bucket", "le")]
     [InlineData("pim_replica_ops_total", "op,outcome,region")]
     [InlineData("pim_replica_op_duration_seconds_bucket", "le,op,region")]
+    [InlineData("pim_replica_bytes_total", "cause,op,region")]
     [InlineData("pim_region_available", "region")]
     [InlineData("pim_region_quarantined", "region")]
     [InlineData("pim_region_diagnosis", "kind,region")]
@@ -57,6 +58,20 @@ public sealed partial class MetricsTests(RunningNode node)
     [Theory, InlineData("orleans_"), InlineData("dotnet_gc_"), InlineData("dotnet_thread_pool_")]
     public async Task Figures_of_Orleans_and_the_runtime_are_there(string prefix) =>
         Assert.Contains(await ScrapeAsync(), line => line.StartsWith(prefix, StringComparison.Ordinal));
+
+    [Fact]
+    public async Task Bytes_of_each_job_are_counted_under_its_own_cause()
+    {
+        using var client = node.NewAdministrationClient();
+        foreach (var order in new[] { "subscribers/metered", "subscribers/metered/garbage", "scrub", "vault/runs" })
+            (await client.PostAsync(new Uri($"/admin/{order}", UriKind.Relative), content: null, Stop)).EnsureSuccessStatusCode();
+
+        foreach (var cause in new[] { "phone", "cluster", "gc", "scrub", "vault" })
+        {
+            await node.AwaitAsync("/metrics", (_, text) => text.Split('\n').Any(line =>
+                line.Contains($"cause=\"{cause}\"", StringComparison.Ordinal) && !line.EndsWith("} 0", StringComparison.Ordinal)));
+        }
+    }
 
     [Fact]
     public async Task Every_region_answers() => Assert.Equal(

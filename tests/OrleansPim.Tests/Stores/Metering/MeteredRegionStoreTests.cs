@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Metering;
@@ -14,6 +15,7 @@ public sealed class MeteredRegionStoreTests : RegionStoreContract
 
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly List<string> _counted = [];
+    private readonly List<string> _bytes = [];
     private readonly List<string> _timed = [];
     private readonly MeterListener _listener = new();
 
@@ -25,10 +27,10 @@ public sealed class MeteredRegionStoreTests : RegionStoreContract
             if (ReferenceEquals(instrument.Meter.Scope, meters))
                 listener.EnableMeasurementEvents(instrument);
         };
-        _listener.SetMeasurementEventCallback<long>((_, value, tags, _) =>
+        _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>
         {
             if (value > 0)
-                _counted.Add($"{value} {Text(tags)}");
+                (instrument.Name == "pim.replica.bytes" ? _bytes : _counted).Add($"{value} {Text(tags)}");
         });
         _listener.SetMeasurementEventCallback<double>((_, _, tags, _) => _timed.Add(Text(tags)));
         _listener.Start();
@@ -81,6 +83,34 @@ public sealed class MeteredRegionStoreTests : RegionStoreContract
             _counted);
         Assert.Equal(_counted.Count, _timed.Count);
         Assert.Equal("region=alpha op=write", _timed[0]);
+    }
+
+    [Fact]
+    public async Task Bytes_are_counted_for_the_job_that_asks_and_otherwise_by_key()
+    {
+        var store = Metered(SimulatedRegionStore.CreateEmpty());
+
+        await store.TryWriteAsync(Key, new byte[100], null, Stop);
+        await ScrubAsync();
+        await store.ReadAsync(Key, Stop);
+        await store.TryWriteAsync(new BlobKey("heartbeats/east/0"), new byte[7], null, Stop);
+
+        Assert.Equal(
+            [
+                "100 region=alpha op=write cause=phone",
+                "100 region=alpha op=read cause=scrub",
+                $"{Key.Value.Length} region=alpha op=list cause=scrub",
+                "100 region=alpha op=read cause=phone",
+                "7 region=alpha op=write cause=cluster",
+            ],
+            _bytes);
+
+        async Task ScrubAsync()
+        {
+            RegionTraffic.AttributeTo(TrafficCause.Scrub);
+            await store.ReadAsync(Key, Stop);
+            await store.ListAsync("heads/", null, 10, Stop);
+        }
     }
 
     private static string Text(ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
