@@ -40,6 +40,8 @@ internal static class StatusTable
             Explain(printer, region);
         if (report.Seals is { Stage: not SealReport.Sealed } seals)
             printer.Line(Describe(seals));
+        if (report.Upgrade is { Finalized: false } upgrade)
+            printer.Line(upgrade.Describe());
         if (report.Silos is { IsComplete: false } silos)
             printer.Line($"{silos.Describe()} {SilosReport.Step}");
         if (report.Gateways is { IsComplete: false } gateways)

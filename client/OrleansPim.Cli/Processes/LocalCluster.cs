@@ -56,7 +56,10 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         foreach (var member in _layout.All)
             await member.EnsureFreeAsync(cancellationToken).ConfigureAwait(false);
         await StartGroupAsync(_layout.Regions, cancellationToken).ConfigureAwait(false);
-        if (await NodeTask.RunAsync(plan.Program, _layout.Settings.Append(("Pim__Role", "init")), environment, cancellationToken).ConfigureAwait(false) != (int)ExitCode.Ok)
+
+        // Older releases can join a local cluster until somebody finalizes it; the rolling-upgrade drill depends on that.
+        (string Name, string Value)[] init = [.. _layout.Settings, ("Pim__Role", "init"), ("Pim__Replication__FormsFinalized", "false")];
+        if (await NodeTask.RunAsync(plan.Program, init, environment, cancellationToken).ConfigureAwait(false) != (int)ExitCode.Ok)
             throw new CliException(ExitCode.Failed, $"The regions could not be made. {string.Join(' ', _layout.Regions.Select(member => member.Process.Tail(TailLines)))}");
         ClusterRecordKey.EnsureIn(plan.Folder);
         await StartGroupAsync(_layout.Silos, cancellationToken).ConfigureAwait(false);

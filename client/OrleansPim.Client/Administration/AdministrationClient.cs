@@ -2,7 +2,7 @@ namespace OrleansPim.Client.Administration;
 
 /// <summary>Typed calls on the administration of a node, over HTTP.</summary>
 /// <remarks>Thread-safe. Never retries. Every method throws <see cref="AdministrationException"/>.</remarks>
-public sealed class AdministrationClient
+public sealed partial class AdministrationClient
 {
     private readonly AdministrationCalls _calls;
 

@@ -45,7 +45,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
             "kill" => (_, _, _) => new KillInjection(silo.Name, processes, back),
             "hang" => (workload, _, _) => new HangInjection(Injection, silo.Name, workload.Subscribers, target.Silos, processes, back, time),
             "rival" => (workload, _, _) => new RivalInjection(processes, workload),
-            _ => Upgrade(processes, back),
+            _ => Upgrade(processes, back, report),
         };
     }
 
@@ -64,10 +64,12 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         };
     }
 
-    private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> Upgrade(IClusterProcesses processes, SiloReturn back)
+    private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> Upgrade(IClusterProcesses processes, SiloReturn back, RegionsReport report)
     {
         var previous = settings.PreviousProgram
             ?? throw new DrillRefusedException($"{drill.Name} needs the previous release: name its OrleansPim.Silo.dll with --previous-program.");
+        if (report.Upgrade is { Finalized: true })
+            throw new DrillRefusedException($"{drill.Name} needs a cluster whose upgrade is not finalized: let pim start a new one with --start.");
         return (_, _, say) => new UpgradeInjection(previous, target.Silos, processes, back, say);
     }
 

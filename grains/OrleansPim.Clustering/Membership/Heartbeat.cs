@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using OrleansPim.Clustering.Membership.Wire;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Clustering.Membership;
 
@@ -14,9 +15,18 @@ internal sealed record Heartbeat(SiloAddress Silo, DateTime AliveAt)
     /// <summary>Whether the silo can read sealed records.</summary>
     public bool ReadsSeals { get; init; } = true;
 
+    /// <summary>The newest blob format that the silo reads; 0 from releases before 0.3.0.</summary>
+    public uint BlobFormat { get; init; } = RegionSet.NewestBlobFormat;
+
     /// <summary>Its bytes.</summary>
-    public byte[] ToBytes() =>
-        new HeartbeatMessage { MinimumReader = Reader, Silo = Silo.ToParsableString(), AliveAt = AliveAt.Ticks, ReadsSeals = ReadsSeals }.ToByteArray();
+    public byte[] ToBytes() => new HeartbeatMessage
+    {
+        MinimumReader = Reader,
+        Silo = Silo.ToParsableString(),
+        AliveAt = AliveAt.Ticks,
+        ReadsSeals = ReadsSeals,
+        BlobFormat = BlobFormat,
+    }.ToByteArray();
 
     /// <summary>Reads one.</summary>
     /// <exception cref="CorruptReplicasException">These bytes are no heartbeat that this release may read.</exception>
@@ -26,7 +36,11 @@ internal sealed record Heartbeat(SiloAddress Silo, DateTime AliveAt)
         {
             var message = HeartbeatMessage.Parser.ParseFrom(bytes.Span);
             return message.MinimumReader is > 0 and <= Reader
-                ? new Heartbeat(RowCodec.AddressOf(message.Silo), RowCodec.TimeOf(message.AliveAt)) { ReadsSeals = message.ReadsSeals }
+                ? new Heartbeat(RowCodec.AddressOf(message.Silo), RowCodec.TimeOf(message.AliveAt))
+                {
+                    ReadsSeals = message.ReadsSeals,
+                    BlobFormat = message.BlobFormat,
+                }
                 : throw new CorruptReplicasException($"A heartbeat needs reader {message.MinimumReader}; this release is reader {Reader}.");
         }
         catch (InvalidProtocolBufferException exception)

@@ -30,6 +30,10 @@ internal sealed class MembershipRegister(string cluster, DocumentPool documents)
     // Where this process published last. One silo lives in a process; with more of them it is only slower.
     private volatile OwnPlace? _own;
 
+    /// <summary>The key of one heartbeat of the cluster whose table has the key <paramref name="table"/>.</summary>
+    public static BlobKey HeartbeatKey(BlobKey table, int place) =>
+        new($"{HeartbeatPrefix}{table.Value[TablePrefix.Length..]}/{place.ToString(CultureInfo.InvariantCulture)}");
+
     /// <summary>The table of a cluster on the same regions.</summary>
     public MembershipRegister Of(string other) => other == cluster ? this : new MembershipRegister(other, documents);
 
@@ -124,8 +128,7 @@ internal sealed class MembershipRegister(string cluster, DocumentPool documents)
         return Tuple.Create(entry, tag);
     }
 
-    private RegisterName PlaceOf(int place) =>
-        new(new BlobKey($"{HeartbeatPrefix}{KeyText.Of(cluster)}/{place.ToString(CultureInfo.InvariantCulture)}"));
+    private RegisterName PlaceOf(int place) => new(HeartbeatKey(_table.Key, place));
 
     private sealed record OwnPlace(SiloAddress Silo, int Place, long Version);
 }

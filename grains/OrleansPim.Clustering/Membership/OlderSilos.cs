@@ -6,41 +6,78 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>Finds the silos, of whichever cluster on the same regions, that live and cannot read sealed records.</summary>
+/// <summary>Finds the silos, of whichever cluster on the same regions, that live and run an older release.</summary>
 /// <remarks>Gateways and other clients have no heartbeat, and are not found.</remarks>
 internal sealed class OlderSilos(RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options)
 {
     /// <summary>Who was silent for longer has ended, or will find out that it was replaced.</summary>
     public static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(10);
 
-    /// <summary>Looks at every heartbeat.</summary>
+    /// <summary>Finds those that cannot read sealed records.</summary>
     /// <returns>Their addresses.</returns>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
     /// <exception cref="RegionUnavailableException">The same.</exception>
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
     {
-        var places = new HashSet<BlobKey>();
+        var found = new List<string>();
+        foreach (var place in await ListAsync(MembershipRegister.HeartbeatPrefix, cancellationToken))
+        {
+            if (await ReadHeartbeatAsync(place, cancellationToken) is { ReadsSeals: false } heartbeat && IsRecent(heartbeat.AliveAt))
+                found.Add(heartbeat.Silo.ToParsableString());
+        }
+
+        return found;
+    }
+
+    /// <summary>Finds those that have not reported that they read the newest blob format. A silo counts from joining until its first heartbeat.</summary>
+    /// <returns>Their hosts and addresses.</returns>
+    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <exception cref="RegionUnavailableException">The same.</exception>
+    public async Task<IReadOnlyList<string>> FindWithoutNewestFormatAsync(CancellationToken cancellationToken)
+    {
+        var found = new List<string>();
+        foreach (var table in await ListAsync(MembershipRegister.TablePrefix, cancellationToken))
+        {
+            if (await ReadAsync(table, cancellationToken) is not { } value)
+                continue;
+            foreach (var (entry, _, place) in MembershipTable.Read(value.Payload).Rows.Where(row => row.Entry.Status != SiloStatus.Dead))
+            {
+                var last = await ReadHeartbeatAsync(MembershipRegister.HeartbeatKey(table, place), cancellationToken);
+                var own = last is not null && last.Silo.Equals(entry.SiloAddress) ? last : null;
+                if (own is not { BlobFormat: >= RegionSet.NewestBlobFormat } && IsRecent(own?.AliveAt ?? entry.IAmAliveTime))
+                    found.Add($"{entry.HostName} ({entry.SiloAddress.Endpoint})");
+            }
+        }
+
+        return found;
+    }
+
+    private bool IsRecent(DateTime aliveAt) => aliveAt > time.GetUtcNow().UtcDateTime - LongestSilence;
+
+    private async Task<Heartbeat?> ReadHeartbeatAsync(BlobKey place, CancellationToken cancellationToken) =>
+        await ReadAsync(place, cancellationToken) is { } value ? Heartbeat.Read(value.Payload) : null;
+
+    private async Task<RegisterValue?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
+    {
+        await using var register = new QuorumRegister(new RegisterName(key), regions, ids, time, options);
+        return await register.ReadAsync(cancellationToken);
+    }
+
+    private async Task<HashSet<BlobKey>> ListAsync(string prefix, CancellationToken cancellationToken)
+    {
+        var keys = new HashSet<BlobKey>();
         foreach (var region in regions.Regions)
         {
             BlobKey? after = null;
             do
             {
-                var page = await region.Store.ListAsync(MembershipRegister.HeartbeatPrefix, after, IRegionStore.MaximumPageSize, cancellationToken);
-                places.UnionWith(page.Blobs.Select(blob => blob.Key));
+                var page = await region.Store.ListAsync(prefix, after, IRegionStore.MaximumPageSize, cancellationToken);
+                keys.UnionWith(page.Blobs.Select(blob => blob.Key));
                 after = page.After;
             }
             while (after is not null);
         }
 
-        var found = new List<string>();
-        foreach (var place in places)
-        {
-            await using var register = new QuorumRegister(new RegisterName(place), regions, ids, time, options);
-            if (await register.ReadAsync(cancellationToken) is { } value
-                && Heartbeat.Read(value.Payload) is { ReadsSeals: false } heartbeat && heartbeat.AliveAt > time.GetUtcNow().UtcDateTime - LongestSilence)
-                found.Add(heartbeat.Silo.ToParsableString());
-        }
-
-        return found;
+        return keys;
     }
 }

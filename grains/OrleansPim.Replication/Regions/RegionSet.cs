@@ -8,6 +8,9 @@ namespace OrleansPim.Replication.Regions;
 /// <remarks>Thread-safe.</remarks>
 public sealed class RegionSet
 {
+    /// <summary>The newest blob format that this release reads, and writes once <see cref="IsUpgradeFinalized"/>.</summary>
+    internal const uint NewestBlobFormat = 3;
+
     private readonly Lock _learning = new();
     private long _version;
     private long _outranking;

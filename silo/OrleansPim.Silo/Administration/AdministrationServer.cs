@@ -25,6 +25,7 @@ using OrleansPim.Silo.Trust;
 using OrleansPim.Silo.Trust.Approvals;
 using OrleansPim.Silo.Trust.Orders;
 using OrleansPim.Silo.Trust.SignIn;
+using OrleansPim.Silo.Upgrades;
 using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Administration;
@@ -125,6 +126,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
             Share<RegionReplacer>(builder.Services);
             Share<RegionSealer>(builder.Services);
             Share<OlderSilos>(builder.Services);
+            Share<UpgradeWatch>(builder.Services);
             Share<RegionRecoverer>(builder.Services);
             Share<RecoveryRound>(builder.Services);
             Share<RecoveryReporter>(builder.Services);
@@ -203,6 +205,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
 
             administration.MapVerification();
             administration.MapRepair();
+            administration.MapUpgrade();
             administration.MapRecovery();
             administration.MapReplicas();
             administration.MapFaults();

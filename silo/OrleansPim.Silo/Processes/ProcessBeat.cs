@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using OrleansPim.Grains.Hosting;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Administration;
 using OrleansPim.Silo.Hosting;
 
@@ -70,6 +71,7 @@ internal sealed partial class ProcessBeat(
     {
         Silo = silo?.SiloAddress,
         SaysGoodbye = settings.Node.Role == NodeRole.Gateway,
+        BlobFormat = RegionSet.NewestBlobFormat,
     };
 
     [LoggerMessage(5501, LogLevel.Debug, "No silo noted down that this process lives: {Reason}")]

@@ -11,6 +11,7 @@ internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silo
 
     private readonly Dictionary<ProcessNote, long> _processes = [];
     private readonly HashSet<ProcessNote> _left = [];
+    private readonly long _activatedAt = time.GetTimestamp();
 
     /// <inheritdoc/>
     public Task NoteAsync(ProcessNote note, CancellationToken cancellationToken)
@@ -36,6 +37,10 @@ internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silo
         return Task.FromResult<IReadOnlyList<ProcessSighting>>(
             [.. _processes.Select(seen => new ProcessSighting(seen.Key, time.GetElapsedTime(seen.Value)) { HasEnded = HasEnded(seen.Key) })]);
     }
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<ProcessSighting>?> GetCompleteAsync(CancellationToken cancellationToken) =>
+        time.GetElapsedTime(_activatedAt) < 2 * ProcessBeat.Interval ? null : await GetAsync(cancellationToken);
 
     // The cluster knows it sooner than anybody could from its silence.
     private bool HasEnded(ProcessNote process) =>
@@ -64,6 +69,10 @@ internal interface IProcessListGrain : IGrainWithIntegerKey
     /// <summary>All that did either lately.</summary>
     [Alias("Get")]
     Task<IReadOnlyList<ProcessSighting>> GetAsync(CancellationToken cancellationToken);
+
+    /// <summary>The same; <see langword="null"/> while the list is so new that a running process may not have reported yet.</summary>
+    [Alias("GetComplete")]
+    Task<IReadOnlyList<ProcessSighting>?> GetCompleteAsync(CancellationToken cancellationToken);
 }
 
 /// <summary>A process that was heard of.</summary>

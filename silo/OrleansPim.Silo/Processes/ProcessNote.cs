@@ -23,4 +23,8 @@ internal sealed record ProcessNote(
     /// <summary>Whether it is a gateway that says so when it ends in peace: only of such a one silence means trouble.</summary>
     [Id(7)]
     public bool SaysGoodbye { get; init; }
+
+    /// <summary>The newest blob format that its release knows; 0 from releases before 0.3.0.</summary>
+    [Id(8)]
+    public uint BlobFormat { get; init; }
 }

@@ -1,4 +1,5 @@
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Upgrades;
 
 namespace OrleansPim.Silo.Processes;
 
@@ -9,6 +10,8 @@ internal static class ProcessServiceCollectionExtensions
     {
         if (role is NodeRole.All or NodeRole.Silo or NodeRole.Gateway)
             services.AddHostedService<ProcessBeat>();
+        if (role.HoldsLedgers())
+            services.AddSingleton<UpgradeWatch>().AddHostedService(node => node.GetRequiredService<UpgradeWatch>());
         if (role is NodeRole.Silo)
             services.AddSingleton<GatewayWatch>().AddHostedService(node => node.GetRequiredService<GatewayWatch>());
         if (role is not (NodeRole.Silo or NodeRole.Gateway))

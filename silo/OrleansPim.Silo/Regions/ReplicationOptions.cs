@@ -35,6 +35,9 @@ internal sealed class ReplicationOptions
     /// <summary>Whether a quarantined store is remade and rebuilt by itself; default true.</summary>
     public bool RebuildsByItself { get; set; } = Supervisor.RebuildsByItself;
 
+    /// <summary>Whether a new deployment is finalized from the start; default true. It has no effect on existing regions.</summary>
+    public bool FormsFinalized { get; set; } = Supervisor.FormsFinalized;
+
     /// <summary>
     /// The keys that seal what lies in the regions, each of 32 random characters or more: the first one seals, all of them prove. The same for all silos on the
     /// same regions. Default none; a node that is alone then keeps one in its data folder.
@@ -59,6 +62,7 @@ internal sealed class ReplicationOptions
         InspectionInterval = InspectionInterval,
         ScrubInterval = ScrubInterval,
         RebuildsByItself = RebuildsByItself,
+        FormsFinalized = FormsFinalized,
     };
 }
 

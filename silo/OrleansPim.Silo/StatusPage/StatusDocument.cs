@@ -26,7 +26,7 @@ internal static class StatusDocument
             </header>
             <main id="content" tabindex="-1">
             <section id="next" data-live aria-labelledby="next-title"><h2 id="next-title">What to do next</h2>{AdviceSection.Of(view, advice)}</section>
-            <section id="regions" data-live aria-labelledby="regions-title"><h2 id="regions-title">Regions</h2>{RegionSection.Of(view)}</section>
+            <section id="regions" data-live aria-labelledby="regions-title"><h2 id="regions-title">Regions</h2>{Regions(view)}</section>
             <section id="room" data-live aria-labelledby="room-title"><h2 id="room-title">Room and growth</h2>{RoomSection.Of(view)}</section>
             <section id="charts" data-live aria-labelledby="charts-title"><h2 id="charts-title">Changes</h2>{Charts(view)}</section>
             <section id="safety" data-live aria-labelledby="safety-title"><h2 id="safety-title">Subscriber safety</h2>{(view.HoldsLedgers ? Safety(view.Safety) : Markup.Of($"<p>A {NameOf(view)} holds no ledgers; the silos' pages show what is missing, held and repaired.</p>"))}{(view.Vault is { } vault ? Vault(vault, view.Now) : new Markup(""))}{Elsewhere(view)}{(view.People is { NeedsTwo: false } ? OnePerson : new Markup(""))}</section>
@@ -56,6 +56,9 @@ internal static class StatusDocument
         { Vault: not null } => "vault",
         _ => "gateway",
     };
+
+    private static Markup Regions(StatusView view) =>
+        view.Upgrade is { Finalized: false } upgrade ? Markup.Of($"{RegionSection.Of(view)}<p>{upgrade.Describe()}</p>") : RegionSection.Of(view);
 
     private static Markup Charts(StatusView view)
     {

@@ -14,6 +14,7 @@ using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Room;
 using OrleansPim.Silo.Trust.Approvals;
+using OrleansPim.Silo.Upgrades;
 using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.StatusPage;
@@ -38,7 +39,8 @@ internal sealed class StatusReader(
     VaultContact? elsewhere = null,
     GatewayWatch? gateways = null,
     SiloContact? contact = null,
-    RoomWatch? room = null)
+    RoomWatch? room = null,
+    UpgradeWatch? upgrade = null)
 {
     /// <summary>How the node is now.</summary>
     public StatusView Read() => Read(reporter.Report());
@@ -57,6 +59,7 @@ internal sealed class StatusReader(
             VaultElsewhere = view.VaultElsewhere,
             OrdersUnapproved = view.People?.Waiting ?? 0,
             Room = view.Room,
+            Upgrade = view.Upgrade,
             Advice = Adviser.Judge(view) is [var first, ..] ? new AdviceReport(first.Runbook, first.Finding, first.FirstStep) : null,
         };
     }
@@ -83,6 +86,7 @@ internal sealed class StatusReader(
             Silos = contact?.Count,
             SettingsFault = report.SettingsFault,
             Room = room?.Report,
+            Upgrade = upgrade?.Report,
             VaultElsewhere = elsewhere?.Report,
             Vault = vault is null ? null : Read(vault),
             People = approvals?.Notice is { } notice ? new PeopleView(notice.NeedsTwo, notice.Waiting.Count) { OpenSpares = notice.OpenSpares } : null,

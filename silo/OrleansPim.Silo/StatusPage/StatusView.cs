@@ -56,6 +56,9 @@ internal sealed record StatusView(
     /// <summary>What a silo knows of the vault that another process keeps; <see langword="null"/> if it was not told where that process is.</summary>
     public VaultContactReport? VaultElsewhere { get; init; }
 
+    /// <summary>Whether the upgrade is finalized, or can be; <see langword="null"/> in all but silos.</summary>
+    public UpgradeReport? Upgrade { get; init; }
+
     /// <summary>Who may do what; <see langword="null"/> where it is not known.</summary>
     public PeopleView? People { get; init; }
 }

@@ -19,6 +19,7 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
     private const string Behind = "pim_vault_behind_seconds";
     private const string Period = "pim_vault_interval_seconds";
     private const string Ready = "pim_ready";
+    private const string BlobFormat = "pim_blob_format";
 
     // The gravest first.
     private static readonly (string Figure, string Alert, string Trouble)[] Troubles =
@@ -66,6 +67,21 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
             // Whatever it answers: what escapes from here ends the silo.
             var silence = exception is OperationCanceledException ? $"No answer within {Patience.TotalSeconds:0} s." : exception.Message;
             _last = new Answer(_last.CompleteAt, _last.Interval, silence);
+        }
+    }
+
+    /// <summary>Asks which blob format the process reads.</summary>
+    /// <returns>0 from releases before 0.3.0; <see langword="null"/> if it does not answer.</returns>
+    public async Task<int?> AskBlobFormatAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (int)(Find(await _http.GetStringAsync(new Uri(vault, "/metrics"), cancellationToken), BlobFormat) ?? 0);
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            LogSilent(vault, exception.Message);
+            return null;
         }
     }
 

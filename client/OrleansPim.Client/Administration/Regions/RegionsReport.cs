@@ -24,6 +24,9 @@ public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool Ha
     /// <summary>Whether the records in the regions are sealed; <see langword="null"/> from releases that know no seals, and from a process that cannot read the regions.</summary>
     public SealReport? Seals { get; init; }
 
+    /// <summary>Whether the upgrade is finalized, or can be; <see langword="null"/> from all but silos, and from releases before 0.3.0.</summary>
+    public UpgradeReport? Upgrade { get; init; }
+
     /// <summary>The replacement of a region that was ordered last in this process, or was begun by another; <see langword="null"/> if there is none.</summary>
     public ReplacementReport? Replacement { get; init; }
 

@@ -57,6 +57,22 @@ public sealed class VaultContactTests(RunningNode node)
         Assert.Equal((alert, alert is null), (contact.Report.Alert, contact.Report.IsWell));
     }
 
+    [Fact]
+    public async Task Blob_format_of_the_vault_process_is_known_only_if_it_answers()
+    {
+        await using var older = new ScriptedServer(ScriptedServer.Answer("200 OK", "", "pim_vault_behind_seconds 1"));
+
+        Assert.Equal(3, await AskAsync(node.Administration));
+        Assert.Equal(0, await AskAsync(older.Address));
+        Assert.Null(await AskAsync(new Uri($"http://127.0.0.1:{FreePort.Take()}")));
+
+        static async Task<int?> AskAsync(Uri vault)
+        {
+            using var contact = new VaultContact(vault, new TestClock(), NullLogger<VaultContact>.Instance);
+            return await contact.AskBlobFormatAsync(Stop);
+        }
+    }
+
     /// <summary>What escapes from it would end the silo.</summary>
     [Fact]
     public async Task Answer_that_cannot_be_read_is_a_silence()

@@ -1,0 +1,40 @@
+using System.CommandLine;
+
+namespace OrleansPim.Cli.Commands;
+
+/// <summary><c>pim upgrade</c>.</summary>
+internal static class UpgradeCommands
+{
+    private const string Question =
+        "Finalizing cannot be undone: releases before 0.3.0 will no longer start on these regions. "
+        + "Every silo, gateway and vault process of every cluster must run the new release.\nFinalize now? Type yes: ";
+
+    public static Command Create(CommandContext context)
+    {
+        var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
+        var finalize = new Command("finalize", "Switches to the newest storage format, which rules out a rollback. Refused while an older process runs.")
+        {
+            yes,
+        };
+        context.SetAction(
+            finalize,
+            ConnectionOptions.Timeout,
+            async (client, parsed, _, cancellationToken) =>
+            {
+                if (!parsed.GetValue(yes) && await client.GetRegionsAsync(cancellationToken).ConfigureAwait(false) is not { Upgrade.Finalized: true })
+                    await ConfirmAsync(context.Environment, cancellationToken).ConfigureAwait(false);
+                return await client.FinalizeUpgradeAsync(cancellationToken).ConfigureAwait(false);
+            },
+            (printer, report) => printer.Line(report.Describe()),
+            _ => ExitCode.Ok);
+        return new Command("upgrade", "Completes an upgrade to a new release.") { finalize };
+    }
+
+    private static async Task ConfirmAsync(CliEnvironment environment, CancellationToken cancellationToken)
+    {
+        await environment.Error.WriteAsync(Question).ConfigureAwait(false);
+        var answer = await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false);
+        if (answer?.Trim().ToUpperInvariant() is not ("YES" or "Y"))
+            throw new CliException(ExitCode.Usage, "The upgrade was not finalized. Answer yes, or pass --yes.");
+    }
+}
