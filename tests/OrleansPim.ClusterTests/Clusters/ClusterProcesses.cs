@@ -53,6 +53,9 @@ public sealed class ClusterProcesses : IAsyncDisposable
     /// <summary>Prepares the process that keeps the vault; nothing runs yet.</summary>
     internal NodeProcess NewVault(params IEnumerable<(string Name, string Value)> settings) => Add(New("vault", "none", settings));
 
+    /// <summary>Prepares a process of the cluster <c>east</c> that runs another release; nothing runs yet.</summary>
+    internal NodeProcess NewOfProgram(string program, string role) => Add(New(["dotnet", program], role, "east", []));
+
     /// <summary>Prepares a restore from the vault, with a data folder of its own; the caller disposes it.</summary>
     /// <param name="command">What runs it; the node's program if <see langword="null"/>.</param>
     /// <param name="settings">Settings above those of the cluster.</param>

@@ -1,0 +1,37 @@
+using System.Globalization;
+using OrleansPim.ClusterTests.Nodes;
+
+namespace OrleansPim.ClusterTests.Clusters;
+
+/// <summary>Goal: a silo that joins gets its share. Method: all calls arrive at the first silo, as those of a gateway that was connected before.</summary>
+[Trait("Category", "Slow")]
+public sealed class PlacementTests
+{
+    [Fact]
+    public async Task Silo_that_joins_gets_its_share_although_no_call_arrives_there()
+    {
+        await using var cluster = new ClusterProcesses();
+        await cluster.InitializeRegionsAsync();
+        var (first, second) = (cluster.NewSilo(), cluster.NewSilo());
+        await first.StartAsync();
+        var added = 0;
+        await AddAsync(40);
+        await second.StartAsync();
+
+        await Eventually.HoldsAsync("the second silo has a third of the subscribers", async () =>
+        {
+            await AddAsync(2);
+            return await CountSubscribersAsync(second) >= added / 3;
+        }, cluster.ToString);
+
+        async Task AddAsync(int count)
+        {
+            for (var end = added + count; added < end; added++)
+                await first.Administration.AddSubscriberAsync($"placed-{added}", "phone", TestContext.Current.CancellationToken);
+        }
+    }
+
+    private static async Task<int> CountSubscribersAsync(NodeProcess silo) => (await silo.ReadAsync("metrics")).Split('\n')
+        .Where(line => line.StartsWith("orleans_catalog_activations{grain_type=\"subscriber\"}", StringComparison.Ordinal))
+        .Sum(line => int.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+}
