@@ -13,6 +13,9 @@ public sealed class ContentFormatException(string message, ContentRule rule = Co
     /// <summary>The text that is malformed, for its owner only; <see langword="null"/> if it is no single one.</summary>
     public string? Line { get; init; }
 
+    /// <summary>Whether the body is well formed, and only beyond a limit.</summary>
+    internal bool IsTooLarge { get; init; }
+
     /// <summary>What is wrong and where, as its owner is told: with the text itself.</summary>
     public string Explanation => string.IsNullOrWhiteSpace(Line) ? Message
         : $"{Message} It says \"{(Line.Length <= MaximumShownLength ? Line.Trim() : $"{Line[..MaximumShownLength].Trim()}…")}\".";

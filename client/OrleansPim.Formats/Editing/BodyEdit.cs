@@ -5,19 +5,32 @@ using OrleansPim.Formats.Fields;
 namespace OrleansPim.Formats.Editing;
 
 /// <summary>Replaces, adds and removes single lines of a body. Every other byte stays, and new lines end as their neighbours do.</summary>
-/// <remarks>Not thread-safe.</remarks>
+/// <remarks>
+/// An edit of a series repeats its text in every exception. So the edit counts what it writes, and every method throws <see cref="ItemTooLargeException"/>
+/// as soon as that passes a limit. Not thread-safe.
+/// </remarks>
 /// <param name="body">What all lines that are named here were read from.</param>
-internal sealed class BodyEdit(ReadOnlyMemory<byte> body)
+/// <param name="maximumBytes">How many bytes the edit may write; by default <see cref="MaximumBytes"/>, or the length of a longer body.</param>
+internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = null)
 {
+    /// <summary>The default limit of an item: 10 MiB.</summary>
+    public const int MaximumBytes = 10 * 1024 * 1024;
+
+    private readonly int _maximumBytes = maximumBytes ?? Math.Max(MaximumBytes, body.Length);
     private readonly Dictionary<int, (int End, byte[] Bytes)> _replaced = [];
     private readonly List<(int Start, byte[] Bytes)> _added = [];
 
+    // A text that goes into many components is encoded once, and the place for many lines of one name is searched once.
+    private readonly Dictionary<(string Header, string Text, bool IsCrLf), byte[]> _texts = [];
+    private readonly Dictionary<(int Component, string Name), int> _places = [];
+    private long _written;
+
     /// <summary>Gives a line another value, which is escaped already, and perhaps another header.</summary>
     public void Replace(ContentLine line, string value, LineHeader? header = null) =>
-        _replaced[StartOf(line)] = (EndOf(line), Fold($"{(header ?? LineHeader.Of(line)).Without("ENCODING", "CHARSET")}:{value}", line));
+        Replace(line, Fold($"{(header ?? LineHeader.Of(line)).Without("ENCODING", "CHARSET")}:{value}", line));
 
     /// <summary>Gives a line another header, and leaves its value as it is written.</summary>
-    public void Replace(ContentLine line, LineHeader header) => _replaced[StartOf(line)] = (EndOf(line), Fold($"{header}:{line.Value}", line));
+    public void Replace(ContentLine line, LineHeader header) => Replace(line, Fold($"{header}:{line.Value}", line));
 
     public void Remove(ContentLine line) => _replaced[StartOf(line)] = (EndOf(line), []);
 
@@ -25,18 +38,17 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body)
     public void Remove(Component component) => _replaced[StartOf(component.Begin)] = (EndOf(component.End!), []);
 
     /// <summary>Adds a property behind the last one of its name, or else behind all: those of a component come before the components in it.</summary>
-    public void Add(Component component, string line)
-    {
-        var name = line[..line.AsSpan().IndexOfAny(';', ':')];
-        var last = component.Lines.FindLast(other => other.Name == name);
-        _added.Add((last is not null ? EndOf(last) : StartOf(component.Components.FirstOrDefault()?.Begin ?? component.End!), Fold(line, component.Begin)));
-    }
+    public void Add(Component component, string line) => Insert(PlaceOf(component, line[..line.AsSpan().IndexOfAny(';', ':')]), Fold(line, component.Begin));
 
     /// <summary>Adds whole components before a line.</summary>
-    public void AddBefore(ContentLine next, Component neighbour, IEnumerable<string> lines) => AddBefore(next, [.. lines.SelectMany(line => Fold(line, neighbour.Begin))]);
+    public void AddBefore(ContentLine next, Component neighbour, IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+            AddBefore(next, Fold(line, neighbour.Begin));
+    }
 
     /// <summary>Adds lines as they were written.</summary>
-    public void AddBefore(ContentLine next, byte[] source) => _added.Add((StartOf(next), source));
+    public void AddBefore(ContentLine next, byte[] source) => Insert(StartOf(next), source);
 
     /// <summary>Makes the first property of a name say a text: adds it if there is none, and removes it for an empty text.</summary>
     public void Set(Component component, string name, string text)
@@ -45,11 +57,11 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body)
         if (LineText.Of(line) == text)
             return;
         if (line is null)
-            Add(component, $"{name}:{LineText.Escape(text)}");
+            Insert(PlaceOf(component, name), Encode(name, text, component.Begin));
         else if (text.Length == 0)
             Remove(line);
         else
-            Replace(line, LineText.Escape(text), LineHeader.Of(line).Without("ALTREP"));
+            Replace(line, Encode($"{LineHeader.Of(line).Without("ALTREP", "ENCODING", "CHARSET")}", text, line));
     }
 
     /// <summary>The body with all that was changed.</summary>
@@ -60,7 +72,7 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body)
 
     private byte[] Write(int position, int end)
     {
-        var output = new ArrayBufferWriter<byte>(end - position + 1);
+        var output = new ArrayBufferWriter<byte>(end - position + (int)_written + 1);
         var changes = _added.Select(added => (added.Start, End: added.Start, added.Bytes)).Concat(_replaced.Select(pair => (Start: pair.Key, pair.Value.End, pair.Value.Bytes)));
 
         // The order is stable: what is added at one place stays in its order, and before the line that is replaced there.
@@ -72,7 +84,39 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body)
         }
 
         output.Write(body.Span[position..end]);
+        ItemTooLargeException.ThrowIfTooManyLines(output.WrittenSpan);
         return output.WrittenSpan.ToArray();
+    }
+
+    private void Replace(ContentLine line, byte[] bytes) => _replaced[StartOf(line)] = (EndOf(line), Count(bytes));
+
+    private void Insert(int position, byte[] bytes)
+    {
+        if (_added.Count == ContentLineReader.MaximumLines)
+            throw new ItemTooLargeException(ContentLineReader.MaximumLines, countsLines: true);
+        _added.Add((position, Count(bytes)));
+    }
+
+    private byte[] Count(byte[] bytes) => (_written += bytes.Length) <= _maximumBytes ? bytes : throw new ItemTooLargeException(_maximumBytes);
+
+    private int PlaceOf(Component component, string name)
+    {
+        var key = (StartOf(component.Begin), name);
+        if (!_places.TryGetValue(key, out var place))
+        {
+            var last = component.Lines.FindLast(other => other.Name == name);
+            _places[key] = place = last is not null ? EndOf(last) : StartOf(component.Components.FirstOrDefault()?.Begin ?? component.End!);
+        }
+
+        return place;
+    }
+
+    private byte[] Encode(string header, string text, ContentLine neighbour)
+    {
+        var key = (header, text, neighbour.Source.Span.EndsWith("\r\n"u8));
+        if (!_texts.TryGetValue(key, out var bytes))
+            _texts[key] = bytes = Fold($"{header}:{LineText.Escape(text)}", neighbour);
+        return bytes;
     }
 
     private int StartOf(ContentLine line) => body.Span.Overlaps(line.Source.Span, out var start) ? start : throw new ArgumentException("It is of another body.", nameof(line));

@@ -92,7 +92,8 @@ internal sealed class ContactEdit
 
     private void SetValues(string name, IReadOnlyList<ContactValue> shown, IReadOnlyList<ContactValue> wanted)
     {
-        var lines = ContactFields.Lines(_card, name).Select(line => (Line: line, Value: ContactValue.Of(line, _card))).ToList();
+        var labels = new GroupLabels(_card);
+        var lines = ContactFields.Lines(_card, name).Select(line => (Line: line, Value: ContactValue.Of(line, labels))).ToList();
         var there = lines.Select(one => one.Value.Text).ToHashSet(StringComparer.Ordinal);
         foreach (var (index, next) in wanted.Index())
         {
@@ -114,7 +115,7 @@ internal sealed class ContactEdit
         else if (next.Text == old.Text)
             _edit.Replace(line, HeaderOf(line, old.Kind, next.Kind));
         else
-            _edit.Replace(line, ContactValue.IsLink(line) ? $"tel:{string.Join('-', next.Text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries))}" : LineText.Escape(next.Text), HeaderOf(line, old.Kind, next.Kind));
+            _edit.Replace(line, ContactValue.ValueFor(line, next.Text), HeaderOf(line, old.Kind, next.Kind));
     }
 
     private void SetAddresses(IReadOnlyList<PostalAddress> shown, IReadOnlyList<PostalAddress> wanted)

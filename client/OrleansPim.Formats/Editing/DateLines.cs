@@ -51,8 +51,9 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
 
         // A zone that a phone has named without defining it is left so.
         var root = series.Calendar.Root;
-        var isKnown = root.Components.Exists(inner => LineText.Of(inner.Find("TZID")) == zone || inner.Lines.Exists(line => line.Parameter("TZID") == zone));
-        if (!isKnown && _zones.Add(zone) && ZoneDefinition.Write(zone, date.Local.Year) is { } definition)
+        var isKnown = !_zones.Add(zone)
+            || root.Components.Exists(inner => LineText.Of(inner.Find("TZID")) == zone || inner.Lines.Exists(line => line.Parameter("TZID") == zone));
+        if (!isKnown && ZoneDefinition.Write(zone, date.Local.Year) is { } definition)
             edit.AddBefore(root.Components[0].Begin, root, definition);
         return header.With($"TZID={LineHeader.Quote(zone)}");
     }

@@ -13,11 +13,14 @@ internal sealed class EventEdit
     private readonly DateLines _dates;
     private readonly EventFields _shown;
     private readonly EventFields _wanted;
+    private readonly HashSet<string> _removedGuests;
+    private readonly List<string> _addedGuests;
 
     private EventEdit(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted)
     {
         (_series, _edit, _shown, _wanted) = (new EventSeries(body, floating), new BodyEdit(body), shown, wanted);
         _dates = new DateLines(_series, _edit);
+        (_removedGuests, _addedGuests) = ([.. shown.Guests.Except(wanted.Guests)], [.. wanted.Guests.Except(shown.Guests)]);
     }
 
     private bool IsMoved => _wanted.Start != _shown.Start;
@@ -72,8 +75,9 @@ internal sealed class EventEdit
         else if (!edit.TrySetSeries(instance))
             return null;
         edit.SetTexts(main, null);
+        var common = EventFields.Of(main);
         foreach (var other in series.Overrides)
-            edit.SetTexts(other, series.NameOf(other) == instance ? null : EventFields.Of(main));
+            edit.SetTexts(other, series.NameOf(other) == instance ? null : common);
         return edit._edit.ToArray();
     }
 
@@ -90,9 +94,9 @@ internal sealed class EventEdit
             SetWithCopy(component, "DESCRIPTION", _wanted.Note, "X-ALT-DESC");
         if (IsToSet(fields => fields.Reminder))
             SetReminder(component);
-        foreach (var line in component.Lines.Where(line => line.Name == "ATTENDEE" && _shown.Guests.Except(_wanted.Guests).Contains(EventFields.GuestOf(line))))
+        foreach (var line in component.Lines.Where(line => line.Name == "ATTENDEE" && _removedGuests.Contains(EventFields.GuestOf(line))))
             _edit.Remove(line);
-        foreach (var guest in _wanted.Guests.Except(_shown.Guests).Except(now.Guests))
+        foreach (var guest in _addedGuests.Except(now.Guests))
             _edit.Add(component, $"ATTENDEE:mailto:{guest}");
 
         bool IsToSet<T>(Func<EventFields, T> field) =>

@@ -22,7 +22,8 @@ internal static class BirthdayEvents
         try
         {
             var root = ComponentReader.Read(card);
-            var dates = root.Lines.Select(line => Find(root, line)).OfType<Date>().DistinctBy(date => date.Key).Take(ContactFields.MaximumValues).ToList();
+            var labels = new GroupLabels(root);
+            var dates = root.Lines.Select(line => Find(labels, line)).OfType<Date>().DistinctBy(date => date.Key).Take(ContactFields.MaximumValues).ToList();
             var name = dates.Count > 0 ? Shorten(ContactFields.Of(root).Name) : string.Empty;
             return [.. dates.Select(date => Write(MadeEvent.UidOf($"{identity}\n{date.Key}"), name, date, reminderDays))];
         }
@@ -32,7 +33,7 @@ internal static class BirthdayEvents
         }
     }
 
-    private static Date? Find(Component card, ContentLine line)
+    private static Date? Find(GroupLabels labels, ContentLine line)
     {
         if (line.Name is not ("BDAY" or "ANNIVERSARY" or "X-ANNIVERSARY" or "X-EVOLUTION-ANNIVERSARY" or "X-ABDATE") || Birthday.Find(line) is not { } day)
             return null;
@@ -42,7 +43,7 @@ internal static class BirthdayEvents
             day = day with { Year = null };
         if (line.Name != "X-ABDATE")
             return new Date(line.Name == "BDAY" ? Born : Married, string.Empty, day);
-        var label = LineText.Of(card.Lines.Find(other => other.Name == "X-ABLABEL" && other.Group.Equals(line.Group, StringComparison.OrdinalIgnoreCase)));
+        var label = labels.Of(line);
         return label == "_$!<Anniversary>!$_" ? new Date(Married, string.Empty, day)
             : new Date(Other, label.StartsWith("_$!<", StringComparison.Ordinal) ? string.Empty : Shorten(label), day);
     }

@@ -14,8 +14,8 @@ namespace OrleansPim.Formats.Feeds;
 /// <param name="since">Events that ended before are left out; UTC.</param>
 internal sealed class PublishedCalendar(bool showsDetails, byte[] key, DateTime since)
 {
-    private static readonly FrozenSet<string> Details = FrozenSet.Create(
-        StringComparer.Ordinal, "SUMMARY", "DESCRIPTION", "LOCATION", "GEO", "URL", "CATEGORIES", "COLOR", "PRIORITY", "CREATED", "LAST-MODIFIED");
+    // Exactly what docs/feeds.md lists. A URL, for example, may be the key to a meeting.
+    private static readonly FrozenSet<string> Details = FrozenSet.Create(StringComparer.Ordinal, "SUMMARY", "DESCRIPTION", "LOCATION", "CATEGORIES");
 
     private readonly HashSet<string> _zones = new(StringComparer.Ordinal);
     private readonly StepBudget _budget = new(StepBudget.ForRequest);

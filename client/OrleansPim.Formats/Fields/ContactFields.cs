@@ -55,11 +55,19 @@ internal sealed record ContactFields
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public static ContactFields Read(ReadOnlyMemory<byte> body) => Of(ComponentReader.Read(body));
 
+    public static ContactFields Of(VCard card)
+    {
+        var root = new Component(VCard.ComponentName, card.Lines[0]);
+        root.Lines.AddRange(card.Lines);
+        return Of(root);
+    }
+
     public static ContactFields Of(Component card)
     {
         var (whole, parts, company) = (LineText.Of(card.Find("FN")), LineText.PartsOf(card.Find("N")), LineText.At(LineText.PartsOf(card.Find("ORG")), 0));
         var (family, given) = (LineText.At(parts, 0), LineText.At(parts, 1));
         var (note, birthday) = (card.Find("NOTE"), Fields.Birthday.Find(card.Find("BDAY")));
+        var labels = new GroupLabels(card);
         var fields = new ContactFields
         {
             Given = given.Length + family.Length == 0 && whole != company ? whole : given,
@@ -68,8 +76,8 @@ internal sealed record ContactFields
             Job = LineText.Of(card.Find("TITLE")),
             Nickname = LineText.Of(card.Find("NICKNAME")),
             Note = LineText.Of(note),
-            Phones = [.. Lines(card, "TEL").Select(line => ContactValue.Of(line, card))],
-            Mails = [.. Lines(card, "EMAIL").Select(line => ContactValue.Of(line, card))],
+            Phones = [.. Lines(card, "TEL").Select(line => ContactValue.Of(line, labels))],
+            Mails = [.. Lines(card, "EMAIL").Select(line => ContactValue.Of(line, labels))],
             Addresses = [.. Lines(card, "ADR").Select(PostalAddress.Of)],
             Links = [.. Lines(card, "URL").Select(LineText.Of)],
             Birthday = birthday,

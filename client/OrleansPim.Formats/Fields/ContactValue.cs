@@ -18,8 +18,14 @@ internal sealed record ContactValue(ContactValueKind Kind, string Text)
     /// <summary>What its owner has called it instead of a kind; empty if nothing.</summary>
     public string Label { get; init; } = string.Empty;
 
-    public static ContactValue Of(ContentLine line, Component card) =>
-        new(KindOf(line), IsLink(line) ? line.Value.Trim()[Scheme.Length..] : LineText.Of(line)) { Label = LabelOf(line, card) };
+    public static ContactValue Of(ContentLine line, GroupLabels labels) => new(KindOf(line), TextOf(line)) { Label = LabelOf(line, labels) };
+
+    /// <summary>The number or address as people read it.</summary>
+    public static string TextOf(ContentLine line) => IsLink(line) ? line.Value.Trim()[Scheme.Length..] : LineText.Of(line);
+
+    /// <summary>A text as the value of an existing line, in the form which that line uses.</summary>
+    public static string ValueFor(ContentLine line, string text) =>
+        IsLink(line) ? $"{Scheme}{string.Join('-', text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries))}" : LineText.Escape(text);
 
     /// <summary>Whether a number is written as version 4.0 prefers it.</summary>
     public static bool IsLink(ContentLine line) => line.Value.AsSpan().TrimStart().StartsWith(Scheme, StringComparison.OrdinalIgnoreCase);
@@ -35,9 +41,8 @@ internal sealed record ContactValue(ContactValueKind Kind, string Text)
     }
 
     // Apple's programs write their own words as _$!<Other>!$_.
-    private static string LabelOf(ContentLine line, Component card) =>
-        line.Group.Length > 0 && LineText.Of(card.Lines.Find(other => other.Group == line.Group && other.Name == "X-ABLABEL")) is var label
-            && !label.StartsWith("_$!<", StringComparison.Ordinal) ? label : string.Empty;
+    private static string LabelOf(ContentLine line, GroupLabels labels) =>
+        line.Group.Length > 0 && labels.Of(line) is var label && !label.StartsWith("_$!<", StringComparison.Ordinal) ? label : string.Empty;
 }
 
 /// <summary>Where a contact lives or works.</summary>

@@ -7,6 +7,7 @@ namespace OrleansPim.Formats.Fields;
 internal sealed class EventSeries
 {
     private readonly CalendarTimeline _timeline;
+    private (string Text, RecurrenceRule? Rule)? _rule;
 
     /// <param name="body">The calendar object.</param>
     /// <param name="floating">The reader's clock, for days and for times without a zone.</param>
@@ -84,8 +85,7 @@ internal sealed class EventSeries
     /// <summary>The fields of an instance, with the repetition of its series.</summary>
     public EventFields FieldsOf(Occurrence instance)
     {
-        var text = Main.Find("RRULE")?.Value.Trim() ?? string.Empty;
-        var rule = RecurrenceRule.TryParse(text, out var read) ? read : null;
+        var (text, rule) = _rule ??= ReadRule();
         return EventFields.Of(instance.Component) with
         {
             Start = instance.Start,
@@ -94,6 +94,12 @@ internal sealed class EventSeries
             Repetition = rule is null ? IsSeries ? Repetition.Other : Repetition.Never : RepetitionOf(rule),
             Until = rule?.Until is { } until ? LastDayOf(until) : null,
         };
+    }
+
+    private (string Text, RecurrenceRule? Rule) ReadRule()
+    {
+        var text = Main.Find("RRULE")?.Value.Trim() ?? string.Empty;
+        return (text, RecurrenceRule.TryParse(text, out var rule) ? rule : null);
     }
 
     private DateOnly LastDayOf(ICalendarDate until)

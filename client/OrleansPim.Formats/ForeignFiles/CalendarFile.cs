@@ -12,6 +12,9 @@ internal static class CalendarFile
     /// <summary>The most bytes that one file is turned into: every event takes its time zones along.</summary>
     public const int MaximumWritten = 512 * 1024 * 1024;
 
+    /// <summary>The most bytes of time zones that each event takes along, on average: 32 KiB. Real ones, with their whole history, have a few.</summary>
+    public const int MaximumCopied = 32 * 1024;
+
     private static readonly string[] Ends = ["END:VCALENDAR", "END:VEVENT", "END:VTODO", "END:VJOURNAL", "END:VTIMEZONE"];
 
     /// <summary>Reads a file, which may hold several calendars.</summary>
@@ -21,11 +24,15 @@ internal static class CalendarFile
     /// <exception cref="ContentFormatException">The file is no calendar, or an end is missing: after all that is whole.</exception>
     public static IEnumerable<byte[]> Split(ReadOnlyMemory<byte> file, Action<string>? remark = null)
     {
-        var written = 0L;
+        var (written, allowed) = (0L, 2L * file.Length);
         foreach (var body in Read(file, remark).SelectMany(calendar => calendar.Write()))
         {
-            written += body.Length;
-            yield return written <= MaximumWritten ? body : throw new ContentFormatException("The time zones of the calendar are too long.");
+            (written, allowed) = (written + body.Length, Math.Min(allowed + MaximumCopied, MaximumWritten));
+            yield return written <= allowed ? body : throw new ContentFormatException(
+                $"The time zones of the calendar are too long: each event gets a copy, of at most {MaximumCopied} bytes, and {MaximumWritten} bytes in all.")
+            {
+                IsTooLarge = true,
+            };
         }
     }
 

@@ -1,11 +1,13 @@
 using System.Buffers;
-using System.Text;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
+using OrleansPim.Gateway.Rfc3253Reports;
+using OrleansPim.Gateway.Rfc6352CardDav;
 
 namespace OrleansPim.Gateway.Archives;
 
-/// <summary>Adds to a contact what another description of the same person says besides. Nothing that it says is changed or taken away.</summary>
+/// <summary>Adds to a contact what another description of the same person says besides.</summary>
+/// <remarks>Nothing that it says is taken away, and the only value that changes is a phone number of which the other has a fuller form.</remarks>
 internal static class ContactMerge
 {
     private const string Group = "merged";
@@ -19,27 +21,46 @@ internal static class ContactMerge
     /// <summary>Of these a person has one, and the one that is there stays.</summary>
     public static IReadOnlyList<string> Single { get; } = ["BDAY", "PHOTO", "LOGO", "ANNIVERSARY", "GENDER", "ORG", "TITLE", "ROLE", "GEO", "TZ", "KEY", "SOUND"];
 
-    /// <summary>Whether two descriptions may be of one person: father and son share a name and a number, and no birthday.</summary>
-    public static bool IsPossible(VCard there, VCard other) => DayOf(there) is not { } day || DayOf(other) is not { } otherDay || day == otherDay;
-
     /// <summary>The contact with everything that it lacked.</summary>
     /// <param name="body">The contact.</param>
     /// <param name="there">The same, as read from these very bytes.</param>
-    /// <param name="other">The other description, in the same version.</param>
+    /// <param name="otherBody">The other description, in either version.</param>
+    /// <param name="maximumLength">The longest result, in bytes.</param>
     /// <returns><see langword="null"/> if it lacked nothing.</returns>
-    public static byte[]? Add(ReadOnlyMemory<byte> body, VCard there, VCard other)
+    /// <exception cref="ItemTooLargeException">The result has too many bytes or lines.</exception>
+    public static byte[]? Add(ReadOnlyMemory<byte> body, VCard there, ReadOnlyMemory<byte> otherBody, int maximumLength)
     {
+        IBodySelection version = there.Version == "4.0" ? NewerVCard.Instance : OlderVCard.Instance;
+        var converted = version.Apply(otherBody)!.Value;
+        ItemTooLargeException.ThrowIfTooManyLines(converted.Span);
+        var (other, numbers) = (VCard.Read(converted), new MergedNumbers());
+        var lacking = FindLacking(there, other, numbers);
+        var filled = lacking.Select(line => line.Name).ToHashSet(StringComparer.Ordinal);
+        var edit = new BodyEdit(body);
+        foreach (var line in there.Lines)
+        {
+            if (IsBlank(line) && filled.Contains(line.Name))
+                edit.Remove(line);
+            else if (numbers.FindFuller(line) is { } fuller)
+                edit.Replace(line, ContactValue.ValueFor(line, ContactValue.TextOf(fuller)));
+        }
+
+        var merged = Append(edit.ToArray(), lacking.ConvertAll(line => numbers.FindFuller(line) ?? line), there, other);
+        ItemTooLargeException.ThrowIfTooManyLines(merged);
+        return body.Span.SequenceEqual(merged) ? null : merged.Length <= maximumLength ? merged : throw new ItemTooLargeException(maximumLength);
+    }
+
+    private static List<ContentLine> FindLacking(VCard there, VCard other, MergedNumbers numbers)
+    {
+        foreach (var line in there.Lines.Where(line => line.Name == "TEL"))
+            numbers.Add(line, isOwn: true);
         var known = there.Lines.Select(KeyOf).ToHashSet(StringComparer.Ordinal);
         var names = there.Lines.Where(ContactFields.SaysSomething).Select(line => line.Name).ToHashSet(StringComparer.Ordinal);
-        var lacking = other.Lines.Where(line => !OfCard.Contains(line.Name) && !IsBlank(line) && !(Single.Contains(line.Name) && names.Contains(line.Name)))
-            .Where(line => known.Add(KeyOf(line))).ToList();
-        if (lacking.Count == 0)
-            return null;
-        var edit = new BodyEdit(body);
-        var filled = lacking.Select(line => line.Name).ToHashSet(StringComparer.Ordinal);
-        foreach (var line in there.Lines.Where(line => IsBlank(line) && filled.Contains(line.Name)))
-            edit.Remove(line);
-        return Append(edit.ToArray(), lacking, there, other);
+        return
+        [
+            .. other.Lines.Where(line => !OfCard.Contains(line.Name) && !IsBlank(line) && !(Single.Contains(line.Name) && names.Contains(line.Name)))
+                .Where(line => line.Name == "TEL" ? numbers.Add(line, isOwn: false) : known.Add(KeyOf(line))),
+        ];
     }
 
     /// <summary>Whether a line says nothing where programs show only the first of its name, and so would hide one that does.</summary>
@@ -56,34 +77,22 @@ internal static class ContactMerge
 
         // The groups of an earlier merge keep their labels.
         var groups = there.Lines.Max(line => line.Group.StartsWith(Group, StringComparison.OrdinalIgnoreCase) && ushort.TryParse(line.Group[Group.Length..], out var number) ? number : 0);
-        foreach (var line in lines)
-            Write(output, line, line.Group.Length == 0 ? [] : [.. labels[line.Group].Take(2)], ref groups);
+        foreach (var together in lines.GroupBy(line => line.Group.Length > 0 && labels.Contains(line.Group) ? line.Group : string.Empty))
+        {
+            // The lines of a group stay one group, so its label is written once.
+            var group = together.Key.Length == 0 ? string.Empty : $"{Group}{++groups}.";
+            foreach (var line in together)
+                ContentLineWriter.WriteFolded(output, $"{group}{line.Name}{ParametersOf(line)}:", line.Bytes.Span);
+            foreach (var label in group.Length == 0 ? [] : labels[together.Key].Take(2))
+                ContentLineWriter.WriteFolded(output, $"{group}{(label.Name == "X-ABADR" ? "X-ABADR" : "X-ABLabel")}:", label.Bytes.Span);
+        }
+
         output.Write(body[end..]);
         return output.WrittenSpan.ToArray();
     }
 
-    private static void Write(ArrayBufferWriter<byte> output, ContentLine line, List<ContentLine> labels, ref int groups)
-    {
-        var parameters = string.Concat(line.Parameters.Where(parameter => !OfOther.Contains(parameter.Name))
-            .Select(parameter => parameter.Values.Count == 0 ? $";{parameter.Name}" : $";{parameter.Name}={string.Join(',', parameter.Values.Select(LineHeader.Quote))}"));
-        var group = labels.Count == 0 ? string.Empty : $"{Group}{++groups}.";
-        ContentLineWriter.WriteFolded(output, $"{group}{line.Name}{parameters}:", line.Bytes.Span);
-        foreach (var label in labels)
-            ContentLineWriter.WriteFolded(output, $"{group}{(label.Name == "X-ABADR" ? "X-ABADR" : "X-ABLabel")}:{label.Value}");
-    }
+    private static string ParametersOf(ContentLine line) => string.Concat(line.Parameters.Where(parameter => !OfOther.Contains(parameter.Name)).Select(
+        parameter => parameter.Values.Count == 0 ? $";{parameter.Name}" : $";{parameter.Name}={string.Join(',', parameter.Values.Select(LineHeader.Quote))}"));
 
-    private static string KeyOf(ContentLine line) => $"{line.Name}:{ContactKeys.ValueOf(line) ?? line.Text.Trim(' ', ';')}";
-
-    private static string? DayOf(VCard card)
-    {
-        var digits = new StringBuilder();
-        foreach (var character in card.Lines.FirstOrDefault(line => line.Name == "BDAY" && !IsBlank(line))?.Value.Split('T')[0] ?? string.Empty)
-        {
-            if (char.IsAsciiDigit(character))
-                digits.Append(character);
-        }
-
-        const int MonthAndDay = 4;
-        return digits.Length < MonthAndDay ? null : digits.ToString(digits.Length - MonthAndDay, MonthAndDay);
-    }
+    private static string KeyOf(ContentLine line) => $"{line.Name}:{(line.Name == "EMAIL" ? line.Text.Trim().ToUpperInvariant() : line.Text.Trim(' ', ';'))}";
 }

@@ -1,11 +1,11 @@
 using System.Text;
 using OrleansPim.Formats.ContactTables;
+using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Dispatch;
 using OrleansPim.Gateway.JsonApi;
 using OrleansPim.Gateway.Resources;
-using OrleansPim.Gateway.Rfc3253Reports;
-using OrleansPim.Gateway.Rfc6352CardDav;
 
 namespace OrleansPim.Gateway.Archives;
 
@@ -34,7 +34,7 @@ internal sealed class ForeignImport(
     private int _compared;
     private int _newer;
     private readonly List<(string Path, CollectionId Target, ForeignObject Read)> _waiting = [];
-    private readonly HashSet<(CollectionId, ItemName)> _merged = [];
+    private readonly RereadBudget _rereads = new();
 
     /// <summary>What a file of that name may hold; <see langword="null"/> if none of this is for it.</summary>
     public static CollectionKind? KindOf(string path) => Path.GetExtension(path).ToUpperInvariant() switch
@@ -215,9 +215,10 @@ internal sealed class ForeignImport(
                     card = VCard.Read(body = _references.Follow(body));
                 }
 
-                if (_uids.IsOfAnother(target, card))
+                var key = ContactKey.Of(ContactFields.Of(card), (DifferentPeople.MarkOf(card.Uid), string.Empty));
+                if (_uids.IsOfAnother(target, card, key))
                     card = VCard.Read(body = ForeignUid.Put(ComponentReader.Read(body), ForeignUid.Of(body)));
-                if (batch.Compares && choices.Merges && !await _known.IsEmptyAsync(target).ConfigureAwait(false) && await TryMergeAsync(path, target, body, card).ConfigureAwait(false))
+                if (batch.Compares && choices.Merges && await TryMergeAsync(path, target, body, card, key).ConfigureAwait(false))
                     return;
             }
 
@@ -244,8 +245,10 @@ internal sealed class ForeignImport(
             return false;
         if (method is not null && batch.Holds(put.Collection, put.Name))
             await batch.FlushAsync().ConfigureAwait(false);
-        if (await _events.FindAsync(put.Collection, put.Uid!).ConfigureAwait(false) is not { } there
-            || await ItemBody.TryReadAsync(call.Subscriber, there, call.Cancellation).ConfigureAwait(false) is not { } body)
+        var there = await _events.FindAsync(put.Collection, put.Uid!).ConfigureAwait(false);
+        if (there is not null && !_rereads.TryRead(there.Info, put.Body!.Length))
+            return method is null ? false : throw DavException.BadRequest("The file has too many messages about this long event. Import the rest separately.");
+        if (there is null || await ItemBody.TryReadAsync(call.Subscriber, there, call.Cancellation).ConfigureAwait(false) is not { } body)
         {
             _events.Add(put);
             return EventMessage.IsAnswer(method) ? throw DavException.BadRequest("This is an answer to an invitation, and its event is not here.") : false;
@@ -267,30 +270,39 @@ internal sealed class ForeignImport(
 
     /// <summary>Puts a contact together with the same person who is there under another UID.</summary>
     /// <returns><see langword="false"/> if there is nobody.</returns>
-    private async ValueTask<bool> TryMergeAsync(string path, CollectionId book, byte[] source, VCard card)
+    private async ValueTask<bool> TryMergeAsync(string path, CollectionId book, byte[] source, VCard card, ContactKey key)
     {
-        if (await _known.FindAsync(book, card.Uid, card.Lines).ConfigureAwait(false) is not { } name)
+        if (await _known.FindAsync(book, card.Uid, key).ConfigureAwait(false) is not { } name)
             return false;
-        if (!_merged.Add((book, name)))
+        if (_rereads.WasRead(book, name))
             await batch.FlushAsync().ConfigureAwait(false);
         if (await call.Subscriber.GetItemAsync(book, name, call.Cancellation).ConfigureAwait(false) is not { } there
+            || !_rereads.TryRead(there.Info, source.Length)
             || await ItemBody.TryReadAsync(call.Subscriber, there, call.Cancellation).ConfigureAwait(false) is not { } body)
         {
             return false;
         }
 
-        if (TryRead(body) is not { } own || !ContactMerge.IsPossible(own, card))
+        if (TryRead(body) is not { } own || !Duplicates.AreSame(ContactKey.Of(ContactFields.Of(own), DifferentPeople.Of(there.Info)), key))
             return false;
+        byte[]? merged;
+        try
+        {
+            merged = ContactMerge.Add(body, own, source, options.MaximumItemLength);
+        }
+        catch (ItemTooLargeException)
+        {
+            // Both are kept, as two contacts.
+            return false;
+        }
+
         _references.Add(card.Uid, own.Uid);
-        IBodySelection form = own.Version == "4.0" ? NewerVCard.Instance : OlderVCard.Instance;
-        if (ContactMerge.Add(body, own, VCard.Read(form.Apply(source)!.Value)) is not { } merged)
+        if (merged is null)
         {
             Keep(VCard.ComponentName, source);
             return true;
         }
 
-        if (merged.Length > options.MaximumItemLength)
-            return false;
         var put = new PutItem
         {
             Collection = book,

@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
+using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Resources;
 
 namespace OrleansPim.Gateway.Archives;
@@ -14,17 +15,14 @@ internal sealed class KnownContacts(JsonApi.JsonCall call)
     private readonly Dictionary<CollectionId, Book> _books = [];
     private long _read;
 
-    /// <summary>Whether there was nobody before the import: then no contact has to be taken apart for this.</summary>
-    public async ValueTask<bool> IsEmptyAsync(CollectionId book) => (await OpenAsync(book).ConfigureAwait(false)).Names.Count == 0;
-
     /// <summary>Finds the item of the same person.</summary>
     /// <returns><see langword="null"/> if there is none, or if the contact is there by its own UID.</returns>
-    public async ValueTask<ItemName?> FindAsync(CollectionId book, string uid, IReadOnlyList<ContentLine> lines)
+    public async ValueTask<ItemName?> FindAsync(CollectionId book, string uid, ContactKey contact)
     {
         var index = await OpenAsync(book).ConfigureAwait(false);
         if (index.Uids.Contains(uid))
             return null;
-        foreach (var key in ContactKeys.Of(lines))
+        foreach (var key in Duplicates.StrictKeysOf(contact))
         {
             if (index.Names.TryGetValue(HashOf(key), out var name))
                 return name;
@@ -67,7 +65,7 @@ internal sealed class KnownContacts(JsonApi.JsonCall call)
         try
         {
             return await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false) is { } body
-                ? [.. ContactKeys.Of(ComponentReader.Read(body).Lines)]
+                ? Duplicates.StrictKeysOf(ContactKey.Of(ContactFields.Read(body), DifferentPeople.Of(item.Info)))
                 : [];
         }
         catch (ContentFormatException)

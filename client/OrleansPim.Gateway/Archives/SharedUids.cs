@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Text;
+using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Gateway.Archives;
 
@@ -10,9 +11,9 @@ internal sealed class SharedUids
     private readonly Dictionary<UInt128, UInt128> _names = [];
 
     /// <summary>Whether somebody of another name had this UID before.</summary>
-    public bool IsOfAnother(CollectionId book, VCard card)
+    public bool IsOfAnother(CollectionId book, VCard card, ContactKey key)
     {
-        var (uid, name) = (HashOf($"{book.Name}/{card.Uid}"), HashOf(ContactKeys.NameOf(card.Lines)));
+        var (uid, name) = (HashOf($"{book.Name}/{card.Uid}"), HashOf(key.Name));
         return !_names.TryAdd(uid, name) && _names[uid] != name;
     }
 

@@ -19,10 +19,10 @@ internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
     {
         var books = info.Collections.Where(book => book.Id.Kind == CollectionKind.AddressBook && !settings.SkippedBooks.Contains(book.Id.Name)).ToList();
         var state = $"{info.Epoch} {settings.ReminderDays} {string.Join('/', books.Select(book => $"{book.Id.Name}/{book.Sequence}"))}";
-        var known = memory.Find<Known>(info.Id.Value);
+        var known = memory.Find<Known>(info.Id, info.Id.Value);
         if (known?.State == state)
             return known.Calendar;
-        if (memory.Find<Overfull>(info.Id.Value)?.State == state)
+        if (memory.Find<Overfull>(info.Id, info.Id.Value)?.State == state)
             throw TooMany();
 
         var (cards, count) = (new Dictionary<Card, IReadOnlyList<MadeEvent>>(), 0);
@@ -35,13 +35,13 @@ internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
                     ?? BirthdayEvents.Of(await ItemBody.ReadAsync(subscriber, item, cancellationToken).ConfigureAwait(false), card.Identity, card.ReminderDays);
                 if ((count += cards[card].Count) <= MaximumEvents)
                     continue;
-                memory.Keep(info.Id.Value, new Overfull(state), state.Length * sizeof(char));
+                memory.Keep(info.Id, info.Id.Value, new Overfull(state), state.Length * sizeof(char));
                 throw TooMany();
             }
         }
 
         var calendar = MadeCalendar.After(known?.Calendar, cards.Values.SelectMany(events => events), time.GetUtcNow());
-        return memory.Keep(info.Id.Value, new Known(state, calendar, cards), calendar.Bytes + ((long)cards.Count * BytesOfCard)).Calendar;
+        return memory.Keep(info.Id, info.Id.Value, new Known(state, calendar, cards), calendar.Bytes + ((long)cards.Count * BytesOfCard)).Calendar;
     }
 
     private static UnavailableException TooMany() => new($"The contacts have more than {MaximumEvents} dates: leave an address book out of the birthdays.");

@@ -99,7 +99,7 @@ internal sealed class FeedFetcher : IDisposable
     // Unpacking fails with InvalidDataException, or with InvalidOperationException for Brotli.
     private static FeedTrouble? TroubleOf(Exception exception) => exception switch
     {
-        DavException => FeedTrouble.TooLarge,
+        DavException or ContentFormatException { IsTooLarge: true } => FeedTrouble.TooLarge,
         ContentFormatException or InvalidDataException or InvalidOperationException => FeedTrouble.NoCalendar,
         HttpRequestException or IOException or OperationCanceledException or UriFormatException => FeedTrouble.Unreachable,
 
@@ -189,4 +189,7 @@ internal enum FeedTrouble
 
     /// <summary>It is beyond the limits.</summary>
     TooLarge,
+
+    /// <summary>It does not fit into the subscriber's share of the gateway's memory.</summary>
+    NoRoom,
 }

@@ -13,7 +13,8 @@ internal static class FeedsServiceCollectionExtensions
     public static void AddFeeds(this IServiceCollection services)
     {
         services.TryAddSingleton<OutboundGuard>();
-        services.TryAddSingleton<FeedMemory>();
+        services.TryAddSingleton(provider =>
+            new FeedMemory(FeedMemory.CapacityFor(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes), provider.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton<FeedLimit>();
         services.TryAddSingleton<FeedFetcher>();
         services.TryAddSingleton<OutsideCalendars>();

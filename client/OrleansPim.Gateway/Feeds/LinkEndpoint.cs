@@ -108,11 +108,11 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
     // The ledger does not say when something was deleted. So the date is when this gateway first saw the state, and only that very date matches.
     private Version VersionOf(LinkSecret secret, string tag, DateTimeOffset now)
     {
-        var known = memory.Find<Version>(secret.Hash);
+        var known = memory.Find<Version>(secret.Subscriber, secret.Hash);
         if (known?.Tag == tag)
             return known;
         var seconds = Math.Max(now.ToUnixTimeSeconds(), (known?.Date.ToUnixTimeSeconds() ?? 0) + 1);
-        return memory.Keep(secret.Hash, new Version(tag, DateTimeOffset.FromUnixTimeSeconds(seconds)), 0);
+        return memory.Keep(secret.Subscriber, secret.Hash, new Version(tag, DateTimeOffset.FromUnixTimeSeconds(seconds)), 0);
     }
 
     private static bool IsKnown(RequestHeaders headers, Version version) =>

@@ -23,11 +23,11 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     public async Task<FeedState> ReadAsync(SubscriberClient subscriber, Feed feed, TimeSpan patience, CancellationToken cancellationToken)
     {
         var (address, keepsReminders) = (new Uri(feed.Source!), feed.Settings.KeepsReminders);
-        var state = memory.Find<FeedState>(KeyOf(address, keepsReminders)) ?? new FeedState(null, null, DateTimeOffset.UnixEpoch);
+        var state = memory.Find<FeedState>(subscriber.Id, KeyOf(address, keepsReminders)) ?? new FeedState(null, null, DateTimeOffset.UnixEpoch);
         try
         {
             if (IsDue(state, feed, time.GetUtcNow()))
-                state = await FetchAsync(address, keepsReminders).WaitAsync(patience, time, cancellationToken).ConfigureAwait(false);
+                state = await FetchAsync(subscriber.Id, address, keepsReminders).WaitAsync(patience, time, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -43,13 +43,14 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     /// <summary>Reads a feed now, for all gateways.</summary>
     public async Task<FeedState> ReadNowAsync(SubscriberClient subscriber, Feed feed, CancellationToken cancellationToken)
     {
-        var state = await FetchAsync(new Uri(feed.Source!), feed.Settings.KeepsReminders).WaitAsync(cancellationToken).ConfigureAwait(false);
+        var state = await FetchAsync(subscriber.Id, new Uri(feed.Source!), feed.Settings.KeepsReminders)
+            .WaitAsync(cancellationToken).ConfigureAwait(false);
         await TellAsync(subscriber, feed, state.Copy, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         return state;
     }
 
     /// <summary>Reads an address, or joins the reading that is under way.</summary>
-    public Task<FeedState> FetchAsync(Uri address, bool keepsReminders)
+    public Task<FeedState> FetchAsync(SubscriberId user, Uri address, bool keepsReminders)
     {
         var key = KeyOf(address, keepsReminders);
         lock (_running)
@@ -61,8 +62,11 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
             await Task.Yield();
             try
             {
-                var state = await fetcher.FetchAsync(address, keepsReminders, memory.Find<FeedState>(key)?.Copy).ConfigureAwait(false);
-                return memory.Keep(key, state, (2 * key.Length) + (state.Copy?.Calendar.Bytes ?? 0));
+                var former = memory.Find<FeedState>(user, key)?.Copy;
+                var state = await fetcher.FetchAsync(address, keepsReminders, former).ConfigureAwait(false);
+                if (!memory.Fits(BytesOf(key, state)))
+                    state = new FeedState(former, FeedTrouble.NoRoom, state.TriedAt);
+                return memory.Keep(user, key, state, BytesOf(key, state), Dropped);
             }
             finally
             {
@@ -80,6 +84,11 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
             : TimeSpan.FromTicks(Math.Clamp(state.Copy.Interval?.Ticks ?? 0, Usual.Ticks, Longest.Ticks));
         return now - state.TriedAt >= interval * state.Spread || (state.TriedAt < feed.Reading?.At && (state.Copy is null || IsBehind(state, feed)));
     }
+
+    // It counts as a failed attempt, so that calendars which do not fit together are not fetched at each request.
+    private FeedState Dropped() => new(null, FeedTrouble.NoRoom, time.GetUtcNow());
+
+    private static long BytesOf(string key, FeedState state) => (sizeof(char) * key.Length) + (state.Copy?.Calendar.Bytes ?? 0);
 
     private static bool IsBehind(FeedState state, Feed feed) =>
         state.Copy is { } copy && feed.Reading is { } newest && copy.Calendar.Tag != newest.Tag && copy.ReadAt < newest.At;

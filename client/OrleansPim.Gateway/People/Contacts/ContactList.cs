@@ -14,20 +14,11 @@ namespace OrleansPim.Gateway.People.Contacts;
 /// <param name="Key">By what its doubles are found.</param>
 internal sealed record ContactDigest(CollectionId Collection, ItemName Name, string Title, string Detail, string Order, string Words, ContactKey Key) : ItemDigest(Collection, Name)
 {
-    /// <summary>The property of an item that lists the contacts of whom its owner has said that they are other people.</summary>
-    public const string OthersProperty = "{urn:orleanspim}other-people";
-
     private const int MaximumSearched = 2_000;
 
     public bool IsGroup { get; init; }
 
-    /// <summary>Stands for it in <see cref="OthersProperty"/>, wherever it is moved.</summary>
-    public string Mark { get; init; } = string.Empty;
-
-    /// <summary>The value of <see cref="OthersProperty"/>.</summary>
-    public string Others { get; init; } = string.Empty;
-
-    public override int Size => (2 * Overhead) + (sizeof(char) * (Title.Length + Detail.Length + Order.Length + Words.Length + Others.Length));
+    public override int Size => (2 * Overhead) + (sizeof(char) * (Title.Length + Detail.Length + Order.Length + Words.Length + Key.Others.Length));
 
     public string Address => ItemAddress.Of(Collection, Name);
 
@@ -46,15 +37,11 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
             ItemTitle.Shorten(string.Join(" · ", reach.Take(1).Append(contact.Company).Where(text => text.Length > 0 && text != contact.Name))),
             order.Length > 0 && char.IsLetter(order[0]) ? order : $"{char.MaxValue}{order}",
             string.Join(' ', contact.Phones.Select(phone => Digits(ItemTitle.Shorten(phone.Text))).Prepend(Plain(ItemTitle.Cut(searched, MaximumSearched)))),
-            ContactKey.Of(contact))
+            ContactKey.Of(contact, DifferentPeople.Of(item)))
         {
             IsGroup = contact.IsGroup,
-            Mark = MarkOf(item),
-            Others = item.Properties.GetValueOrDefault(OthersProperty, string.Empty),
         };
     }
-
-    public static string MarkOf(ItemInfo item) => Convert.ToHexStringLower(System.IO.Hashing.XxHash3.Hash(System.Text.Encoding.UTF8.GetBytes(item.Uid ?? string.Empty)));
 
     public static string Plain(string text) => string.Join(' ', ColumnWords.Split(text));
 
@@ -78,9 +65,8 @@ internal sealed class ContactList : IDigestList<ContactList>
         All = all;
         _doubles = new(() =>
         [
-            .. ContactDoubles.Find(all.ConvertAll(contact => contact.Key)).Select(pair => (First: all[pair.First], Second: all[pair.Second]))
-                .Where(pair => ShareId.Of(pair.First.Collection) is null && ShareId.Of(pair.Second.Collection) is null)
-                .Where(pair => !pair.First.Others.Contains(pair.Second.Mark, StringComparison.Ordinal) && !pair.Second.Others.Contains(pair.First.Mark, StringComparison.Ordinal)),
+            .. Duplicates.FindSimilar(all.ConvertAll(contact => contact.Key)).Select(pair => (First: all[pair.First], Second: all[pair.Second]))
+                .Where(pair => ShareId.Of(pair.First.Collection) is null && ShareId.Of(pair.Second.Collection) is null),
         ]);
     }
 

@@ -1,10 +1,9 @@
+using Microsoft.Extensions.Options;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Archives;
 using OrleansPim.Gateway.People.Frame;
 using OrleansPim.Gateway.People.Items;
-using OrleansPim.Gateway.Rfc3253Reports;
-using OrleansPim.Gateway.Rfc6352CardDav;
 
 namespace OrleansPim.Gateway.People.Contacts;
 
@@ -13,10 +12,14 @@ namespace OrleansPim.Gateway.People.Contacts;
 /// <param name="Count">How many there are.</param>
 /// <param name="Contacts">The two, the one that says more first; none if there are no doubles.</param>
 /// <param name="Together">What the first one would be afterwards.</param>
-internal sealed record DoubleView(int Index, int Count, IReadOnlyList<WholeItem> Contacts, byte[] Together);
+internal sealed record DoubleView(int Index, int Count, IReadOnlyList<WholeItem> Contacts, byte[] Together)
+{
+    /// <summary>The limit that the merged contact would exceed, as a sentence; <see langword="null"/> if the two can be merged.</summary>
+    public string? Limit { get; init; }
+}
 
 /// <summary>Puts doubles together, or notes down that they are two people.</summary>
-internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer) : IPeopleArea
+internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IOptions<GatewayOptions> options) : IPeopleArea
 {
     private const string Address = "/contacts/same";
 
@@ -34,18 +37,23 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer) : 
     }
 
     /// <summary>One contact with all that another one says besides. Phones show one note, so both become one, and a birthday gets the year that either knows.</summary>
-    internal static byte[] Merge(byte[] kept, byte[] other)
+    /// <exception cref="ItemTooLargeException">The result is too large.</exception>
+    internal static byte[] Merge(byte[] kept, byte[] other, int maximumLength)
     {
         var (own, theirs) = (ContactFields.Read(kept), ContactFields.Read(other));
+
+        // Searching one text in another costs the product of their lengths at worst.
+        var hasNote = own.Note.Length <= FormFields.MaximumTextLength || theirs.Note.Length == 0
+            ? own.Note.Contains(theirs.Note, StringComparison.Ordinal)
+            : own.Note.StartsWith(theirs.Note, StringComparison.Ordinal) || own.Note.EndsWith(theirs.Note, StringComparison.Ordinal);
         var wanted = own with
         {
-            Note = own.Note.Contains(theirs.Note, StringComparison.Ordinal) ? own.Note : $"{own.Note}\n{theirs.Note}".Trim(),
+            Note = hasNote ? own.Note : $"{own.Note}\n{theirs.Note}".Trim(),
             Birthday = own.Birthday is { Year: null } && theirs.Birthday is { } day ? day : own.Birthday,
         };
         kept = ContactEdit.Apply(kept, own, wanted);
-        var card = VCard.Read(kept);
-        IBodySelection version = card.Version == "4.0" ? NewerVCard.Instance : OlderVCard.Instance;
-        return ContactMerge.Add(kept, card, VCard.Read(version.Apply(ContactEdit.Apply(other, theirs, theirs with { Note = string.Empty }))!.Value)) ?? kept;
+        var withoutNote = ContactEdit.Apply(other, theirs, theirs with { Note = string.Empty });
+        return ContactMerge.Add(kept, VCard.Read(kept), withoutNote, maximumLength) ?? kept;
     }
 
     private async Task<IResult> ShowAsync(Visit visit)
@@ -62,7 +70,15 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer) : 
         }
 
         (one, other) = one.Body.Length >= other.Body.Length ? (one, other) : (other, one);
-        return visit.Show<DoublePage>(new DoubleView(index, doubles.Count, [one, other], Merge(one.Body, other.Body)));
+        var view = new DoubleView(index, doubles.Count, [one, other], []);
+        try
+        {
+            return visit.Show<DoublePage>(view with { Together = Merge(one.Body, other.Body, options.Value.MaximumItemLength) });
+        }
+        catch (ItemTooLargeException tooLarge)
+        {
+            return visit.Show<DoublePage>(view with { Limit = PageFailures.LimitOf(tooLarge, visit.Words) });
+        }
     }
 
     private async Task<IResult> MergeAsync(Visit visit)
@@ -75,7 +91,8 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer) : 
         long? sequence = null;
         if (dropped is not null)
         {
-            var put = await writer.NewPutAsync(visit, kept.Info.Collection, kept.Info.Name, Merge(kept.Body, dropped.Body)).ConfigureAwait(false);
+            var merged = Merge(kept.Body, dropped.Body, options.Value.MaximumItemLength);
+            var put = await writer.NewPutAsync(visit, kept.Info.Collection, kept.Info.Name, merged).ConfigureAwait(false);
             var groups = await FollowInGroupsAsync(visit, kept.Info, dropped.Info).ConfigureAwait(false);
             var result = await writer.CommitAsync(
                 visit, ItemWriter.IntentionOf(visit), [put with { IfMatch = ItemWriter.VersionOf(visit, $"version{keep}") }, delete, .. groups]).ConfigureAwait(false);
@@ -107,15 +124,15 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer) : 
     {
         if (await FindAsync(visit, 0).ConfigureAwait(false) is not { Info: var one } || await FindAsync(visit, 1).ConfigureAwait(false) is not { Info: var other })
             return ChangedMeanwhile(visit);
-        var mark = ContactDigest.MarkOf(other);
+        var mark = DifferentPeople.MarkOf(other.Uid);
         var isUndo = visit.Field("undo").Length > 0;
-        var known = one.Properties.GetValueOrDefault(ContactDigest.OthersProperty, string.Empty).Split(' ', StringSplitOptions.RemoveEmptyEntries).Except([mark]);
+        var known = DifferentPeople.Of(one).Others.Split(' ', StringSplitOptions.RemoveEmptyEntries).Except([mark]);
         var others = string.Join(' ', (isUndo ? known : known.Append(mark)).TakeLast(MaximumOthers));
         var change = new PutItemProperties
         {
             Collection = one.Collection,
             Name = one.Name,
-            Properties = new Dictionary<string, string?> { [ContactDigest.OthersProperty] = others.Length == 0 ? null : others },
+            Properties = new Dictionary<string, string?> { [DifferentPeople.Property] = others.Length == 0 ? null : others },
         };
         if (!(await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [change]).ConfigureAwait(false)).IsCommitted)
             return ChangedMeanwhile(visit);

@@ -31,7 +31,7 @@ internal sealed class FeedEndpoints(FeedsView view, FeedFetcher fetcher, Outside
             return await RefuseAsync(visit, visit.Words["feeds.add.wrong"]).ConfigureAwait(false);
         if (!limit.TryTake(visit.Subscriber.Id.Value))
             return await RefuseAsync(visit, visit.Words["feeds.too-often"]).ConfigureAwait(false);
-        var state = await outside.FetchAsync(address, keepsReminders: false).WaitAsync(visit.Cancellation).ConfigureAwait(false);
+        var state = await outside.FetchAsync(visit.Subscriber.Id, address, keepsReminders: false).WaitAsync(visit.Cancellation).ConfigureAwait(false);
         if (state is not { Trouble: null, Copy: { } copy })
             return await RefuseAsync(visit, visit.Words[$"feeds.trouble.{state.Trouble}"]).ConfigureAwait(false);
 

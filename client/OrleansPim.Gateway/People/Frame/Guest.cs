@@ -94,4 +94,8 @@ internal class Guest
 }
 
 /// <summary>Why a page cannot be shown.</summary>
-internal sealed record Trouble(string Key, bool IsPassing);
+internal sealed record Trouble(string Key, bool IsPassing)
+{
+    /// <summary>A sentence that names the limit which was exceeded, if one was.</summary>
+    public string? Limit { get; init; }
+}

@@ -7,8 +7,8 @@ namespace OrleansPim.Gateway.People.Items;
 /// <summary>What stands in the fields of a form, read so that nothing which a browser does to a text by itself looks like an edit.</summary>
 internal sealed class FormFields
 {
-    /// <summary>The longest note that is offered for editing, in characters: a form carries it twice.</summary>
-    private const int MaximumNoteLength = 20_000;
+    /// <summary>The longest note that is offered for editing, and the longest text that may be typed, in characters: a form carries it twice.</summary>
+    public const int MaximumTextLength = 20_000;
 
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
@@ -30,6 +30,9 @@ internal sealed class FormFields
     /// <summary>Whether a text has the shape of an e-mail address: enough to notice a name or a number in the wrong field.</summary>
     public static bool IsMailAddress(string text) => text.Split('@') is [{ Length: > 0 }, { Length: > 0 }] && !text.Any(char.IsWhiteSpace);
 
+    /// <summary>The names of the fields that hold more than <see cref="MaximumTextLength"/>.</summary>
+    public IEnumerable<string> FindTooLong() => _values.Where(pair => pair.Value.Length > MaximumTextLength).Select(pair => pair.Key);
+
     public bool Has(string name) => _values.ContainsKey(name);
 
     /// <summary>The text of a field of one line, from which browsers take all line ends.</summary>
@@ -45,7 +48,7 @@ internal sealed class FormFields
     /// <summary>Offers a note, unless it is too long for a form: then there is no such field, and the note stays.</summary>
     public void SetNote(string note)
     {
-        if (note.Length <= MaximumNoteLength)
+        if (note.Length <= MaximumTextLength)
             this["note"] = note;
     }
 
@@ -73,7 +76,14 @@ internal sealed record ItemForm(FormFields Shown, FormFields Typed, string Versi
 
     public static ItemForm Open(FormFields fields, ItemInfo? item) => new(fields, fields, item?.ETag.Value ?? string.Empty);
 
-    public static ItemForm Read(Visit visit) => new(FormFields.Of(QueryHelpers.ParseQuery(visit.Field("was"))), FormFields.Of(visit.Form), visit.Field("version"));
+    /// <summary>Reads a posted form, with an error for each edited text that is too long.</summary>
+    public static ItemForm Read(Visit visit)
+    {
+        var form = new ItemForm(FormFields.Of(QueryHelpers.ParseQuery(visit.Field("was"))), FormFields.Of(visit.Form), visit.Field("version"));
+        foreach (var name in form.Typed.FindTooLong().Where(name => name != "was" && form.Typed[name] != form.Shown[name]))
+            form.Errors[name] = visit.Words["limit.text", visit.Words.Number(FormFields.MaximumTextLength)];
+        return form;
+    }
 
     public ItemForm AsOrphan() => this with { Version = string.Empty, IsOrphan = true };
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Options;
+using OrleansPim.Formats.Editing;
 using OrleansPim.Gateway.Dispatch;
 using OrleansPim.Gateway.People.Frame;
 using OrleansPim.Gateway.Resources;
@@ -80,10 +81,10 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     public async Task<PutItem> NewPutAsync(Visit visit, CollectionId collection, ItemName name, byte[] body, int inline = PutItem.MaximumInlineLength)
     {
         if (body.Length > options.Value.MaximumItemLength)
-            throw DavException.TooLarge(options.Value.MaximumItemLength);
+            throw new ItemTooLargeException(options.Value.MaximumItemLength);
         var (uid, component, type) = UploadReader.Identify(body, collection.Kind);
         var put = new PutItem { Collection = collection, Name = name, Body = body, ContentType = type, Uid = uid, Component = component };
-        if (body.Length <= inline)
+        if (body.Length <= inline || visit.SubscriberOf(collection).Source is not null)
             return put;
         var room = await StorageRoom.FindAsync(visit.SubscriberOf(collection), options.Value.SubscriberQuota, collection, name, body.Length, visit.Cancellation).ConfigureAwait(false);
         using var stream = body.Length <= room.Length ? new MemoryStream(body, writable: false) : throw room.Refuse();

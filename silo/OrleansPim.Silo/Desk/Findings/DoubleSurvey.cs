@@ -1,5 +1,7 @@
+using OrleansPim.Client;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Formats;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Pages;
 using OrleansPim.Silo.Desk.Frame;
@@ -16,11 +18,12 @@ internal static class DoubleSurvey
     {
         var customer = await visit.ReadCustomerAsync();
         var round = new ItemRound(visit, customer);
-        var read = await round.ReadAsync(CollectionKind.AddressBook, "VCARD", body => ContactKey.Of(ContactFields.Read(body)));
+        var read = await round.ReadAsync(
+            CollectionKind.AddressBook, "VCARD", (item, body) => ContactKey.Of(ContactFields.Read(body), DifferentPeople.Of(item)));
 
         // Of two, the one that came later is the double.
         var contacts = read.OrderBy(one => one.Item.CreatedAt).ThenBy(one => one.Item.Sequence).ToList();
-        var pairs = ContactDoubles.Find([.. contacts.Select(one => one.Value)]).DistinctBy(pair => pair.Second)
+        var pairs = Duplicates.FindSimilar([.. contacts.Select(one => one.Value)]).DistinctBy(pair => pair.Second)
             .Select(pair => (Original: contacts[pair.First].Item, Copy: contacts[pair.Second].Item)).ToList();
 
         // Undoing the last change of one that was edited since would not remove it.

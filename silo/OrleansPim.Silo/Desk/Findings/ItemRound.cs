@@ -28,7 +28,7 @@ internal sealed class ItemRound(DeskVisit visit, Customer customer)
     /// <param name="kind">Of which collections.</param>
     /// <param name="component">Only items of this component.</param>
     /// <param name="read">What is kept of a body; <see langword="null"/> to leave the item out.</param>
-    public async Task<List<(ItemInfo Item, T Value)>> ReadAsync<T>(CollectionKind kind, string component, Func<byte[], T?> read)
+    public async Task<List<(ItemInfo Item, T Value)>> ReadAsync<T>(CollectionKind kind, string component, Func<ItemInfo, byte[], T?> read)
         where T : class
     {
         var found = new List<(ItemInfo, T)>();
@@ -36,7 +36,7 @@ internal sealed class ItemRound(DeskVisit visit, Customer customer)
         {
             await foreach (var item in visit.Subscriber.ListItemsAsync(new ListRequest { Collection = collection.Id, WithBodies = true }, visit.Stop))
             {
-                if (item.Info.Component == component && Understand(item.Body ?? await FetchAsync(item.Info.Content), read) is { } value)
+                if (item.Info.Component == component && Understand(item.Info, item.Body ?? await FetchAsync(item.Info.Content), read) is { } value)
                     found.Add((item.Info, value));
             }
         }
@@ -61,13 +61,13 @@ internal sealed class ItemRound(DeskVisit visit, Customer customer)
             && change.Counts.Any(count => count.Collection == item.Collection)) is [var only] ? only : null;
     }
 
-    private T? Understand<T>(byte[]? body, Func<byte[], T?> read)
+    private T? Understand<T>(ItemInfo item, byte[]? body, Func<ItemInfo, byte[], T?> read)
         where T : class
     {
         try
         {
             Unread += body is null ? 1 : 0;
-            return body is null ? null : read(body);
+            return body is null ? null : read(item, body);
         }
         catch (ContentFormatException)
         {

@@ -15,7 +15,7 @@ internal static class ZoneSurvey
     {
         var (customer, now) = (await visit.ReadCustomerAsync(), time.GetUtcNow());
         var round = new ItemRound(visit, customer);
-        var events = await round.ReadAsync(CollectionKind.Calendar, "VEVENT", body => EventZone.Of(body, now));
+        var events = await round.ReadAsync(CollectionKind.Calendar, "VEVENT", (_, body) => EventZone.Of(body, now));
         List<(ZoneForm Form, DateTimeZone? Zone, int Count)> uses =
             [.. events.CountBy(one => (one.Value.Form, one.Value.Zone)).OrderByDescending(use => use.Value).Select(use => (use.Key.Form, use.Key.Zone, use.Value))];
         var home = customer.Zone ?? uses.Find(use => use.Zone is not null).Zone;

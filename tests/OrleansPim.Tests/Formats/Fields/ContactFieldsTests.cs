@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansPim.Formats;
 using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Tests.Formats.Fields;
@@ -52,7 +53,7 @@ public sealed class ContactFieldsTests
     [InlineData("FN:Choir|KIND:group", "FN:Choir|KIND:group", false)]
     public void Doubles_are_told_from_people_who_share_a_name_or_a_number(string one, string other, bool areOne)
     {
-        var pairs = ContactDoubles.Find([ContactKey.Of(Read(one.Split('|'))), ContactKey.Of(Read("FN:Somebody Else")), ContactKey.Of(Read(other.Split('|')))]);
+        var pairs = Duplicates.FindSimilar([Key(one), Key("FN:Somebody Else"), Key(other)]);
 
         Assert.Equal(areOne ? [(0, 2)] : [], pairs);
     }
@@ -60,11 +61,32 @@ public sealed class ContactFieldsTests
     [Fact]
     public void Thousands_of_copies_of_one_contact_are_not_each_compared_with_all()
     {
-        var pairs = ContactDoubles.Find([.. Enumerable.Repeat(ContactKey.Of(Read("FN:Ann", "TEL:1")), 5_000)]);
+        var pairs = Duplicates.FindSimilar([.. Enumerable.Repeat(Key("FN:Ann|TEL:1"), 5_000)]);
 
         Assert.Equal(4_999, pairs.Select(pair => pair.Second).Distinct().Count());
         Assert.InRange(pairs.Count, 4_999, 50_000);
     }
+
+    [Theory]
+    [InlineData("FN:Åsa Berg|TEL:+46 70 174 06 58", "FN:berg\\, asa|TEL:070-174 06 58", true)]
+    [InlineData("FN:Choir|KIND:group", "FN:Choir|KIND:group", true)]
+    [InlineData("FN:Choir|KIND:group", "FN:Choir", false)]
+    [InlineData("FN:Samira Haddad|TEL:0701740658", "FN:Sami H.|TEL:0701740658", false)]
+    [InlineData("FN:Ann Berg|TEL:1", "FN:Ann Berg|EMAIL:ann@example.org", false)]
+    [InlineData("FN:Bo Berg|TEL:1|BDAY:1950-12-27", "FN:Bo Berg|TEL:1|BDAY:1985-12-27", false)]
+    public void Strict_rule_needs_the_whole_name_and_a_common_number_or_address(string one, string other, bool areSame) =>
+        Assert.Equal(areSame, Duplicates.AreSame(Key(one), Key(other)));
+
+    [Fact]
+    public void Neither_rule_matches_two_different_people_whichever_of_them_says_so()
+    {
+        var (one, other) = (Key("FN:Ann|TEL:1") with { Mark = "a", Others = "c b" }, Key("FN:Ann|TEL:1") with { Mark = "b" });
+
+        Assert.False(Duplicates.AreSame(one, other) || Duplicates.AreSame(other, one));
+        Assert.False(Duplicates.AreSimilar(one, other) || Duplicates.AreSimilar(other, one));
+    }
+
+    private static ContactKey Key(string lines) => ContactKey.Of(Read(lines.Split('|')), ("mark", string.Empty));
 
     private static ContactFields Read(params string[] lines) =>
         ContactFields.Read(Encoding.UTF8.GetBytes($"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:u\r\n{string.Join("\r\n", lines)}\r\nEND:VCARD\r\n"));

@@ -38,7 +38,7 @@ internal static partial class FeedSteps
     }
 
     /// <summary>A further gateway before the same silo, which remembers nothing.</summary>
-    public static async Task<WebApplication> StartGatewayAsync(this GatewayHost host, ILoggerProvider? log = null)
+    public static async Task<WebApplication> StartGatewayAsync(this GatewayHost host, ILoggerProvider? log = null, Action<IServiceCollection>? configure = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -51,6 +51,7 @@ internal static partial class FeedSteps
         foreach (var service in builder.Services.Skip(own).Where(service => service.ServiceType == typeof(IHostedService)).ToList())
             builder.Services.Remove(service);
         builder.Services.Configure<OutboundOptions>(outbound => outbound.AllowedHosts = "127.0.0.1");
+        configure?.Invoke(builder.Services);
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         var gateway = builder.Build();
         gateway.MapPimGateway();

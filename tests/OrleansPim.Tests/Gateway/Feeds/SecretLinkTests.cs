@@ -34,6 +34,19 @@ public sealed class SecretLinkTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Link_shows_only_the_documented_details_and_no_url()
+    {
+        var (phone, link) = await NewLinkAsync();
+        await PutAsync(phone, "a", Later, "DESCRIPTION:Agenda\r\nCATEGORIES:Work\r\n"
+            + "URL:https://meet.example/?key=1\r\nGEO:1;2\r\nPRIORITY:1\r\nCREATED:20260101T000000Z\r\n");
+
+        var lines = (await phone.With(null).GetAsync(link)).Text.Split("\r\n")
+            .SkipWhile(line => line != "BEGIN:VEVENT").TakeWhile(line => line != "END:VEVENT");
+
+        Assert.Equal("BEGIN UID DTSTAMP DTSTART SUMMARY DESCRIPTION CATEGORIES", string.Join(' ', lines.Select(line => line.Split(':')[0])));
+    }
+
+    [Fact]
     public async Task Link_for_busy_times_tells_nothing_else()
     {
         var (phone, link) = await NewLinkAsync("busy");

@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansPim.Formats;
 using OrleansPim.Formats.ContactTables;
+using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Archives;
 using OrleansPim.Gateway.Rfc6352CardDav;
@@ -117,9 +118,9 @@ public sealed class ForeignFuzzTests
 
         if (card.Version == "4.0")
             Assert.Equal("3.0", VCard.Read(OlderVCard.Instance.Apply(body)!.Value).Version);
-        Assert.All(ContactKeys.Of(card.Lines), Assert.NotEmpty);
-        if (ContactMerge.Add(Other, VCard.Read(Other), card) is { } merged)
-            Assert.Null(ContactMerge.Add(merged, VCard.Read(merged), card));
+        Assert.All(Duplicates.StrictKeysOf(ContactKey.Of(ContactFields.Of(card), ("mark", string.Empty))), Assert.NotEmpty);
+        if (ContactMerge.Add(Other, VCard.Read(Other), body, int.MaxValue) is { } merged)
+            Assert.Null(ContactMerge.Add(merged, VCard.Read(merged), body, int.MaxValue));
     });
 
     /// <summary>What is in memory is read without waiting.</summary>

@@ -68,6 +68,7 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
 
         Assert.Equal(413, page.Status);
         Assert.StartsWith("This is too large", page.Text, StringComparison.Ordinal);
+        Assert.Contains("A form can send at most 1", page.Text, StringComparison.Ordinal);
     }
 
     [Theory]

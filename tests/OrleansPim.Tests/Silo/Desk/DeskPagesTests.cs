@@ -1,3 +1,5 @@
+using OrleansPim.Client;
+using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
@@ -108,6 +110,21 @@ public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
 
         Assert.Contains("3 of 8 contacts are doubles", page.Text, StringComparison.Ordinal);
         Assert.Contains("from laptop Undoing that change would take more: 5 contacts added.", page.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Two_different_people_are_no_doubles()
+    {
+        var customer = await desk.NewCustomerAsync("namesakes");
+        await customer.AddContactsAsync(2);
+        await customer.AddContactsAsync(2, "copy");
+        var copy = await customer.Subscriber.GetItemAsync(CollectionId.Contacts, new ItemName("copy-0.vcf"), Stop);
+        var properties = new Dictionary<string, string?> { [DifferentPeople.Property] = DifferentPeople.MarkOf(copy!.Info.Uid) };
+        var change = new PutItemProperties { Collection = CollectionId.Contacts, Name = new ItemName("private-0.vcf"), Properties = properties };
+        await customer.Subscriber.ChangeAsync(new DeviceId("phone"), [change], Stop);
+        using var browser = await desk.SignInAsync();
+
+        Assert.Contains("1 of 4 contacts", (await browser.GetAsync($"{customer.Page}/doubles")).Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -232,7 +232,10 @@ public sealed class ContactPagesTests(GatewayHost host)
 
         var done = await owner.Browser.PressAsync(await owner.Browser.FollowAsync(await owner.Browser.GetAsync("/contacts"), "1 seems to be here twice"), "Put together");
 
-        Assert.Contains("Mobile 070-174 06 58 Choir s@example.org Birthday 27 December 1985 Web page https://example.org/a-long-address-of-her-own Note Nuts Alto", await owner.ReadAsync(Page), StringComparison.Ordinal);
+        Assert.Contains(
+            "Mobile +46701740658 Choir s@example.org Birthday 27 December 1985 Web page https://example.org/a-long-address-of-her-own Note Nuts Alto",
+            await owner.ReadAsync(Page),
+            StringComparison.Ordinal);
         Assert.Collection(await owner.ReadAllAsync(owner.Phone.Contacts), _ => { }, group => Assert.Contains("MEMBER:urn:uuid:a\r\n", group, StringComparison.Ordinal));
         await owner.Browser.PressAsync(done, "Undo");
         Assert.Equal(before, await owner.ReadAllAsync(owner.Phone.Contacts));
@@ -251,6 +254,35 @@ public sealed class ContactPagesTests(GatewayHost host)
 
         Assert.Equal([Owner.Card("a", ["ROLE:", .. Samira, "URL:https://example.org/a-long-address-of-her-own", .. said])], await owner.ReadAllAsync(owner.Phone.Contacts));
         Assert.DoesNotContain("From the one whose name you choose", page.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("TEL:0171 3920801", "TEL:+49 171 3920801", "TEL:+49 171 3920801")]
+    [InlineData("TEL:+49 (0)171 3920801", "TEL:0171 3920801", "TEL:+49 (0)171 3920801")]
+    [InlineData("TEL;VALUE=uri:tel:0171-3920801", "TEL;TYPE=CELL:+49 171 3920801", "TEL;VALUE=uri:tel:+49-171-3920801")]
+    [InlineData("TEL:+49 171 3920801", "TEL:+43 181 3920801", "TEL:+49 171 3920801\r\nTEL:+43 181 3920801")]
+    public async Task Merging_keeps_the_fuller_form_of_a_number_and_both_of_two_that_only_end_alike(string kept, string dropped, string expected)
+    {
+        const string Link = "URL:https://example.org/a-long-address-of-her-own";
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutCardAsync("a", "FN:Samira Haddad", Link, kept);
+        await owner.PutCardAsync("b", "FN:Samira Haddad", dropped);
+
+        await owner.PressAsync("/contacts/same", "Put together");
+
+        Assert.Equal([Owner.Card("a", "FN:Samira Haddad", Link, expected)], await owner.ReadAllAsync(owner.Phone.Contacts));
+    }
+
+    [Fact]
+    public async Task Import_does_not_merge_two_different_people()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutCardAsync("a", Samira);
+        await owner.PutCardAsync("b", Samira[..3]);
+        await owner.PressAsync("/contacts/same", "Two different people");
+        await owner.Phone.SendAsync("DELETE", $"{owner.Phone.Contacts}b.vcf");
+
+        Assert.Equal((1, 0, 0), (await owner.Phone.ImportAsync(Owner.Card("b", Samira[..3]))).Tally());
     }
 
     [Fact]

@@ -1,36 +1,14 @@
 using System.Runtime.InteropServices;
-using OrleansPim.Formats.ContactTables;
+using OrleansPim.Formats.Fields;
 
-namespace OrleansPim.Formats.Fields;
+namespace OrleansPim.Formats;
 
-/// <summary>By what a person recognises a contact, in the one form in which all programs mean the same.</summary>
-/// <param name="Name">Its words in plain capitals and in the order of the alphabet; empty for a group.</param>
-/// <param name="Numbers">Their last digits.</param>
-/// <param name="Mails">In capitals.</param>
-/// <param name="Birthday">If it is known.</param>
-internal sealed record ContactKey(string Name, string[] Numbers, string[] Mails, Birthday? Birthday)
-{
-    /// <summary>How many digits from the end tell a number, however its country is written.</summary>
-    private const int TellingDigits = 8;
-
-    public static ContactKey Of(ContactFields contact)
-    {
-        if (contact.IsGroup)
-            return new(string.Empty, [], [], null);
-        var name = contact.Given.Length + contact.Family.Length > 0 ? $"{contact.Given} {contact.Family}" : contact.Name;
-        return new(
-            string.Join(' ', ColumnWords.Split(ItemTitle.Shorten(name)).Order(StringComparer.Ordinal)),
-            [.. contact.Phones.Select(phone => NumberOf(phone.Text)).Where(number => number.Length > 0).Distinct()],
-            [.. contact.Mails.Select(mail => ItemTitle.Shorten(mail.Text).ToUpperInvariant()).Distinct()],
-            contact.Birthday);
-    }
-
-    /// <summary>The digits that tell a phone number from others.</summary>
-    public static string NumberOf(string text) => new([.. text.Take(ItemTitle.MaximumLength).Where(char.IsAsciiDigit).TakeLast(TellingDigits)]);
-}
-
-/// <summary>Finds contacts that seem to be one person. Whoever lives in one house shares a number, and father and son may share a name besides.</summary>
-internal static class ContactDoubles
+/// <summary>The rules for duplicate contacts: a strict one for merging without asking, and a loose one for suggestions.</summary>
+/// <remarks>
+/// A household shares a number, and father and son may share a name too. So neither rule matches contacts whose birthdays differ, or that the subscriber
+/// has declared to be different people.
+/// </remarks>
+internal static class Duplicates
 {
     /// <summary>With how many of the same name or number a contact is compared: a whole company may have one.</summary>
     private const int MaximumCompared = 8;
@@ -38,9 +16,20 @@ internal static class ContactDoubles
     /// <summary>The most words of a name that are compared one by one; the rest counts as one more.</summary>
     private const int MaximumWords = 8;
 
+    /// <summary>The strict rule: the same name, and a common number or address unless neither has any.</summary>
+    public static bool AreSame(ContactKey one, ContactKey other) =>
+        one.IsGroup == other.IsGroup && !AreDifferent(one, other) && StrictKeysOf(one).Intersect(StrictKeysOf(other)).Any();
+
+    /// <summary>Index keys for <see cref="AreSame"/>: contacts that match have one in common.</summary>
+    public static IEnumerable<string> StrictKeysOf(ContactKey contact) =>
+        contact.Name.Length == 0 ? []
+        : contact.Numbers.Length + contact.Mails.Length == 0 ? [contact.Name]
+        : contact.Numbers.Concat(contact.Mails).Select(value => $"{contact.Name}|{value}");
+
+    /// <summary>Finds the contacts that match by <see cref="AreSimilar"/>.</summary>
     /// <returns>Pairs of indexes, the lower one first, in the order of the higher one.</returns>
     /// <remarks>A page does this for ten thousand contacts whenever one of them has changed, so nothing is allocated for a contact or a comparison.</remarks>
-    public static IReadOnlyList<(int First, int Second)> Find(IReadOnlyList<ContactKey> contacts)
+    public static IReadOnlyList<(int First, int Second)> FindSimilar(IReadOnlyList<ContactKey> contacts)
     {
         // Those who share a name, a number or an address form a chain, from the last one back.
         var (last, links) = (new Dictionary<string, int>(4 * contacts.Count, StringComparer.Ordinal), new List<(int Contact, int Earlier)>(4 * contacts.Count));
@@ -67,28 +56,28 @@ internal static class ContactDoubles
             for (var compared = 0; link >= 0 && compared < MaximumCompared; link = links[link].Earlier, compared++)
             {
                 var other = links[link].Contact;
-                if (other != index && AreOne(contacts[other], contacts[index]) && pairs.IndexOf((other, index), start) < 0)
+                if (other != index && AreSimilar(contacts[other], contacts[index]) && pairs.IndexOf((other, index), start) < 0)
                     pairs.Add((other, index));
             }
         }
     }
 
-    /// <summary>Whether two contacts seem to be one person.</summary>
-    public static bool AreOne(ContactKey one, ContactKey other)
+    /// <summary>The loose rule: a common number or address and compatible names, or the same name and nothing that contradicts it.</summary>
+    public static bool AreSimilar(ContactKey one, ContactKey other)
     {
-        var hasSameDay = false;
-        if (one.Birthday is { } day && other.Birthday is { } otherDay)
-        {
-            hasSameDay = (day.Month, day.Day, day.Year ?? otherDay.Year) == (otherDay.Month, otherDay.Day, otherDay.Year ?? day.Year);
-            if (!hasSameDay)
-                return false;
-        }
-
+        if (one.IsGroup || other.IsGroup || AreDifferent(one, other))
+            return false;
+        var hasSameDay = one.Birthday is not null && other.Birthday is not null;
         if (one.Numbers.AsSpan().ContainsAny(other.Numbers) || one.Mails.AsSpan().ContainsAny(other.Mails))
             return IsShortFor(one.Name, other.Name) || IsShortFor(other.Name, one.Name);
         var isContradicted = (one.Numbers.Length > 0 && other.Numbers.Length > 0) || (one.Mails.Length > 0 && other.Mails.Length > 0);
         return one.Name.Length > 0 && one.Name == other.Name && (hasSameDay || !isContradicted);
     }
+
+    private static bool AreDifferent(ContactKey one, ContactKey other) =>
+        one.Others.Contains(other.Mark, StringComparison.Ordinal) || other.Others.Contains(one.Mark, StringComparison.Ordinal)
+        || (one.Birthday is { } day && other.Birthday is { } otherDay
+            && (day.Month, day.Day, day.Year ?? otherDay.Year) != (otherDay.Month, otherDay.Day, otherDay.Year ?? day.Year));
 
     /// <summary>Whether each word of a name begins another word of the other, as "Sami H." does of "Samira Haddad".</summary>
     private static bool IsShortFor(string name, string whole)
