@@ -29,4 +29,19 @@ internal static class ContentWriter
             ? throw new InvalidException(InvalidReason.Content, "Empty content is stored inline.")
             : new ContentReference { Sha256 = Convert.ToHexStringLower(whole.GetHashAndReset()), Length = length, Chunks = chunks };
     }
+
+    /// <summary>The reference that a body will have once it is uploaded.</summary>
+    public static ContentReference Describe(byte[] body) => new()
+    {
+        Sha256 = Convert.ToHexStringLower(SHA256.HashData(body)),
+        Length = body.Length,
+        Chunks = [.. Cut(body).Select(chunk => new ChunkId(Convert.ToHexStringLower(SHA256.HashData(chunk.Span))))],
+    };
+
+    /// <summary>The chunks of a body.</summary>
+    public static IEnumerable<ReadOnlyMemory<byte>> Cut(byte[] body)
+    {
+        for (var start = 0; start < body.Length; start += ContentReference.ChunkLength)
+            yield return body.AsMemory(start, Math.Min(ContentReference.ChunkLength, body.Length - start));
+    }
 }

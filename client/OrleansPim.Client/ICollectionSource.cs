@@ -26,6 +26,7 @@ public interface ICollectionSource
     Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken);
 
     /// <summary>Commits or refuses a request of which at least one change is about the collection.</summary>
+    /// <remarks>A <see cref="PutItem.Body"/> may have any length here: the source uploads what is long, unless the request would be refused.</remarks>
     Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken);
 
     /// <summary>Reads one chunk of content that one of its items names; <see langword="null"/> if there is none.</summary>

@@ -7,6 +7,9 @@ namespace OrleansPim.Client;
 /// <remarks>Thread-safe; one for a process.</remarks>
 public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestIdSource requestIds, ChangeInstruments instruments, IOptions<PimClientOptions> options) : IPimClient
 {
+    /// <summary>Filters the calendars that are shared for reading.</summary>
+    internal ReaderFilter ReaderFilter { get; } = new();
+
     /// <summary>Calls on one subscriber. Costs nothing until a call is made; need not exist yet.</summary>
     public SubscriberClient Subscriber(SubscriberId id) =>
         new(id, grains.GetGrain<ISubscriberGrain>(id.Value), policy, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems);

@@ -26,6 +26,26 @@ public sealed partial class SubscriberClient
     internal Task<ChangeResult> ChangeAsync(SharePass? pass, ChangeRequest request, CancellationToken cancellationToken) =>
         _instruments.MeasureAsync(NameAsync(request.RequestId, SendAsync(pass, request, cancellationToken)));
 
+    /// <summary>Why a change of somebody with a pass would be refused; nothing is committed.</summary>
+    internal async Task<ChangeRefusal?> FindRefusalAsync(SharePass pass, ChangeRequest request, CancellationToken cancellationToken)
+    {
+        if (_checksItems)
+            ItemFormat.Check(request.Changes);
+        var read = new SharedRead { Pass = pass, Consistency = ReadConsistency.Linearizable, Trial = request with { Quota = request.Quota ?? _quota } };
+        return (await ReadSharedAsync(read, cancellationToken).ConfigureAwait(false)).TrialRefusal;
+    }
+
+    /// <summary>The whole body of a contact, event or task.</summary>
+    internal async Task<byte[]> ReadBodyAsync(byte[]? inline, ContentReference? content, CancellationToken cancellationToken)
+    {
+        if (inline is not null)
+            return inline;
+        using var whole = new MemoryStream((int)(content ?? throw new CorruptException("An item has neither body nor content.")).Length);
+        await foreach (var chunk in ReadContentAsync(content, cancellationToken).ConfigureAwait(false))
+            whole.Write(chunk.Span);
+        return whole.Length == whole.Capacity ? whole.GetBuffer() : whole.ToArray();
+    }
+
     private ICollectionSource? SourceOf(CollectionId collection) => Source is { } source && source.Id == collection ? source : null;
 
     private sealed record HomeView(SubscriberInfo Info, ICollectionSource Source)

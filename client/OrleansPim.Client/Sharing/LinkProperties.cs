@@ -8,9 +8,10 @@ public static class LinkProperties
     private const string DisplayName = "{DAV:}displayname";
     private const string Colour = "{http://apple.com/ns/ical/}calendar-color";
     private const string CalendarDescription = "{urn:ietf:params:xml:ns:caldav}calendar-description";
+    private const string TimeZone = "{urn:ietf:params:xml:ns:caldav}calendar-timezone";
     private const string BookDescription = "{urn:ietf:params:xml:ns:carddav}addressbook-description";
 
-    private static readonly string[] OfOwner = [Colour, CalendarDescription, BookDescription, "{urn:ietf:params:xml:ns:caldav}calendar-timezone"];
+    private static readonly string[] OfOwner = [Colour, CalendarDescription, BookDescription, TimeZone];
 
     private static readonly FrozenSet<string> Personal = FrozenSet.Create(
         StringComparer.Ordinal,
@@ -21,9 +22,13 @@ public static class LinkProperties
         "{http://apple.com/ns/ical/}calendar-order",
         "{urn:ietf:params:xml:ns:caldav}schedule-calendar-transp");
 
-    /// <summary>Whether everybody has a property for themselves, readers too; no other can be set at a link.</summary>
+    /// <summary>Whether everybody has a property for themselves, readers too; no other is stored at a link.</summary>
     /// <param name="name">Its expanded name, <c>{namespace}local</c>.</param>
     public static bool IsPersonal(string name) => Personal.Contains(name);
+
+    /// <summary>Whether a property may be set at a link: a personal one, or the time zone, which programs send with the colour and is ignored.</summary>
+    /// <param name="name">Its expanded name, <c>{namespace}local</c>.</param>
+    public static bool IsAccepted(string name) => IsPersonal(name) || name == TimeZone;
 
     /// <summary>The collection as it is at a link.</summary>
     /// <param name="link">The link.</param>

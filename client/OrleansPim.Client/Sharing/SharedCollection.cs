@@ -1,7 +1,3 @@
-using System.Collections.ObjectModel;
-using System.Security.Cryptography;
-using OrleansPim.Formats.Rfc5545ICalendar;
-
 namespace OrleansPim.Client.Sharing;
 
 /// <summary>Another person's collection at its link. Every call goes to the owner's grain, which looks at the grant; nothing is copied.</summary>
@@ -9,9 +5,12 @@ namespace OrleansPim.Client.Sharing;
 /// <param name="holder">That person.</param>
 /// <param name="owner">Whose collection it is.</param>
 /// <param name="link">The link.</param>
-internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient holder, SubscriberClient owner, ShareLink link) : ICollectionSource
+/// <param name="filter">Removes what a reader may not see.</param>
+internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient holder, SubscriberClient owner, ShareLink link, ReaderFilter filter)
+    : ICollectionSource
 {
     private readonly SharedRead _read = new() { Pass = link.PassOf(holder.Id) };
+    private readonly SharedWrites _writes = new(owner, link.PassOf(holder.Id), link.Collection);
     private SharedAnswer? _last;
 
     public CollectionId Id { get; } = link.Address;
@@ -25,14 +24,13 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
     {
         if (await AskAsync(_read with { List = request }, cancellationToken).ConfigureAwait(false) is not { Page: { } page } answer)
             return null;
-        var items = (await ShowAsync(answer.Grant!, page.Items, cancellationToken).ConfigureAwait(false)).OfType<Item>();
-        return page with { Items = [.. request.WithBodies ? items : items.Select(item => item with { Body = null })], Collection = LinkProperties.Describe(link, answer) };
+        var items = await ShowAsync(answer.Grant!, page.Items, request.WithBodies, cancellationToken).ConfigureAwait(false);
+        var after = items.Count < page.Items.Count ? page.Items[items.Count - 1].Info.Name : page.After;
+        return page with { Items = [.. items.OfType<Item>()], After = after, Collection = LinkProperties.Describe(link, answer) };
     }
 
-    public async Task<IReadOnlyList<Item?>> GetItemsAsync(IReadOnlyList<ItemName> names, CancellationToken cancellationToken) =>
-        await AskAsync(_read with { Names = names }, cancellationToken).ConfigureAwait(false) is { Items: { } items } answer
-            ? await ShowAsync(answer.Grant!, items, cancellationToken).ConfigureAwait(false)
-            : new Item?[names.Count];
+    public Task<IReadOnlyList<Item?>> GetItemsAsync(IReadOnlyList<ItemName> names, CancellationToken cancellationToken) =>
+        GetAsync(names, withBodies: true, cancellationToken);
 
     public async Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken)
     {
@@ -41,9 +39,12 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
         if (!answer.Grant!.IsFiltered)
             return page with { Changes = [.. page.Changes.Select(change => change with { Info = change.Info is { } info ? info with { Collection = Id } : null })] };
         var names = page.Changes.Where(change => change.Info is not null).Select(change => change.Name).ToList();
-        var items = await ShowAsync(answer.Grant, answer.Items!, cancellationToken).ConfigureAwait(false);
+        var items = await ShowAsync(answer.Grant, answer.Items!, withBodies: false, cancellationToken).ConfigureAwait(false);
         while (items.Count < names.Count)
-            items.AddRange(await GetItemsAsync([.. names.Skip(items.Count).Take(ListRequest.MaximumLimit)], cancellationToken).ConfigureAwait(false));
+        {
+            List<ItemName> rest = [.. names.Skip(items.Count).Take(ListRequest.MaximumLimit)];
+            items.AddRange(await GetAsync(rest, withBodies: false, cancellationToken).ConfigureAwait(false));
+        }
 
         // What has become private is removed; who begins has nothing that could be.
         var shown = items.OfType<Item>().ToDictionary(item => item.Info.Name, item => item.Info);
@@ -58,14 +59,16 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
             case [DeleteCollection]:
                 var isLeft = await shares.AnswerAsync(request.RequestId, request.Device, link.Id, ShareState.Left, cancellationToken).ConfigureAwait(false);
                 return NoCollection.Answer(isLeft ? null : RefusalReason.CollectionMissing);
-            case [PutCollectionProperties put] when put.Properties.Keys.All(LinkProperties.IsPersonal):
-                var result = await holder.ShareAsync(request.RequestId, request.Device, new PutLinkProperties(link.Id, put.Properties), cancellationToken).ConfigureAwait(false);
+            case [PutCollectionProperties put] when put.Properties.Keys.All(LinkProperties.IsAccepted):
+                var own = new PutLinkProperties(link.Id, put.Properties.Where(property => LinkProperties.IsPersonal(property.Key)).ToDictionary());
+                if (own.Properties.Count == 0)
+                    return NoCollection.Answer(null);
+                var result = await holder.ShareAsync(request.RequestId, request.Device, own, cancellationToken).ConfigureAwait(false);
                 return NoCollection.Answer(result.Refusal);
             case [CreateCollection]:
                 return NoCollection.Answer(RefusalReason.CollectionExists);
             case var changes when changes.All(change => change is PutItem or DeleteItem && change.Collection == Id):
-                var theirs = request with { Changes = [.. changes.Select(change => change with { Collection = link.Collection })] };
-                return await owner.ChangeAsync(_read.Pass, theirs, cancellationToken).ConfigureAwait(false);
+                return await _writes.ChangeAsync(request, cancellationToken).ConfigureAwait(false);
             default:
                 return NoCollection.Answer(RefusalReason.NotAllowed);
         }
@@ -74,10 +77,12 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
     // Its name is known only from an item that the grant has let through.
     public Task<byte[]?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken) => owner.ReadChunkAsync(chunk, cancellationToken);
 
-    public async Task<ChunkId> WriteChunkAsync(byte[] chunk, CancellationToken cancellationToken) =>
-        (_last ?? await AskAsync(_read, cancellationToken).ConfigureAwait(false))?.Grant?.Access == ShareAccess.ReadWrite
-            ? await owner.WriteChunkAsync(chunk, cancellationToken).ConfigureAwait(false)
-            : throw new InvalidException(InvalidReason.CollectionId, "This collection can only be read.");
+    public Task<ChunkId> WriteChunkAsync(byte[] chunk, CancellationToken cancellationToken) => _writes.WriteChunkAsync(chunk, cancellationToken);
+
+    private async Task<IReadOnlyList<Item?>> GetAsync(IReadOnlyList<ItemName> names, bool withBodies, CancellationToken cancellationToken) =>
+        await AskAsync(_read with { Names = names }, cancellationToken).ConfigureAwait(false) is { Items: { } items } answer
+            ? await ShowAsync(answer.Grant!, items, withBodies, cancellationToken).ConfigureAwait(false)
+            : new Item?[names.Count];
 
     /// <returns><see langword="null"/> if there is nothing at the link any more.</returns>
     private async Task<SharedAnswer?> AskAsync(SharedRead read, CancellationToken cancellationToken)
@@ -93,33 +98,21 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
         return read.Names is null || _last is null ? null : throw new UnavailableException("The share has ended while it was read.");
     }
 
-    private async Task<List<Item?>> ShowAsync(ShareGrant grant, IEnumerable<Item?> items, CancellationToken cancellationToken)
+    /// <returns>One element for each item, and at least one; fewer if their bodies are more than a page holds.</returns>
+    private async Task<List<Item?>> ShowAsync(ShareGrant grant, IEnumerable<Item?> items, bool withBodies, CancellationToken cancellationToken)
     {
-        var shown = new List<Item?>();
+        var (shown, bytes) = (new List<Item?>(), 0L);
         foreach (var item in items)
         {
-            var seen = item is not null && grant.IsFiltered ? await FilterAsync(item, grant.HasReminders, cancellationToken).ConfigureAwait(false) : item;
+            var seen = item is not null && grant.IsFiltered
+                ? await filter.ApplyAsync(owner, item, grant.HasReminders, withBodies, cancellationToken).ConfigureAwait(false)
+                : item;
+            if ((bytes += seen?.Body?.Length ?? 0) > ListRequest.MaximumPageBytes && shown.Count > 0)
+                break;
             shown.Add(seen is null ? null : seen with { Info = seen.Info with { Collection = Id } });
         }
 
         return shown;
-    }
-
-    private async Task<Item?> FilterAsync(Item item, bool withReminders, CancellationToken cancellationToken)
-    {
-        var stored = item.Body ?? await ReadBodyAsync(item.Info, cancellationToken).ConfigureAwait(false);
-        if (ReadersView.Of(stored, withReminders) is not { } body)
-            return null;
-        var tag = ReferenceEquals(body, stored) ? item.Info.ETag : new ETag(Convert.ToHexStringLower(SHA256.HashData(body))[..ETag.Length]);
-        return new Item { Body = body, Info = item.Info with { ETag = tag, Length = body.Length, Content = null, Properties = ReadOnlyDictionary<string, string>.Empty } };
-    }
-
-    private async Task<byte[]> ReadBodyAsync(ItemInfo item, CancellationToken cancellationToken)
-    {
-        using var whole = new MemoryStream();
-        await foreach (var chunk in owner.ReadContentAsync(item.Content ?? throw new CorruptException("An item has neither body nor content."), cancellationToken).ConfigureAwait(false))
-            whole.Write(chunk.Span);
-        return whole.ToArray();
     }
 }
 

@@ -52,12 +52,13 @@ public sealed class SubscriberShares
     public Task EndAsync(RequestId requestId, DeviceId device, EndShare share, CancellationToken cancellationToken) =>
         _own.ShareAsync(requestId, device, share, cancellationToken);
 
-    /// <summary>Notes that the owner has seen what the other person said.</summary>
+    /// <summary>Hides the notification of an answer or of an invitation. The share stays as it is.</summary>
     public Task DismissAsync(DeviceId device, ShareId share, CancellationToken cancellationToken) =>
         _own.ShareAsync(_requestIds.Next(), device, new DismissAnswer(share), cancellationToken);
 
     /// <summary>Accepts, declines or leaves. Nothing of the owner's is deleted, and only accepting needs the owner's ledger.</summary>
     /// <returns>Whether there is such a share.</returns>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.RateLimited"/>, only for accepting.</exception>
     public async Task<bool> AnswerAsync(RequestId requestId, DeviceId device, ShareId share, ShareState state, CancellationToken cancellationToken)
     {
         var info = await _own.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
@@ -76,6 +77,7 @@ public sealed class SubscriberShares
 
     /// <summary>Says whether the events of a calendar that is only read come with their reminders.</summary>
     /// <returns>Whether there is such a share.</returns>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.RateLimited"/>.</exception>
     public async Task<bool> SwitchRemindersAsync(ShareId share, bool isOn, CancellationToken cancellationToken)
     {
         var info = await _own.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
@@ -94,7 +96,7 @@ public sealed class SubscriberShares
     /// <exception cref="UnavailableException">The silo is of a release that knows no shares.</exception>
     public ICollectionSource Open(SubscriberInfo info, CollectionId address) =>
         Of(info).Links.FirstOrDefault(one => one.Address == address && one.State == ShareState.Accepted) is { } link
-            ? new SharedCollection(this, _own, _client.Subscriber(link.Owner), link)
+            ? new SharedCollection(this, _own, _client.Subscriber(link.Owner), link, _client.ReaderFilter)
             : new NoCollection(address);
 
     private bool IsOver(ShareLink link) => link.State is ShareState.Declined or ShareState.Left && link.ChangedAt + ShareLink.Grace < _time.GetUtcNow();

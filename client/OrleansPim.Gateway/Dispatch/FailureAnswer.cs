@@ -22,6 +22,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
         InvalidReason.TooLarge => new DavException(StatusCodes.Status413PayloadTooLarge, invalid.Message),
         InvalidReason.CollectionId or InvalidReason.ItemName => DavException.Forbidden(invalid.Message),
         InvalidReason.Property => new DavException(StatusCodes.Status409Conflict, invalid.Message),
+        InvalidReason.RateLimited => new DavException(StatusCodes.Status429TooManyRequests, invalid.Message),
         InvalidReason.ContentMissing => new DavException(StatusCodes.Status503ServiceUnavailable, invalid.Message),
         _ => DavException.BadRequest(invalid.Message),
     };

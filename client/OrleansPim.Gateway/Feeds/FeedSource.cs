@@ -85,7 +85,8 @@ internal sealed class FeedSource(SubscriberClient subscriber, CollectionId id, F
         var put = request.Changes switch
         {
             [DeleteCollection] => new PutFeed { Id = id, IsOn = false },
-            [PutCollectionProperties set] when set.Properties.Keys.All(LinkProperties.IsPersonal) => new PutFeed { Id = id, Properties = set.Properties },
+            [PutCollectionProperties set] when set.Properties.Keys.All(LinkProperties.IsAccepted) =>
+                new PutFeed { Id = id, Properties = set.Properties.Where(property => LinkProperties.IsPersonal(property.Key)).ToDictionary() },
             _ => null,
         };
         var refusal = feed is null && request.Changes is not [CreateCollection] ? RefusalReason.CollectionMissing

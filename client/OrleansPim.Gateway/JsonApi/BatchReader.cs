@@ -20,7 +20,8 @@ internal static class BatchReader
         if (changes.Exists(change => change.Collection != changes[0].Collection) && changes.Exists(change => ShareId.Of(change.Collection) is not null))
             throw DavException.BadRequest("A batch that changes another person's collection changes no other.");
         call = await call.OpenAsync(directory, changes[0].Collection).ConfigureAwait(false);
-        await PlaceAsync(call, changes, options).ConfigureAwait(false);
+        if (call.Subscriber.Source is null)
+            await PlaceAsync(call, changes, options).ConfigureAwait(false);
         return (call, new ChangeRequest { RequestId = new RequestId(batch.RequestId), Device = call.Device, Changes = changes });
     }
 
@@ -28,7 +29,7 @@ internal static class BatchReader
     /// <remarks>Other conditions are left to the grain: the retry of a batch that was done gets the first answer, although its items exist by now.</remarks>
     private static async Task PlaceAsync(JsonCall call, List<Change> changes, GatewayOptions options)
     {
-        var room = Math.Min(ChangeRequest.MaximumBytes, ChangeRequest.MaximumStoredBytes - changes.Sum(LengthBesideBody));
+        var room = ChangeRequest.InlineBytesFor(changes);
         var inline = 0;
         var isChecked = false;
         for (var index = 0; index < changes.Count; index++)
@@ -46,19 +47,6 @@ internal static class BatchReader
             using var stream = new MemoryStream(body, writable: false);
             changes[index] = put with { Body = null, Content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation).ConfigureAwait(false) };
         }
-    }
-
-    /// <summary>What a change takes of its entry without an inline body, at most: its names, and the hashes of a body that is stored apart.</summary>
-    private static int LengthBesideBody(Change change)
-    {
-        const int HashesAndOthers = 160;
-        var length = HashesAndOthers + Encoding.UTF8.GetByteCount(change.Collection.Name);
-        return change switch
-        {
-            PutItem put => length + Encoding.UTF8.GetByteCount(put.Name.Value) + Encoding.UTF8.GetByteCount(put.Uid ?? string.Empty) + put.ContentType.Length,
-            DeleteItem delete => length + Encoding.UTF8.GetByteCount(delete.Name.Value),
-            _ => length,
-        };
     }
 
     /// <summary>The change that stores a body, inline; checked.</summary>

@@ -9,6 +9,8 @@ namespace OrleansPim.Gateway.Resources;
 internal sealed class ItemListing(DavCall call, CollectionId collection, bool withBodies)
 {
     private readonly HashSet<ItemName> _listed = [];
+    private List<ItemName> _arrivals = [];
+    private bool _isPaged;
     private long _seen;
 
     /// <summary>The first page, to be had before an answer is begun.</summary>
@@ -26,8 +28,9 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
     public async ValueTask<ItemPage?> NextAsync(ItemPage page)
     {
         // What fits into one page was read at one moment.
-        if (page.After is null && _listed.Count == 0)
+        if (page.After is null && !_isPaged)
             return null;
+        _isPaged = true;
         _listed.UnionWith(page.Items.Select(item => item.Info.Name));
         var next = page.After is { } after ? await ReadAsync(after).ConfigureAwait(false) : await ReadArrivalsAsync(page).ConfigureAwait(false);
         if (next is null && page.After is not null)
@@ -40,31 +43,23 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
 
     private async Task<ItemPage?> ReadArrivalsAsync(ItemPage last)
     {
-        while (true)
+        for (var hasMore = true; _arrivals.Count == 0;)
         {
+            if (!hasMore)
+                return null;
             var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
             var sync = await call.Subscriber.SyncAsync(
                 new SyncRequest { Collection = collection, Since = _seen, Epoch = last.Collection.Origin?.Epoch ?? info.Epoch, AtLeast = last.Collection.Sequence }, call.Cancellation).ConfigureAwait(false);
             if (sync is not { Token: SyncTokenState.Valid })
                 throw new UnavailableException("The collection was replaced while it was listed.");
-            _seen = sync.Sequence;
-            var names = sync.Changes.Where(change => change.Info is not null && !_listed.Contains(change.Name)).Select(change => change.Name).ToList();
-            if (names.Count > 0)
-            {
-                // An answer may have no room for all of them, and one entry may have brought more than can be asked for at once.
-                var items = new List<Item?>();
-                while (items.Count < names.Count)
-                {
-                    items.AddRange(await call.Subscriber.GetItemsAsync(
-                        collection, [.. names.Skip(items.Count).Take(ListRequest.MaximumLimit)], call.Cancellation).ConfigureAwait(false));
-                }
-
-                return last with { Items = [.. items.OfType<Item>()], After = null, Collection = last.Collection with { Sequence = _seen } };
-            }
-
-            if (!sync.HasMore)
-                return null;
+            (_seen, hasMore) = (sync.Sequence, sync.HasMore);
+            _arrivals = [.. sync.Changes.Where(change => change.Info is not null && !_listed.Contains(change.Name)).Select(change => change.Name)];
         }
+
+        // An answer may have no room for all of them, and one entry may have brought more than can be asked for at once: the rest is for the next page.
+        var items = await call.Subscriber.GetItemsAsync(collection, [.. _arrivals.Take(ListRequest.MaximumLimit)], call.Cancellation).ConfigureAwait(false);
+        _arrivals.RemoveRange(0, items.Count);
+        return last with { Items = [.. items.OfType<Item>()], After = null, Collection = last.Collection with { Sequence = _seen } };
     }
 
     private Task<ItemPage?> ReadAsync(ItemName? after) => call.Subscriber.ListAsync(

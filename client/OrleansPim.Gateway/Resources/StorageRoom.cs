@@ -36,8 +36,6 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
     /// <exception cref="DavException">507.</exception>
     public static async Task CheckAsync(SubscriberClient subscriber, long quota, IReadOnlyList<Change> changes, CancellationToken cancellationToken)
     {
-        if (subscriber.Source is not null)
-            return;
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
         var lengths = new Dictionary<(CollectionId, ItemName), long>();
         foreach (var change in changes)

@@ -35,7 +35,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
             await CheckRoomAsync(call, length.Value).ConfigureAwait(false);
         var body = await BodyReader.ReadAsync(call.Http, _options.MaximumItemLength, Preconditions.MaximumSize(kind)).ConfigureAwait(false);
         var (uid, component, contentType) = Identify(body, kind);
-        if (body.Length <= PutItem.MaximumInlineLength)
+        if (body.Length <= PutItem.MaximumInlineLength || call.Subscriber.Source is not null)
             return new Upload(contentType, BodyReader.ToArray(body), null, uid, component);
 
         // A length that was told was judged above.
@@ -159,7 +159,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
 
 /// <summary>A body that was read, checked, and is ready to be stored.</summary>
 /// <param name="ContentType">The media type to store it with.</param>
-/// <param name="Body">The bytes when they go inline; otherwise <see langword="null"/>.</param>
+/// <param name="Body">The bytes when they go inline, or to a source that uploads them itself; otherwise <see langword="null"/>.</param>
 /// <param name="Content">Where they were uploaded to; otherwise <see langword="null"/>.</param>
 /// <param name="Uid">The UID found in it.</param>
 /// <param name="Component">The component found in it.</param>

@@ -60,19 +60,32 @@ internal sealed class MultigetAnswer(
         {
             // A resource is answered once, however often and in whatever spelling: a portrait named 10,000 times would be 10 GB.
             var batch = part.Select(href => (Href: href, Name: NameOf(href))).Where(one => one.Name is not { } name || _answered.Add(name)).ToArray();
-            var items = await ReadAsync([.. batch.Select(one => one.Name).OfType<ItemName>()]).ConfigureAwait(false);
-
-            // Begun once the first items are here, so that trouble can still be answered as such.
-            if (_output is null)
-            {
-                await ReadEarlyAsync(items.OfType<Item>()).ConfigureAwait(false);
-                _output = MultistatusWriter.Begin(call, selection);
-            }
-
-            for (int index = 0, found = 0; index < batch.Length; index++)
-                await WriteAsync(batch[index].Href, batch[index].Name is null ? null : items[found++]).ConfigureAwait(false);
+            for (var index = 0; index < batch.Length;)
+                index += await WritePageAsync(batch[index..]).ConfigureAwait(false);
         }
         await _output!.EndAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Writes as many of a batch as one answer of the grain holds, so that no more bodies than those are in memory.</summary>
+    /// <returns>How many were written.</returns>
+    private async Task<int> WritePageAsync((string Href, ItemName? Name)[] batch)
+    {
+        List<ItemName> names = [.. batch.Select(one => one.Name).OfType<ItemName>()];
+        var items = names.Count == 0 ? [] : await call.Subscriber.GetItemsAsync(collection, names, call.Cancellation).ConfigureAwait(false);
+        if (names.Count > 0 && items.Count == 0)
+            throw new UnavailableException("The grain answered none of the items asked for.");
+
+        // Begun once the first items are here, so that trouble can still be answered as such.
+        if (_output is null)
+        {
+            await ReadEarlyAsync(items.OfType<Item>()).ConfigureAwait(false);
+            _output = MultistatusWriter.Begin(call, selection);
+        }
+
+        var index = 0;
+        for (var found = 0; index < batch.Length && (batch[index].Name is null || found < items.Count); index++)
+            await WriteAsync(batch[index].Href, batch[index].Name is null ? null : items[found++]).ConfigureAwait(false);
+        return index;
     }
 
     private async ValueTask WriteAsync(string href, Item? item)
@@ -121,20 +134,6 @@ internal sealed class MultigetAnswer(
                 return;
             _early[item.Info.Name] = await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false);
         }
-    }
-
-    /// <summary>Reads all of a batch, asking again for those that did not fit into one answer of the grain.</summary>
-    private async Task<List<Item?>> ReadAsync(IReadOnlyList<ItemName> names)
-    {
-        var items = new List<Item?>(names.Count);
-        while (items.Count < names.Count)
-        {
-            var part = await call.Subscriber.GetItemsAsync(collection, [.. names.Skip(items.Count)], call.Cancellation).ConfigureAwait(false);
-            if (part.Count == 0)
-                throw new UnavailableException("The grain answered none of the items asked for.");
-            items.AddRange(part);
-        }
-        return items;
     }
 
     /// <returns><see langword="null"/> if the address names no item of this collection.</returns>

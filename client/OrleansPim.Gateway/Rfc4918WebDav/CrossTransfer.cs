@@ -37,7 +37,7 @@ internal sealed class CrossTransfer(PimClient client, CollectionDirectory direct
     private static async Task<PutItem> NewPutAsync(DavCall call, SubscriberClient receiver, Item item, Destination destination)
     {
         var body = await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false);
-        var isInline = body.Length <= PutItem.MaximumInlineLength;
+        var isInline = body.Length <= PutItem.MaximumInlineLength || receiver.Source is not null;
         using var stream = BodyReader.Open(body);
         return new PutItem
         {

@@ -25,7 +25,7 @@ internal sealed class ProppatchMethod : IDavMethod
             throw DavException.BadRequest("A PROPPATCH sets or removes properties.");
         if (call.Subscriber.Source?.Origin.Owner is not null)
         {
-            foreach (var name in update.Values.Keys.Where(name => call.Path.Kind == DavPathKind.Item || !LinkProperties.IsPersonal(name)).ToList())
+            foreach (var name in update.Values.Keys.Where(name => call.Path.Kind == DavPathKind.Item || !LinkProperties.IsAccepted(name)).ToList())
                 update.Refuse(PropertyName.FromExpanded(name), StatusCodes.Status403Forbidden, Preconditions.NeedPrivileges);
         }
 

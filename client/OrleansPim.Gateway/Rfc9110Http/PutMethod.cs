@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using OrleansPim.Gateway.Dispatch;
 using OrleansPim.Gateway.Resources;
 
@@ -33,7 +34,11 @@ internal sealed class PutMethod(UploadReader uploads) : IDavMethod
         if (result.Refusal is { } refusal)
             throw Refusals.Translate(refusal, path.Owner, path.Collection);
         var outcome = result.Outcomes[0];
-        call.Http.Response.Headers.ETag = $"\"{outcome.ETag!.Value.Value}\"";
+        var tag = outcome.ETag!.Value.Value;
+
+        // A share may store other bytes, to keep the owner's alarms. Without a tag the client fetches them (RFC 4791 section 5.3.4).
+        if (call.Subscriber.Source is null || Convert.ToHexStringLower(SHA256.HashData(upload.Body!)).StartsWith(tag, StringComparison.Ordinal))
+            call.Http.Response.Headers.ETag = $"\"{tag}\"";
         call.Answer(outcome.Created ? StatusCodes.Status201Created : StatusCodes.Status204NoContent);
     }
 

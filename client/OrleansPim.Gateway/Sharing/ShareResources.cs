@@ -9,8 +9,8 @@ using OrleansPim.Gateway.Xml;
 namespace OrleansPim.Gateway.Sharing;
 
 /// <summary>What is there for shares alone: a subscriber's notifications, and the principal of somebody who shares with the subscriber.</summary>
-/// <remarks>Notifications are not stored: they are the invitations that wait, and the answers that no program of the owner has dismissed.</remarks>
-internal sealed class ShareResources(PimClient client, RequestIdSource requestIds)
+/// <remarks>Notifications are not stored: they are the waiting invitations and the answers that no program has dismissed.</remarks>
+internal sealed class ShareResources(PimClient client)
 {
     private static readonly PropertyName Tag = PropertyName.Dav("getetag");
 
@@ -50,10 +50,7 @@ internal sealed class ShareResources(PimClient client, RequestIdSource requestId
                 await ShareXml.SendAsync(call, one.Document).ConfigureAwait(false);
                 break;
             case "DELETE" when one is not null:
-                var shares = client.Shares(call.Subscriber.Id);
-                await (one.IsInvitation
-                    ? shares.AnswerAsync(requestIds.Next(), call.Device, one.Share, ShareState.Declined, call.Cancellation)
-                    : shares.DismissAsync(call.Device, one.Share, call.Cancellation)).ConfigureAwait(false);
+                await client.Shares(call.Subscriber.Id).DismissAsync(call.Device, one.Share, call.Cancellation).ConfigureAwait(false);
                 call.Answer(StatusCodes.Status204NoContent);
                 break;
             default:
@@ -65,8 +62,8 @@ internal sealed class ShareResources(PimClient client, RequestIdSource requestId
     {
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
         var (grants, links) = SubscriberShares.Of(info);
-        var invitations = await client.Shares(info.Id)
-            .ListAsync(links.Where(link => link is { State: ShareState.Invited, Collection.Kind: CollectionKind.Calendar }), call.Cancellation).ConfigureAwait(false);
+        var waiting = links.Where(link => link is { State: ShareState.Invited, IsDismissed: false, Collection.Kind: CollectionKind.Calendar });
+        var invitations = await client.Shares(info.Id).ListAsync(waiting, call.Cancellation).ConfigureAwait(false);
         return
         [
             .. invitations.Select(share => new Notification(share.Link.Id, IsInvitation: true, ShareXml.Invitation(info.Id, share.Link))),

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace OrleansPim.Contracts.Changes;
 
 /// <summary>A change of one subscriber's data: all of it is committed as one entry, or nothing.</summary>
@@ -45,4 +47,19 @@ public sealed record ChangeRequest
     /// </summary>
     [Id(5)]
     public string? Release { get; init; }
+
+    /// <summary>How many bytes of inline bodies fit into one request beside the names of its puts and deletions.</summary>
+    public static int InlineBytesFor(IEnumerable<Change> changes) => Math.Min(MaximumBytes, MaximumStoredBytes - changes.Sum(LengthBesideBody));
+
+    /// <summary>What a change takes of its entry without an inline body, at most: its names, and the hashes of a body that is stored apart.</summary>
+    private static int LengthBesideBody(Change change)
+    {
+        const int HashesAndOthers = 160;
+        return HashesAndOthers + Encoding.UTF8.GetByteCount(change.Collection.Name) + change switch
+        {
+            PutItem put => Encoding.UTF8.GetByteCount(put.Name.Value) + Encoding.UTF8.GetByteCount(put.Uid ?? string.Empty) + put.ContentType.Length,
+            DeleteItem delete => Encoding.UTF8.GetByteCount(delete.Name.Value),
+            _ => 0,
+        };
+    }
 }

@@ -66,4 +66,7 @@ public enum InvalidReason
 
     /// <summary>A secret link or a feed has not the shape that it needs.</summary>
     Feed = 40,
+
+    /// <summary>The caller has written into another subscriber's ledger too often. Unlike the other reasons this one passes: ask again later.</summary>
+    RateLimited = 55,
 }

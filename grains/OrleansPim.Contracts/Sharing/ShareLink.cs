@@ -53,6 +53,10 @@ public sealed record ShareLink
     [Id(11)]
     public required long Sequence { get; init; }
 
+    /// <summary>Whether a program of the subscriber has dismissed the notification of the invitation, which can still be answered.</summary>
+    [Id(55)]
+    public bool IsDismissed { get; init; }
+
     /// <summary>For how long one that was declined or left can be taken after all.</summary>
     public static TimeSpan Grace { get; } = TimeSpan.FromDays(30);
 

@@ -32,4 +32,8 @@ public sealed record SharedAnswer
     /// <summary>What has changed.</summary>
     [Id(6)]
     public SyncPage? Sync { get; init; }
+
+    /// <summary>Why <see cref="SharedRead.Trial"/> would be refused; <see langword="null"/> if it would not, or the silo is of an older release.</summary>
+    [Id(55)]
+    public ChangeRefusal? TrialRefusal { get; init; }
 }

@@ -23,4 +23,12 @@ public sealed record SharedRead
     /// <summary>What has changed.</summary>
     [Id(4)]
     public SyncRequest? Sync { get; init; }
+
+    /// <summary>A change to decide without committing it, before its content is uploaded; see <see cref="SharedAnswer.TrialRefusal"/>.</summary>
+    [Id(55)]
+    public ChangeRequest? Trial { get; init; }
+
+    /// <summary>How many bytes the reader is about to upload. They count for the reader's rate limit until a committed change names them.</summary>
+    [Id(56)]
+    public int UploadLength { get; init; }
 }

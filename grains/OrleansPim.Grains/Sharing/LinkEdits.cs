@@ -34,11 +34,14 @@ internal sealed class LinkEdits(StoredSubscriber stored, EntryStamp stamp)
         }
 
         (link.OwnerName, link.Name, link.Access) = (StoredShares.Shorten(offer.OwnerName), StoredShares.Shorten(offer.Name), (int)offer.Access);
-        (link.Epoch, link.Sequence) = (FormerEpochs.ToBytes(offer.Epoch), offer.Sequence);
+
+        // Any entry of the epoch that has the grant will do, so an offer that changes nothing else writes nothing.
+        if (link.Epoch != FormerEpochs.ToBytes(offer.Epoch))
+            (link.Epoch, link.Sequence) = (FormerEpochs.ToBytes(offer.Epoch), offer.Sequence);
 
         // Whoever has left is asked again only if the owner knew that, and has given it again all the same.
         if (link.State == 0 || (link.State != (int)ShareState.Accepted && offer.State == ShareState.Invited))
-            (link.State, link.ChangedUnixMs) = ((int)ShareState.Invited, stamp.UnixMilliseconds);
+            (link.State, link.ChangedUnixMs, link.IsDismissed) = ((int)ShareState.Invited, stamp.UnixMilliseconds, false);
         return MakeRoom(link, other => !IsNewInvitation(other));
     }
 
@@ -58,6 +61,14 @@ internal sealed class LinkEdits(StoredSubscriber stored, EntryStamp stamp)
         if (Find(change.Id) is not { } link)
             return RefusalReason.ItemMissing;
         link.Properties = PropertyList.Change(link.Properties, PropertyList.ToChanges(change.Properties));
+        return MakeRoom(link, _ => true);
+    }
+
+    public RefusalReason? Dismiss(ShareId id)
+    {
+        if (Find(id) is not { } link)
+            return RefusalReason.ItemMissing;
+        link.IsDismissed = true;
         return MakeRoom(link, _ => true);
     }
 

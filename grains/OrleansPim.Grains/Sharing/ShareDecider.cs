@@ -56,13 +56,22 @@ internal static class ShareDecider
         return Decision<ShareResult>.Commit(content, sequence => Answer(state with { Stored = stored }, subscriber, change, sequence));
     }
 
+    /// <summary>The other subscriber who makes a change in this ledger; <see langword="null"/> if it is the subscriber's own.</summary>
+    public static SubscriberId? SenderOf(ShareChange change) => change switch
+    {
+        AnswerShare answer => answer.Pass.Holder,
+        SwitchReminders reminders => reminders.Pass.Holder,
+        OfferLink offer => offer.Link.Owner,
+        _ => null,
+    };
+
     private static RefusalReason? Edit(GrantEdits grants, LinkEdits links, ShareChange change, ShareId fresh) => change switch
     {
         GiveShare give => grants.Give(give, fresh),
         EndShare end => grants.End(end),
         AnswerShare answer => grants.Answer(answer),
         SwitchReminders reminders => grants.Switch(reminders),
-        DismissAnswer dismissal => grants.Dismiss(dismissal.Id),
+        DismissAnswer dismissal => grants.Dismiss(dismissal.Id) is null ? null : links.Dismiss(dismissal.Id),
         OfferLink offer => links.Offer(offer.Link),
         MoveLink move => links.Move(move),
         PutLinkProperties put => links.Put(put),

@@ -108,6 +108,7 @@ internal static class StoredShares
         ChangedAt = StateViews.ToTime(link.ChangedUnixMs),
         Epoch = new Guid(link.Epoch.Span, bigEndian: true),
         Sequence = link.Sequence,
+        IsDismissed = link.IsDismissed,
     };
 
     // What a newer release may add allows no changes here.

@@ -15,9 +15,10 @@ internal static class ShareMutants
             "grant.Access == (int)ShareAccess.ReadWrite",
             "(MUTANT || grant.Access == (int)ShareAccess.ReadWrite)")) { IsOfShares = true },
         new("share looked at before the change is decided", new MutantEdit(Grains + "Subscribers/SubscriberGrain.Shares.cs",
-            "        return await ChangeAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state,",
+            "        var result = await ChangeAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state,",
             "        var before = MUTANT ? (await _ledger.OpenAsync(cancellationToken)).Committed : null;\n"
-            + "        return await ChangeAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(before ?? state,")) { IsOfShares = true },
+            + "        var result = await ChangeAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(before ?? state,"))
+        { IsOfShares = true },
         new("memory older than a link says that its share has ended", new MutantEdit(Grains + "State/StoredShares.cs",
             "return known >= pass.Sequence ?",
             "return MUTANT || known >= pass.Sequence ?")) { IsOfShares = true },

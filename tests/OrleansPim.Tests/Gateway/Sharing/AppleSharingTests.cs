@@ -59,6 +59,22 @@ public sealed class AppleSharingTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Deleting_the_notification_of_an_invitation_only_hides_it()
+    {
+        var (owner, other) = (await host.NewPhoneAsync(), await host.NewPhoneAsync());
+        await ShareAsync(owner, Set($"mailto:{other.Subscriber}"));
+        var (address, invitation) = await NotificationAsync(other, "invite-notification");
+
+        Assert.Equal((204, 404), ((await other.SendAsync("DELETE", address)).Code, (await other.GetAsync(address)).Code));
+
+        Assert.Single((await PropertyAsync(owner, owner.Calendar, Server + "invite")).Descendants(Server + "invite-noresponse"));
+        Assert.Equal("invited", Assert.Single(await Family.SharesAsync(other, "received")).GetProperty("state").GetString());
+        Assert.Equal(200, (await ReplyAsync(other, invitation, "declined")).Code);
+        await ShareAsync(owner, Set($"mailto:{other.Subscriber}"));
+        Assert.Equal(200, (await other.GetAsync(address)).Code);
+    }
+
+    [Fact]
     public async Task Share_with_a_thousand_people_or_from_another_site_is_refused_whole_and_one_with_nobody_waits()
     {
         var owner = await host.NewPhoneAsync();

@@ -12,12 +12,17 @@ public sealed class LinkCostTests(GatewayHost host)
     [InlineData("read", "REPORT", 1)]
     [InlineData("read-write", "PUT", 1)]
     [InlineData("read-write", "DELETE", 1)]
-    public async Task Request_through_a_link_costs_one_call_more(string access, string method, int own)
+    public Task Request_through_a_link_costs_one_call_more(string access, string method, int own) => AssertCallsAsync(access, method, own, own + 1);
+
+    [Fact]
+    public Task Replacing_an_event_through_a_link_costs_a_further_call_for_the_owners_alarms() => AssertCallsAsync("read-write", "replace", 1, 3);
+
+    private async Task AssertCallsAsync(string access, string method, int own, int shared)
     {
         var family = await Family.NewAsync(host, access);
         await family.Other.PutEventAsync(family.Other.Calendar + "a.ics", Samples.Event("a"));
 
-        Assert.Equal((own, own + 1), (await CountAsync(family.Other.Calendar), await CountAsync(family.Link)));
+        Assert.Equal((own, shared), (await CountAsync(family.Other.Calendar), await CountAsync(family.Link)));
 
         async Task<int> CountAsync(string address)
         {
@@ -26,7 +31,8 @@ public sealed class LinkCostTests(GatewayHost host)
             {
                 "PROPFIND" => family.Other.PropfindAsync(address, 1, "<getetag/>"),
                 "REPORT" => family.Other.SyncAsync(address, ""),
-                "PUT" => family.Other.PutEventAsync(address + "b.ics", Samples.Event("b")),
+                "PUT" => family.Other.PutEventAsync(address + "b.ics", Samples.Event("b"), ("If-None-Match", "*")),
+                "replace" => family.Other.PutEventAsync(address + "a.ics", Samples.Event("a")),
                 _ => family.Other.SendAsync(method, address + "a.ics"),
             });
             Assert.InRange(answer.Code, 200, 207);

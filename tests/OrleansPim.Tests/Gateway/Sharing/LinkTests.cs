@@ -86,6 +86,25 @@ public sealed class LinkTests(GatewayHost host)
             family.Other.SendAsync("PROPPATCH", family.Link, $"<propertyupdate xmlns='DAV:'><set><prop>{properties}</prop></set></propertyupdate>");
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("<calendar-color xmlns='http://apple.com/ns/ical/'>#112233</calendar-color>")]
+    public async Task Time_zone_at_a_link_is_accepted_and_ignored(string colour)
+    {
+        var family = await Family.NewAsync(host);
+        var (name, before) = (XName.Get("calendar-timezone", "urn:ietf:params:xml:ns:caldav"), await family.SequenceAsync());
+        var zone = new XElement(name, Samples.Calendar(
+            "BEGIN:VTIMEZONE\r\nTZID:Home\r\n"
+            + "BEGIN:STANDARD\r\nDTSTART:19700101T000000\r\nTZOFFSETFROM:+0100\r\nTZOFFSETTO:+0100\r\nEND:STANDARD\r\nEND:VTIMEZONE\r\n"));
+
+        var answer = await family.Other.SendAsync(
+            "PROPPATCH", family.Link, $"<propertyupdate xmlns='DAV:'><set><prop>{colour}{zone}</prop></set></propertyupdate>");
+
+        Assert.Equal((200, before), (answer.PropertyStatus(family.Link, name), await family.SequenceAsync()));
+        var link = await family.Other.PropfindAsync(family.Link, 0, $"<calendar-color xmlns='{Apple}'/>");
+        Assert.Equal(colour.Length > 0, link.Text.Contains("#112233", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Reader_is_shown_nothing_of_private_events_and_only_the_times_of_confidential_ones()
     {

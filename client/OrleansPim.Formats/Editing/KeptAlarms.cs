@@ -1,0 +1,61 @@
+using System.Buffers;
+
+namespace OrleansPim.Formats.Editing;
+
+/// <summary>Keeps the alarms of an event or task when somebody other than its owner replaces it.</summary>
+/// <remarks>
+/// Calendar programs take alarms for private, and send the event back with their user's own, or with none. Alarms do not say whose they are, so all
+/// stored ones stay as they are written, and those of the new version are added where they ring at another time or in another way.
+/// </remarks>
+internal static class KeptAlarms
+{
+    /// <summary>The most bytes of alarms that are written into the new version: each new exception of a series gets a copy of the series' alarms.</summary>
+    public const int MaximumBytes = 1024 * 1024;
+
+    /// <returns><paramref name="next"/> itself if it has all stored alarms, or one of the two is malformed.</returns>
+    /// <exception cref="ItemTooLargeException">The alarms do not fit.</exception>
+    public static byte[] Apply(byte[] stored, byte[] next)
+    {
+        if (CalendarObject.TryRead(stored) is not { } before || CalendarObject.TryRead(next) is not { } after)
+            return next;
+        var alarms = before.Instances.ToDictionary(InstanceOf, AlarmsOf).ToDictionary(
+            part => part.Key, part => new Stored([.. part.Value.Select(KeyOf)], part.Value.ConvertAll(SourceOf)));
+        var (edit, isChanged) = (new BodyEdit(next, MaximumBytes), false);
+        foreach (var part in after.Instances)
+        {
+            if ((alarms.GetValueOrDefault(InstanceOf(part)) ?? alarms.GetValueOrDefault(string.Empty)) is not var (keys, kept))
+                continue;
+            var same = AlarmsOf(part).FindAll(alarm => keys.Contains(KeyOf(alarm)));
+            if (same.Count == kept.Count && same.Zip(kept).All(pair => SourceOf(pair.First).AsSpan().SequenceEqual(pair.Second)))
+                continue;
+            same.ForEach(edit.Remove);
+            var place = part.Components.FirstOrDefault()?.Begin ?? part.End!;
+            kept.ForEach(alarm => edit.AddBefore(place, alarm));
+            isChanged = true;
+        }
+
+        return isChanged ? edit.ToArray() : next;
+    }
+
+    private static string InstanceOf(Component part) => part.Find("RECURRENCE-ID") is { } id ? $"{id.Parameter("TZID")}:{id.Value.Trim()}" : string.Empty;
+
+    private static List<Component> AlarmsOf(Component part) => part.Components.FindAll(inner => inner.Name == "VALARM");
+
+    // Programs write the same duration in different ways.
+    private static string KeyOf(Component alarm)
+    {
+        var trigger = alarm.Find("TRIGGER");
+        var text = trigger?.Value.Trim() ?? string.Empty;
+        var when = ICalendarDuration.TryParse(text, out var duration) ? $"{duration}" : text;
+        return $"{alarm.Find("ACTION")?.Value.Trim()} {trigger?.Parameter("RELATED") ?? "START"} {when}".ToUpperInvariant();
+    }
+
+    private static byte[] SourceOf(Component alarm)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        ContentLineWriter.WriteSource(output, alarm);
+        return output.WrittenSpan.ToArray();
+    }
+
+    private sealed record Stored(HashSet<string> Keys, List<byte[]> Sources);
+}

@@ -1,0 +1,82 @@
+using System.Text;
+using System.Text.Json;
+using OrleansPim.Formats.Editing;
+using OrleansPim.Tests.Gateway.EndToEnd;
+
+namespace OrleansPim.Tests.Gateway.Sharing;
+
+/// <summary>Goal: another person's change never removes the owner's alarms. Method: two subscribers at a whole gateway.</summary>
+[Collection(nameof(GatewayTests))]
+public sealed class OwnerAlarmTests(GatewayHost host)
+{
+    private const string Alarm = "BEGIN:VALARM\r\nACTION:DISPLAY\r\nDESCRIPTION:Go\r\nTRIGGER:-PT5M\r\nEND:VALARM\r\n";
+    private const string Silenced = "BEGIN:VALARM\r\nTRIGGER;RELATED=START:-P0DT0H5M0S\r\nACTION:DISPLAY\r\nACKNOWLEDGED:20260105T085500Z\r\nEND:VALARM\r\n";
+    private const string Earlier = "BEGIN:VALARM\r\nACTION:DISPLAY\r\nTRIGGER:-PT1H\r\nEND:VALARM\r\n";
+
+    [Theory]
+    [InlineData("", Alarm, 1)]
+    [InlineData("", Alarm, 20_000)]
+    [InlineData(Alarm, Alarm, 1)]
+    [InlineData(Silenced, Alarm, 1)]
+    [InlineData(Earlier, Alarm + Earlier, 1)]
+    [InlineData(Earlier + Alarm, Earlier + Alarm, 20_000)]
+    public async Task Alarms_stay_and_the_answer_has_a_tag_only_if_the_bytes_are_stored_as_sent(string sent, string stored, int length)
+    {
+        var family = await Family.NewAsync(host);
+        await family.PutAsync("a", Alarm);
+        var place = $"LOCATION:{new string('x', length)}\r\n";
+
+        var answer = await family.Other.PutEventAsync(family.Link + "a.ics", Samples.Event("a", more: place + sent));
+
+        var now = await family.Owner.GetAsync(family.Own + "a.ics");
+        Assert.Equal((204, Samples.Event("a", more: place + stored)), (answer.Code, now.Text));
+        Assert.Equal(sent == stored ? now.ETag : null, answer.ETag);
+    }
+
+    [Fact]
+    public async Task Conditions_hold_as_sent_and_the_owner_removes_alarms()
+    {
+        var family = await Family.NewAsync(host);
+        var old = (await family.Other.GetAsync(family.Link + "a.ics")).ETag!;
+        await family.PutAsync("a", Alarm);
+        var present = (await family.Other.GetAsync(family.Link + "a.ics")).ETag!;
+
+        Assert.Equal(412, (await family.Other.PutEventAsync(family.Link + "a.ics", Samples.Event("a"), ("If-Match", old))).Code);
+        Assert.Equal(412, (await family.Other.PutEventAsync(family.Link + "b.ics", Samples.Event("b"), ("If-Match", "*"))).Code);
+        Assert.Equal(204, (await family.Other.PutEventAsync(family.Link + "a.ics", Samples.Event("a"), ("If-Match", present))).Code);
+        Assert.Contains(Alarm, (await family.Owner.GetAsync(family.Own + "a.ics")).Text, StringComparison.Ordinal);
+        await family.PutAsync("a");
+        Assert.Equal(Samples.Event("a"), (await family.Other.GetAsync(family.Link + "a.ics")).Text);
+    }
+
+    [Fact]
+    public async Task Batch_keeps_alarms_and_its_repetition_gets_the_first_answer()
+    {
+        var family = await Family.NewAsync(host);
+        await family.PutAsync("a", Alarm);
+        var note = $"DESCRIPTION:{new string('x', 7_900)}\r\n";
+        var collection = $"shared-{family.Id}";
+        var changes = "abcdef".Select(
+            uid => new { op = "put", kind = "calendar", collection, name = $"{uid}.ics", body = Samples.Event($"{uid}", more: note + Earlier) });
+        var batch = JsonSerializer.Serialize(new { requestId = host.Cluster.Ids.NextId(), changes });
+
+        var first = await family.Other.SendAsync("POST", Family.Api(family.Other) + "/changes", batch, Family.Json);
+        var again = await family.Other.SendAsync("POST", Family.Api(family.Other) + "/changes", batch, Family.Json);
+
+        Assert.Equal((200, first.Text), (first.Code, again.Text));
+        Assert.Equal(Samples.Event("a", more: note + Alarm + Earlier), (await family.Owner.GetAsync(family.Own + "a.ics")).Text);
+        Assert.Equal(Samples.Event("f", more: note + Earlier), (await family.Owner.GetAsync(family.Own + "f.ics")).Text);
+    }
+
+    [Fact]
+    public void Exception_keeps_its_own_alarms_and_a_new_one_gets_those_of_the_series()
+    {
+        var kept = KeptAlarms.Apply(Series(Alarm, Earlier, ""), Series("", "", "", ""));
+
+        Assert.Equal(Series(Alarm, Earlier, "", Alarm), kept);
+
+        static byte[] Series(params string[] alarms) => Encoding.UTF8.GetBytes(Samples.Calendar(string.Concat(alarms.Select((alarm, day) =>
+            $"BEGIN:VEVENT\r\nUID:s\r\nDTSTART:2026010{day + 1}T090000Z\r\n{(day == 0 ? "RRULE:FREQ=DAILY" : $"RECURRENCE-ID:2026010{day + 1}T090000Z")}\r\n"
+            + $"{alarm}END:VEVENT\r\n"))));
+    }
+}
