@@ -1,6 +1,6 @@
 using OrleansPim.TestKit.Browser;
+using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Gateway.People;
 
@@ -18,13 +18,12 @@ internal static class Browsers
     /// <summary>In Chromium.</summary>
     public static async Task<Person> SignInAsync(this GatewayHost host, Phone phone, SharedChromium chromium)
     {
-        var person = new Person(await chromium.OpenAsync(TestContext.Current.CancellationToken), TestContext.Current.CancellationToken);
-        await person.Page.ResizeAsync(1280, 900, TestContext.Current.CancellationToken);
+        var person = new Person(await chromium.OpenAsync(Screen.Resizable));
         await person.SignInAsync(host.Address, phone.Subscriber.Value, phone.Password!);
         return person;
     }
 
     /// <summary>Fails on whatever an <see cref="Inspection"/> finds.</summary>
     public static async Task InspectAsync(this Person person, string name) =>
-        Assert.Equal(string.Empty, string.Join('\n', await person.Page.InspectAsync(name, TestContext.Current.CancellationToken)));
+        Assert.Equal(string.Empty, string.Join('\n', await person.Page.InspectAsync(name)));
 }

@@ -1,6 +1,6 @@
+using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Feeds;
-using OrleansPim.Tests.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Gateway.People;
 

@@ -1,8 +1,8 @@
 using System.Net.Http.Headers;
 using OrleansPim.Gateway.People.Frame;
 using OrleansPim.TestKit.Browser;
+using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Gateway.People;
 
@@ -95,7 +95,7 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
     {
         var person = await host.SignInAsync(await host.NewPhoneAsync(), chromium);
         await person.InspectAsync("empty");
-        await person.Page.ResizeAsync(390, 844, TestContext.Current.CancellationToken);
+        await person.Page.SetViewportSizeAsync(Screen.Phone.Width, Screen.Phone.Height);
 
         await person.ToggleAsync("More");
         await person.FollowAsync("Sign out");
@@ -107,22 +107,22 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
     public async Task Page_offers_to_show_what_has_changed_but_not_once_something_is_typed()
     {
         const string IsOffered = "document.querySelector('.news a').checkVisibility()";
-        var (phone, stop) = (await host.NewPhoneAsync(), TestContext.Current.CancellationToken);
+        var phone = await host.NewPhoneAsync();
         await phone.PutCardAsync("a.vcf", Samples.Card("a"));
         var person = await host.SignInAsync(phone, chromium);
         await person.GoAsync(new Uri(host.Address, "/contacts"));
-        Assert.False(await person.Page.EvaluateAsync<bool>(IsOffered, stop));
+        Assert.False(await person.Page.EvaluateAsync<bool>(IsOffered));
 
         await phone.PutCardAsync("b.vcf", Samples.Card("b", "Bea Newcomer"));
-        await person.Page.UntilAsync(IsOffered, stop);
+        await person.Page.UntilAsync(IsOffered);
 
         Assert.DoesNotContain("Newcomer", await person.ReadAsync(), StringComparison.Ordinal);
         await person.InspectAsync("news");
         await person.FollowAsync("Something changed: show it");
         Assert.Contains("Newcomer", await person.ReadAsync(), StringComparison.Ordinal);
         await phone.PutCardAsync("c.vcf", Samples.Card("c"));
-        await person.Page.UntilAsync(IsOffered, stop);
+        await person.Page.UntilAsync(IsOffered);
         await person.TypeAsync("Name, number", "Bea");
-        Assert.False(await person.Page.EvaluateAsync<bool>(IsOffered, stop));
+        Assert.False(await person.Page.EvaluateAsync<bool>(IsOffered));
     }
 }

@@ -1,8 +1,8 @@
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Sharing;
-using OrleansPim.Tests.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Gateway.People;
 

@@ -1,8 +1,8 @@
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Browser;
+using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.People;
-using OrleansPim.Tests.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Silo.Desk;
 
@@ -113,7 +113,7 @@ public sealed class SupportDayTests(DeskNode desk, SharedChromium chromium) : IC
     public async Task Pages_beside_the_calls_can_be_used_by_everybody_too()
     {
         var customer = await desk.NewCustomerAsync("zoe", "Zoë Åkesson");
-        var person = new Person(await chromium.OpenAsync(Stop), Stop);
+        var person = new Person(await chromium.OpenAsync(Screen.Resizable));
         await Call.SignInAsync(desk, person, "pim-mistyped");
         await person.InspectAsync("desk-sign-in");
         await Call.SignInAsync(desk, person, await desk.NewTokenAsync());
@@ -144,22 +144,14 @@ public sealed class SupportDayTests(DeskNode desk, SharedChromium chromium) : IC
 
         public static async Task<Call> TakeAsync(DeskNode desk, SharedChromium chromium)
         {
-            var person = new Person(await chromium.OpenAsync(Stop), Stop);
-            await person.Page.ResizeAsync(1280, 900, Stop);
+            var person = new Person(await chromium.OpenAsync(Screen.Resizable));
             await SignInAsync(desk, person, await desk.NewTokenAsync());
             return new Call(person);
         }
 
-        // The browser may have the cookie of an earlier test.
         public static async Task SignInAsync(DeskNode desk, Person person, string token)
         {
             await person.GoAsync(new Uri(desk.Node.Administration, "/desk"));
-            if ((await person.ReadAsync()).StartsWith("Find a customer", StringComparison.Ordinal))
-            {
-                await person.Page.EvaluateAsync<object?>("document.querySelector('.brand').focus() ?? null", Stop);
-                await person.FollowAsync("Leave the desk");
-            }
-
             await person.TypeAsync("Your token", token);
             await person.FollowAsync("Sign in");
         }

@@ -1,17 +1,18 @@
+using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Playwright;
 using OrleansPim.Silo.StatusPage;
-using OrleansPim.TestKit.Browser;
+using OrleansPim.Tests.Browser;
 
 namespace OrleansPim.Tests.Silo.StatusPage;
 
 /// <summary>
 /// Goal: people can use the page: on a phone, in the dark, without scripts, with a keyboard or a screen reader.
-/// Method: a real Chromium draws each state; what it drew is measured, and kept as a picture beside the tests.
+/// Method: a real Chromium draws each state; what it drew is measured.
 /// </summary>
 public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<SharedChromium>, IAsyncLifetime
 {
     private const int PhoneWidth = 360;
-    private const int TabKey = 9;
 
     // Every piece of text against the nearest background that is not transparent: the contrast of WCAG 2.2, section 1.4.3.
     private const string LowestContrast = """
@@ -42,21 +43,21 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         """;
 
     private WebApplication? _server;
-    private BrowserPage? _page;
+    private IPage? _page;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     private StatusView View { get; set; } = StatusViews.Healthy;
 
-    private BrowserPage Page => _page!;
+    private IPage Page => _page!;
 
-    private Uri Address => new(_server!.Urls.First());
+    private string Address => _server!.Urls.First();
 
     public async ValueTask InitializeAsync()
     {
-        _page = await chromium.OpenAsync(Stop);
-        await _page.PrepareAsync(
-            "window.refused = []; document.addEventListener('securitypolicyviolation', found => refused.push(found.violatedDirective));", Stop);
+        _page = await chromium.OpenAsync(Screen.Resizable);
+        await _page.AddInitScriptAsync(
+            "window.refused = []; document.addEventListener('securitypolicyviolation', found => refused.push(found.violatedDirective));");
         var builder = WebApplication.CreateSlimBuilder();
         _server = builder.Build();
         _server.Urls.Add("http://127.0.0.1:0");
@@ -66,6 +67,8 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
 
     public async ValueTask DisposeAsync()
     {
+        if (_page is not null)
+            await _page.CloseAsync();
         if (_server is not null)
             await _server.DisposeAsync();
     }
@@ -76,6 +79,7 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         foreach (var (state, view) in StatusViews.All)
         {
             View = view;
+            await Page.GotoAsync(Address);
             await DrawAsync($"{state}-phone", PhoneWidth, dark: false);
             await DrawAsync($"{state}-phone-dark", PhoneWidth, dark: true);
             await DrawAsync($"{state}-desk", 1_280, dark: false);
@@ -94,8 +98,8 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
     public async Task Chromium_shows_every_figure_that_a_person_needs(string state, params string[] words)
     {
         View = StatusViews.All[state];
-        await Page.GoAsync(Address, Stop);
-        var text = await Page.EvaluateAsync<string>("document.body.innerText.replace(/\\s+/g, ' ')", Stop);
+        await Page.GotoAsync(Address);
+        var text = await Page.EvaluateAsync<string>("document.body.innerText.replace(/\\s+/g, ' ')");
 
         Assert.All(words, word => Assert.Contains(word, text, StringComparison.OrdinalIgnoreCase));
     }
@@ -103,8 +107,8 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
     [Fact]
     public async Task Charts_are_lines_that_a_person_sees()
     {
-        await Page.ResizeAsync(PhoneWidth, 800, Stop);
-        await Page.GoAsync(Address, Stop);
+        await Page.SetViewportSizeAsync(PhoneWidth, 800);
+        await Page.GotoAsync(Address);
 
         var lines = await Page.EvaluateAsync<double[][]>("""
             [...document.querySelectorAll('polyline')].map(line => {
@@ -113,7 +117,7 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
                 && box.top >= frame.top - 2 && box.bottom <= frame.bottom + 2;
               return [box.width / frame.width, line.getTotalLength(), style.stroke === 'none' ? 0 : 1, inside ? 1 : 0];
             })
-            """, Stop);
+            """);
 
         Assert.Equal(4, lines.Length);
         Assert.All(lines, line =>
@@ -123,17 +127,19 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
             Assert.Equal((1, 1), (line[2], line[3]));
         });
         var smallest = await Page.EvaluateAsync<double>(
-            "Math.min(...[...document.querySelectorAll('.axis')].map(text => text.getBoundingClientRect().height))", Stop);
-        Assert.InRange(smallest, 10, 40);
+            "Math.min(...[...document.querySelectorAll('.axis')].map(text => text.getBoundingClientRect().height))");
+
+        // Scaled SVG text is measured in single precision: 10 px can come out as 9.9999.
+        Assert.InRange(Math.Round(smallest, 2), 10, 40);
     }
 
     [Fact]
     public async Task Without_scripts_everything_is_said_and_nothing_is_offered_that_needs_one()
     {
-        await Page.AllowScriptsAsync(false, Stop);
+        var page = await chromium.OpenAsync(Screen.Desktop, runsScripts: false);
         View = StatusViews.All["quarantined"];
-        await Page.GoAsync(Address, Stop);
-        var text = await Page.EvaluateAsync<string>("document.body.innerText", Stop);
+        await page.GotoAsync(Address);
+        var text = await page.Locator("body").InnerTextAsync();
 
         Assert.All(
             (string[])["The service is mending itself", "gamma", "420 of 1700 blobs rebuilt", "Median", "region-blackhole", "Reload the page"],
@@ -144,41 +150,41 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
     [Fact]
     public async Task Page_follows_the_node_without_being_reloaded_and_says_so_when_it_cannot()
     {
-        await Page.GoAsync(Address, Stop);
-        await Page.EvaluateAsync<bool>("window.isSame = true", Stop);
+        await Page.GotoAsync(Address);
+        await Page.EvaluateAsync<bool>("window.isSame = true");
 
         View = StatusViews.All["held"];
-        await Page.UntilAsync("document.getElementById('headline').innerText === 'A person must act now'", Stop);
-        Assert.True(await Page.EvaluateAsync<bool>("window.isSame === true && document.title.startsWith('A person must act now')", Stop));
-        Assert.Equal("bad", await Page.EvaluateAsync<string>("document.getElementById('headline').className", Stop));
+        await Page.UntilAsync("document.getElementById('headline').innerText === 'A person must act now'");
+        Assert.True(await Page.EvaluateAsync<bool>("window.isSame === true && document.title.startsWith('A person must act now')"));
+        Assert.Equal("bad", await Page.EvaluateAsync<string>("document.getElementById('headline').className"));
 
         await _server!.StopAsync(Stop);
-        await Page.UntilAsync("document.getElementById('stale').checkVisibility() && document.body.innerText.includes('what is below is old')", Stop);
+        await Page.UntilAsync("document.getElementById('stale').checkVisibility() && document.body.innerText.includes('what is below is old')");
     }
 
     [Fact]
     public async Task Keyboard_reaches_everything_in_order_and_pauses_the_refreshing()
     {
         View = StatusViews.All["quarantined"];
-        await Page.GoAsync(Address, Stop);
+        await Page.GotoAsync(Address);
         var reached = new List<string>();
         for (var count = 0; count < 5; count++)
         {
-            await Page.PressAsync("Tab", TabKey, Stop);
-            reached.Add(await Page.EvaluateAsync<string>("document.activeElement.innerText", Stop));
+            await Page.Keyboard.PressAsync("Tab");
+            reached.Add(await Page.EvaluateAsync<string>("document.activeElement.innerText"));
         }
 
         Assert.Equal(
             ["Skip to the content", "Pause refreshing", "The whole page: PimRegionQuarantined", "Metrics", "Readiness"], reached);
-        await Page.EvaluateAsync<object?>("document.getElementById('pause').click()", Stop);
-        Assert.Equal("true", await Page.EvaluateAsync<string>("document.getElementById('pause').getAttribute('aria-pressed')", Stop));
+        await Page.Locator("#pause").PressAsync("Enter");
+        Assert.Equal("true", await Page.EvaluateAsync<string>("document.getElementById('pause').getAttribute('aria-pressed')"));
     }
 
     [Fact]
     public async Task Screen_reader_is_told_the_headings_the_state_and_the_charts_in_words()
     {
-        await Page.GoAsync(Address, Stop);
-        var heard = await Page.ReadAloudAsync(Stop);
+        await Page.GotoAsync(Address);
+        var heard = await ReadAccessibilityTreeAsync();
 
         Assert.Contains("status", heard.Select(node => node.Role));
         Assert.Contains(("heading", "All is well"), heard);
@@ -191,23 +197,25 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         Assert.Matches(@"^Time to acknowledge \(milliseconds\) Median: [\d.]+ last", pictures[1]);
     }
 
-    private async Task DrawAsync(string name, int width, bool dark)
+    // Chromium's own tree, which screen readers get. Playwright's ARIA snapshots are computed by a script instead.
+    private async Task<List<(string Role, string Name)>> ReadAccessibilityTreeAsync()
     {
-        await Page.ResizeAsync(width, 800, Stop);
-        await Page.PreferAsync(dark, Stop);
-        await Page.GoAsync(Address, Stop);
-        await KeepAsync(name, await Page.PhotographAsync(Stop));
-
-        Assert.Empty(await Page.EvaluateAsync<string[]>("window.refused", Stop));
-        Assert.Equal(width, await Page.EvaluateAsync<int>("document.documentElement.scrollWidth", Stop));
-        Assert.InRange(await Page.EvaluateAsync<double>(LowestContrast, Stop), 4.5, 21);
-        Assert.Equal(dark, await Page.EvaluateAsync<bool>("getComputedStyle(document.body).backgroundColor === 'rgb(18, 21, 25)'", Stop));
+        await using var session = await Page.Context.NewCDPSessionAsync(Page);
+        var tree = JsonSerializer.SerializeToNode(await session.SendAsync("Accessibility.getFullAXTree"))!;
+        return [.. tree["nodes"]!.AsArray().Where(node => node!["ignored"]?.GetValue<bool>() != true)
+            .Select(node => ($"{node!["role"]?["value"]}", $"{node["name"]?["value"]}"))];
     }
 
-    // Beside the test assembly: what a reviewer looks at.
-    private static Task KeepAsync(string name, byte[] picture)
+    private async Task DrawAsync(string name, int width, bool dark)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "screenshots"));
-        return File.WriteAllBytesAsync(Path.Combine(folder.FullName, $"{name}.png"), picture, Stop);
+        await Page.SetViewportSizeAsync(width, 800);
+        await Page.PreferAsync(dark);
+        if (Inspection.ScreenshotFolder is { } folder)
+            await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"status-{name}.png"), FullPage = true });
+
+        Assert.Empty(await Page.EvaluateAsync<string[]>("window.refused"));
+        Assert.Equal(width, await Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
+        Assert.InRange(await Page.EvaluateAsync<double>(LowestContrast), 4.5, 21);
+        Assert.Equal(dark, await Page.EvaluateAsync<bool>("getComputedStyle(document.body).backgroundColor === 'rgb(18, 21, 25)'"));
     }
 }

@@ -2,8 +2,8 @@ using System.Text;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Browser;
+using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Gateway.People.History;
 
@@ -35,7 +35,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
         await mother.FollowAsync("Back to the history");
         await mother.FollowAsync("Bring 46 contacts back");
 
-        Assert.Equal("done", await mother.Page.EvaluateAsync<string>("document.activeElement.id", TestContext.Current.CancellationToken));
+        Assert.Equal("done", await mother.Page.EvaluateAsync<string>("document.activeElement.id"));
         Assert.Contains("46 contacts are back", await mother.ReadAsync(), StringComparison.Ordinal);
         Assert.DoesNotContain("That was on purpose", await mother.ReadAsync(), StringComparison.Ordinal);
         Assert.Equal(47, await CountAsync(phone));

@@ -1,8 +1,7 @@
 using System.Globalization;
-using OrleansPim.TestKit.Browser;
+using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Photos;
-using OrleansPim.Tests.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Gateway.People.Items;
 
@@ -73,7 +72,7 @@ public sealed class ItemWalkTests(GatewayHost host, SharedChromium chromium) : I
         var person = await host.SignInAsync(owner.Phone, chromium);
 
         await person.FollowAsync("Photos");
-        await ChooseFileAsync(person, "Add photos to", "räv \"1\".svg", "<svg xmlns='http://www.w3.org/2000/svg'/>"u8.ToArray());
+        await person.ChooseFileAsync("Add photos to", "räv \"1\".svg", "<svg xmlns='http://www.w3.org/2000/svg'/>"u8.ToArray());
         await person.FollowAsync("Upload");
         await person.InspectAsync("photos");
         await person.ToggleAsync("Choose räv \"1\".svg");
@@ -84,25 +83,11 @@ public sealed class ItemWalkTests(GatewayHost host, SharedChromium chromium) : I
         Assert.Contains("1 photo is in Drawings now", await person.ReadAsync(), StringComparison.Ordinal);
 
         await person.GoAsync(new Uri(host.Address, "/import"));
-        await ChooseFileAsync(person, "A file from", "google-contacts.vcf", ImportPagesTests.People);
+        await person.ChooseFileAsync("A file from", "google-contacts.vcf", ImportPagesTests.People);
         await person.FollowAsync("Look at it first");
         await person.InspectAsync("import");
         await person.FollowAsync("Add 1, complete 1");
         Assert.Contains("1 is added", await person.ReadAsync(), StringComparison.Ordinal);
-    }
-
-    // The dialog is the system's, and no page's.
-    private static async Task ChooseFileAsync(Person person, string label, string name, byte[] bytes)
-    {
-        await person.ReachAsync(label);
-        await person.Page.EvaluateAsync<int>(
-            $$"""
-            (files => {
-              files.items.add(new File([Uint8Array.from(atob('{{Convert.ToBase64String(bytes)}}'), letter => letter.charCodeAt(0))], '{{name}}'));
-              return (document.activeElement.files = files.files).length;
-            })(new DataTransfer())
-            """,
-            TestContext.Current.CancellationToken);
     }
 
     private static string In(int days) => DateTime.UtcNow.AddDays(days).ToString("yyyyMMdd", CultureInfo.InvariantCulture);
