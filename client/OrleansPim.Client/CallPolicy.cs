@@ -50,6 +50,15 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
         TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
         ExecuteAsync(state, call, isChange, isAlone: true, cancellationToken);
 
+    /// <summary>How long an overloaded silo asked its caller to wait; <see langword="null"/> if the failure is not such a refusal.</summary>
+    /// <param name="failure">Also an unknown outcome, if the last of its attempts was refused.</param>
+    public static TimeSpan? RetryAfterOf(Exception failure) => failure switch
+    {
+        UnavailableException refusal => refusal.RetryAfter,
+        UnknownOutcomeException { InnerException: { } last } => RetryAfterOf(last),
+        _ => null,
+    };
+
     /// <summary>Makes one call that may answer late because it waits for something: once, and given up as soon as a silo is lost or it is later than it may be.</summary>
     /// <exception cref="UnavailableException">It was given up; the caller asks again.</exception>
     internal async Task<TResult> ExecuteWaitingAsync<TState, TResult>(
@@ -112,7 +121,8 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
             {
                 failure = exception;
                 delay = refusals == 0 ? _options.RetryDelay : delay;
-                isLast = ++refusals >= _options.MaximumAttempts || time.GetElapsedTime(heard) + delay > _options.RefusalBudget;
+                isLast = RetryAfterOf(exception) is not null
+                    || ++refusals >= _options.MaximumAttempts || time.GetElapsedTime(heard) + delay > _options.RefusalBudget;
             }
             catch (Exception exception) when (IsTransport(exception))
             {

@@ -8,9 +8,6 @@ namespace OrleansPim.Gateway.Dispatch;
 /// a listing that cannot be completed.</summary>
 internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, ILogger<FailureAnswer> logger)
 {
-    /// <summary>When to ask again, in seconds.</summary>
-    private string RetryAfter { get; } = ((long)options.Value.RetryAfter.TotalSeconds).ToString(CultureInfo.InvariantCulture);
-
     /// <summary>Whether this failure is one that has an answer; anything else is a mistake of ours and goes to the host.</summary>
     public static bool CanAnswer(Exception exception, HttpContext http) =>
         exception is DavException or PimException or BadHttpRequestException || IsBadFraming(exception) || http.RequestAborted.IsCancellationRequested;
@@ -30,7 +27,8 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
     /// <summary>Logs what is trouble of ours.</summary>
     public void Report(HttpContext http, Exception exception)
     {
-        if (exception is not PimException or InvalidException)
+        // Refusals of an overloaded silo are counted there; a log line for each would add to the load.
+        if (exception is not PimException or InvalidException || CallPolicy.RetryAfterOf(exception) is not null)
             return;
         if (exception is CorruptException)
             LogCorrupt(http.Request.Method, exception.Message);
@@ -51,11 +49,11 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
             DavException refusal => ErrorBody.WriteAsync(http, refusal),
 
             // What the gateway has just uploaded was collected before it was named: trouble of ours, and gone with the next attempt.
-            InvalidException { Reason: InvalidReason.ContentMissing } => WriteUnavailableAsync(http),
+            InvalidException { Reason: InvalidReason.ContentMissing } => WriteUnavailableAsync(http, exception),
             InvalidException invalid => ErrorBody.WriteAsync(http, Translate(invalid)),
             _ when IsBadFraming(exception) => ErrorBody.WriteAsync(http, DavException.BadRequest("The request is malformed.")),
             BadHttpRequestException bad => ErrorBody.WriteAsync(http, new DavException(bad.StatusCode, "The request is malformed.")),
-            _ => WriteUnavailableAsync(http),
+            _ => WriteUnavailableAsync(http, exception),
         };
     }
 
@@ -63,19 +61,20 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
     private static bool IsBadFraming(Exception exception) => exception is IOException { InnerException: OverflowException };
 
     /// <summary>Says when to come back, and takes back what was already said of a body that could not be read then.</summary>
-    public void Postpone(HttpResponse response)
+    public void Postpone(HttpResponse response, Exception exception)
     {
         response.ContentLength = null;
         foreach (var name in (ReadOnlySpan<string>)[HeaderNames.ETag, HeaderNames.LastModified, HeaderNames.AcceptRanges, HeaderNames.ContentRange])
             response.Headers.Remove(name);
-        response.Headers.RetryAfter = RetryAfter;
+        var wait = CallPolicy.RetryAfterOf(exception) ?? options.Value.RetryAfter;
+        response.Headers.RetryAfter = ((long)wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
     }
 
     /// <summary>Never 404, never empty, never an invalid token: whatever cannot be read now is still there.</summary>
-    private Task WriteUnavailableAsync(HttpContext http)
+    private Task WriteUnavailableAsync(HttpContext http, Exception exception)
     {
         http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-        Postpone(http.Response);
+        Postpone(http.Response, exception);
         return ErrorBody.WriteTextAsync(http, "Not available now; your data is safe. Please try again later.");
     }
 

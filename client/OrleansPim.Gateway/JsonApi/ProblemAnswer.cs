@@ -25,11 +25,11 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
             DavException { Status: StatusCodes.Status403Forbidden, Precondition: not null } content =>
                 Of(StatusCodes.Status422UnprocessableEntity, content.Message),
             DavException refusal => Of(refusal.Status, refusal.Message),
-            InvalidException { Reason: InvalidReason.ContentMissing } => Unavailable(http),
+            InvalidException { Reason: InvalidReason.ContentMissing } => Unavailable(http, exception),
             InvalidException invalid => Of(FailureAnswer.Translate(invalid).Status, invalid.Message),
             BadHttpRequestException bad => Of(bad.StatusCode, "The request is malformed."),
             IOException => Of(StatusCodes.Status400BadRequest, "The request is malformed."),
-            _ => Unavailable(http),
+            _ => Unavailable(http, exception),
         };
     }
 
@@ -48,9 +48,9 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
     }
 
     /// <summary>Never 404, never empty: whatever cannot be read now is still there.</summary>
-    private IResult Unavailable(HttpContext http)
+    private IResult Unavailable(HttpContext http, Exception exception)
     {
-        failures.Postpone(http.Response);
+        failures.Postpone(http.Response, exception);
         return Of(StatusCodes.Status503ServiceUnavailable, "Not available now; your data is safe. Please try again later.");
     }
 }

@@ -2,7 +2,6 @@ using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;
-using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Access;
 
@@ -44,7 +43,7 @@ internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChan
         if (_unwritten < WorthAnEntry || now - Math.Max(_tried, written) < Interval.TotalMilliseconds)
             return;
         (_tried, _unwritten) = (now, 0);
-        subscriber.Blobs.Blobs.Background.Add(StoreAsync());
+        changes.RunInBackground(DeviceId.Administration, (current, _) => Decide(current));
     }
 
     /// <summary>What the ledger and this memory know, newest first.</summary>
@@ -59,18 +58,6 @@ internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChan
         var earliest = (subscriber.Settings.Time.GetUtcNow() - Retention).ToUnixTimeMilliseconds();
         return [.. _counts.Concat(state.Access().Failures).Where(count => count.AtUnixMs >= earliest).GroupBy(Key)
             .Select(same => same.MaxBy(count => count.Count)!).OrderByDescending(count => count.AtUnixMs).Take(Remembered)];
-    }
-
-    private async Task StoreAsync()
-    {
-        try
-        {
-            await changes.RunAsync(new RequestId(subscriber.Settings.Ids.NextId()), DeviceId.Administration, (state, _) => Decide(state), CancellationToken.None);
-        }
-        catch (Exception exception) when (exception is ReplicationException or PimException)
-        {
-            // Logged where it failed; the counts stay in memory, and go with the next entry.
-        }
     }
 
     private Decision<bool> Decide(SubscriberState state) => state.Stored.Deletion is not null ? Decision<bool>.Nothing(false) : AccessEntry.Commit(state, true, access =>

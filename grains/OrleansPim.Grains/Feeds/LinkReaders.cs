@@ -2,7 +2,6 @@ using OrleansPim.Contracts.Feeds;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;
-using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Feeds;
 
@@ -15,9 +14,8 @@ internal sealed class LinkReaders(SubscriberLedger subscriber, SubscriberChanges
     /// <inheritdoc cref="ISubscriberGrain.OpenCalendarLinkAsync"/>
     public async Task<LinkedCalendar?> OpenAsync(string hash, CancellationToken cancellationToken)
     {
-        if (await subscriber.TryOpenAsync(cancellationToken) is null)
+        if (await subscriber.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
             return null;
-        var state = await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
         if (state.Stored.CalendarLinks.FirstOrDefault(one => one.Hash == hash) is not { } link || StoredFeeds.Open(state, link) is not { } calendar)
             return null;
         Note(link);
@@ -37,19 +35,6 @@ internal sealed class LinkReaders(SubscriberLedger subscriber, SubscriberChanges
         var isDue = now - StateViews.ToTime(link.UsedUnixMs) >= LastUse.Interval && now - tried >= LastUse.RetryInterval;
         _uses[link.Hash] = (now, isDue ? now : tried);
         if (isDue)
-            subscriber.Blobs.Blobs.Background.Add(StoreAsync(link.Hash));
-    }
-
-    private async Task StoreAsync(string hash)
-    {
-        try
-        {
-            await changes.RunAsync(
-                new RequestId(subscriber.Settings.Ids.NextId()), DeviceId.Administration, (state, time) => FeedDecider.DecideUse(state, hash, time), CancellationToken.None);
-        }
-        catch (Exception exception) when (exception is ReplicationException or PimException)
-        {
-            // Logged where it failed; a later use tries again.
-        }
+            changes.RunInBackground(DeviceId.Administration, (state, time) => FeedDecider.DecideUse(state, link.Hash, time));
     }
 }

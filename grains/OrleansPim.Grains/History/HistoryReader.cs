@@ -26,6 +26,12 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
 
     private (Stretch Stretch, SubscriberState End, long At)? _newest;
 
+    /// <summary>The memory of the remembered events, in bytes.</summary>
+    public long EstimatedMemory => _newest?.Stretch.Size ?? 0;
+
+    /// <summary>Drops the remembered events.</summary>
+    public void Forget() => _newest = null;
+
     /// <summary>Lets go of what nobody has looked at for a while.</summary>
     public void Tidy()
     {
@@ -132,6 +138,11 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
     /// <summary>All events that end above an entry, in the order of their ends.</summary>
     private sealed record Stretch(long After, List<StoredEvent> Events)
     {
+        private (List<StoredEvent>? Of, long Bytes) _size;
+
+        /// <summary>The memory of the events, in bytes; added up once.</summary>
+        public long Size => _size.Of == Events ? _size.Bytes : (_size = (Events, Events.Sum(one => (long)one.Size))).Bytes;
+
         /// <summary>As many of the newest as have room.</summary>
         public Stretch Within(long size)
         {

@@ -16,6 +16,18 @@ public sealed class PimGrainsOptions
             ? release
             : "unknown";
 
+    /// <summary>The memory that all subscribers of a silo may use; at least 1 MiB, in bytes. Default: a quarter of the heap limit.</summary>
+    [Range(typeof(long), "1048576", "1099511627776")]
+    public long? MemoryBudgetBytes { get; set; }
+
+    /// <summary>How much a silo loads at once: a head counts 1, a ledger 1 for each 128 KiB (32 at most); 1 to 65,536. Default: 64 for each core.</summary>
+    [Range(1, 65_536)]
+    public int? OpenCapacity { get; set; }
+
+    /// <summary>How long a loaded subscriber stays in memory after its last call, if the budget allows; 2 minutes to 1 day, default 15 minutes.</summary>
+    [Range(typeof(TimeSpan), "00:02:00", "1.00:00:00")]
+    public TimeSpan IdleTime { get; set; } = TimeSpan.FromMinutes(15);
+
     /// <summary>The limits of each ledger.</summary>
     [ValidateObjectMembers]
     public LedgerOptions Ledger { get; set; } = new();

@@ -2,7 +2,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 using Orleans.Serialization;
+using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication;
@@ -20,6 +22,14 @@ public static class PimGrainsServiceCollectionExtensions
     public static ISiloBuilder AddPimGrains(this ISiloBuilder silo, Action<PimGrainsOptions>? configure = null)
     {
         silo.Services.AddPimGrains(configure);
+        silo.Services.AddOptions<GrainCollectionOptions>().Configure<IOptions<PimGrainsOptions>>((collection, grains) =>
+        {
+            collection.ClassSpecificCollectionAge[typeof(SubscriberGrain).FullName!] = grains.Value.IdleTime;
+
+            // A second safety net behind the memory budget: Orleans knows the heap's size, but not which grain holds how much.
+            collection.EnableActivationSheddingOnMemoryPressure = true;
+            (collection.MemoryUsageLimitPercentage, collection.MemoryUsageTargetPercentage) = (90, 80);
+        });
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, MembershipSubscription>();
         return silo;
     }
@@ -44,6 +54,7 @@ public static class PimGrainsServiceCollectionExtensions
         services.Configure<ExceptionSerializationOptions>(serialization => serialization.SupportedNamespacePrefixes.Add("Polly"));
         services.AddMetrics();
         services.TryAddSingleton<GrainInstruments>();
+        services.TryAddSingleton<SiloCapacity>();
         services.AddHostedService<InstrumentStart>();
         return services;
     }

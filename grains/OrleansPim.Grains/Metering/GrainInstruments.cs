@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
+using OrleansPim.Grains.Capacity;
 
 namespace OrleansPim.Grains.Metering;
 
@@ -113,7 +114,11 @@ internal enum CommitOutcome
 internal sealed class InstrumentStart : IHostedService
 {
     /// <summary>Has them made.</summary>
-    public InstrumentStart(GrainInstruments instruments) => ArgumentNullException.ThrowIfNull(instruments);
+    public InstrumentStart(GrainInstruments instruments, SiloCapacity capacity)
+    {
+        ArgumentNullException.ThrowIfNull(instruments);
+        ArgumentNullException.ThrowIfNull(capacity);
+    }
 
     /// <inheritdoc/>
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

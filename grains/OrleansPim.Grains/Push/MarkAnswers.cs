@@ -24,11 +24,11 @@ internal sealed class MarkAnswers(SubscriberLedger subscriber, ChangeWait wait)
     {
         // Taken first: what is committed while the state is read is in it, or ends the wait.
         var next = subscriber.NextNote;
-        var state = await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
+        var state = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
         if (state.Sequence == sequence && _hints == hints)
         {
             await wait.ForAsync(next, SyncRequest.MaximumWait, cancellationToken);
-            state = await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
+            state = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
         }
 
         var marks = state.Collections.ToDictionary(collection => collection.Key, collection => collection.Value.Stored.Sequence);

@@ -15,16 +15,19 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
     /// <exception cref="UnavailableException">The owner is not known, although a link says so: nobody is told that the share has ended.</exception>
     public async ValueTask CatchUpAsync(SharePass pass, CancellationToken cancellationToken)
     {
-        var ledger = await owner.TryOpenAsync(cancellationToken) ?? throw new UnavailableException("The owner of the share is not known here.");
-        if (StoredShares.Judge(ledger.Committed, pass) == ShareStanding.Paused)
-            await owner.ReadAsync(ReadConsistency.Linearizable, cancellationToken);
+        var summary = await owner.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken)
+            ?? throw new UnavailableException("The owner of the share is not known here.");
+        if (StoredShares.Judge(summary.State, pass) == ShareStanding.Paused)
+            await owner.ReadSummaryAsync(ReadConsistency.Linearizable, cancellationToken);
     }
 
     /// <summary>Answers without waiting for a change.</summary>
     public async Task<SharedAnswer> GiveAsync(SharedRead read, CancellationToken cancellationToken)
     {
         await CatchUpAsync(read.Pass, cancellationToken);
-        var state = await owner.ReadAsync(read.Consistency, cancellationToken);
+        var state = await owner.ReadSummaryAsync(read.Consistency, cancellationToken);
+        if (state.IsSummary && NeedsItems(read) && StoredShares.Judge(state, read.Pass) == ShareStanding.Open)
+            state = await owner.ReadAsync(read.Consistency, cancellationToken);
         var answer = Describe(state, read.Pass);
         if (answer.Grant is not { } grant)
             return answer;
@@ -51,7 +54,9 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
         var page = request.IsUnproven ? GiveUnproven(state, request) : await syncs.GiveAsync(request, cancellationToken);
 
         // The page may be of a newer state than the one that has let the person in.
-        state = await owner.ReadAsync(ReadConsistency.Bounded, cancellationToken);
+        state = page is { Changes.Count: > 0 }
+            ? await owner.ReadAsync(ReadConsistency.Bounded, cancellationToken)
+            : await owner.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
         var answer = Describe(state, pass);
         if (answer.Grant is null)
             return answer;
@@ -62,6 +67,8 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
         List<ItemName> changed = [.. page.Changes.Where(change => answer.Grant.IsFiltered && change.Info is not null).Select(change => change.Name)];
         return answer with { Sync = page, Items = await bodies.FillAsync(StateReads.Get(state, grant.Collection, changed), cancellationToken) };
     }
+
+    private static bool NeedsItems(SharedRead read) => read.Sync is { } sync ? sync.IsUnproven : read.Names is not null || read.List is not null;
 
     // A token is of one view of the collection: whoever was shown more, or less, begins anew.
     private static SyncPage Bind(SubscriberState state, SyncPage page, SyncRequest request, long viewSequence)

@@ -9,6 +9,21 @@ internal sealed record CollectionState(StoredCollection Stored, ItemIndex Items)
 {
     public CollectionId Id => Stored.Key.ToId();
 
+    /// <summary>What is in it.</summary>
+    /// <exception cref="InvalidOperationException">The collection was read from a summary.</exception>
+    public ItemIndex Items { get => SummarizedCount is null ? field : throw SubscriberState.NotLoaded(); init; } = Items;
+
+    /// <summary>How many items are in it; also known from a summary.</summary>
+    public int ItemCount => SummarizedCount ?? Items.Items.Count;
+
+    private int? SummarizedCount { get; init; }
+
+    /// <summary>A collection as a summary describes it.</summary>
+    public static CollectionState WithoutItems(StoredCollection stored, int count) => new(stored, ItemIndex.Empty) { SummarizedCount = count };
+
+    /// <summary>Whether an item was changed or deleted above a sequence; needs no items.</summary>
+    public bool MayHaveChangedSince(long sequence) => sequence < Stored.Sequence;
+
     /// <summary>With other items, changed at <paramref name="sequence"/>.</summary>
     public CollectionState With(ItemIndex items, long sequence)
     {

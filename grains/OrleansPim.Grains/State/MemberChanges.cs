@@ -11,7 +11,7 @@ internal static class MemberChanges
     public static IEnumerable<MemberChange> Since(SubscriberState state, CollectionState collection, long sequence)
     {
         var folders = new Queue<FolderChange>(FoldersIn(state, collection.Id, sequence));
-        foreach (var change in collection.Items.ChangedSince(sequence))
+        foreach (var change in collection.MayHaveChangedSince(sequence) ? collection.Items.ChangedSince(sequence) : [])
         {
             while (folders.TryPeek(out var next) && next.Sequence <= change.Sequence)
                 yield return OfFolder(folders.Dequeue());

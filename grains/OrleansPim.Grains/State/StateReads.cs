@@ -44,6 +44,11 @@ internal static class StateReads
     public static bool IsAhead(SubscriberState state, SyncRequest request) =>
         request.Epoch is { } epoch && (epoch != state.Epoch || Math.Max(request.Since, request.AtLeast) > state.Sequence);
 
+    /// <summary>Whether a token is of this epoch and its collection has not changed since, so that a summary can answer.</summary>
+    public static bool IsUnchanged(SubscriberState state, SyncRequest request) =>
+        request.Epoch == state.Epoch && !request.IsUnproven && !IsAhead(state, request)
+        && state.FindCollection(request.Collection) is { } collection && !collection.MayHaveChangedSince(request.Since);
+
     /// <summary>What changed in a collection; <see langword="null"/> if there is none.</summary>
     /// <remarks>
     /// A page never ends inside an entry, since a token cannot say so; it may exceed the limit by the changes of one entry. Nor does the first page
@@ -97,7 +102,8 @@ internal static class StateReads
         Shares = StoredShares.Describe(state),
         Bytes = state.Bytes,
         Segments = segments,
-        MassDeletions = [.. state.Deletions.Marked.Select(window => window.ToMassDeletion() with { IsSettled = DeletionWindows.IsSettled(state, window) })],
+        MassDeletions = state.SummarizedDeletions
+            ?? [.. state.Deletions.Marked.Select(window => window.ToMassDeletion() with { IsSettled = DeletionWindows.IsSettled(state, window) })],
         DeletedAt = state.Stored.Deletion is { } deletion ? StateViews.ToTime(deletion.AtUnixMs) : null,
     };
 

@@ -20,7 +20,7 @@ internal static class StateViews
         Components = [.. collection.Stored.Components],
         Properties = PropertyList.ToDictionary(collection.Stored.Properties),
         Sequence = sequence,
-        ItemCount = collection.Items.Items.Count,
+        ItemCount = collection.ItemCount,
         CreatedAt = ToTime(collection.Stored.CreatedUnixMs),
         CreatedSequence = collection.Stored.CreatedSequence,
     };

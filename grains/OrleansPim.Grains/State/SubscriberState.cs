@@ -31,7 +31,7 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
         ImmutableSortedDictionary.Create<string, StoredDevice>(StringComparer.Ordinal);
 
     /// <summary>Recent requests and their answers.</summary>
-    public RequestMemory Requests { get; init; } = RequestMemory.Empty;
+    public RequestMemory Requests { get => IsSummary ? throw NotLoaded() : field; init; } = RequestMemory.Empty;
 
     /// <summary>How much there is in all collections.</summary>
     public StateSize Size { get; init; }
@@ -46,7 +46,17 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     public long PropertyBytes => Size.PropertyBytes;
 
     /// <summary>What devices deleted lately, and mass deletions.</summary>
-    public DeletionWindows Deletions { get; init; } = DeletionWindows.Empty;
+    public DeletionWindows Deletions { get => IsSummary ? throw NotLoaded() : field; init; } = DeletionWindows.Empty;
+
+    /// <summary>The mass deletions of a state that was read from a summary; <see langword="null"/> in a whole state.</summary>
+    public IReadOnlyList<MassDeletion>? SummarizedDeletions { get; init; }
+
+    /// <summary>Whether this state was read from a summary. Asking it for items, requests or deletion windows throws.</summary>
+    public bool IsSummary => SummarizedDeletions is not null;
+
+    /// <summary>The heap that a whole state keeps, in bytes, to within about 30 %.</summary>
+    public long EstimatedMemory => Size.InlineBytes + (ItemCount * 600L) + (Math.Min(Sequence, RequestId.Remembered) * 250)
+        + Collections.Values.Sum(collection => 700 + (collection.Items.Tombstones.Count * 200L));
 
     /// <summary>Snapshot records of a newer release, kept for its return.</summary>
     public ImmutableList<ReadOnlyMemory<byte>> UnknownRecords { get; init; } = [];
@@ -81,6 +91,12 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
 
     /// <inheritdoc/>
     public IEnumerable<ReadOnlyMemory<byte>> ToRecords() => StateRecords.Write(this);
+
+    /// <inheritdoc/>
+    public ByteString? Summarize(int maximumLength) => StateSummary.Write(this, maximumLength);
+
+    /// <summary>The failure of code that asks a summary for more than it holds: what is not loaded must never look empty.</summary>
+    public static InvalidOperationException NotLoaded() => new("This state was read from a summary: open the ledger for its items and history.");
 
     public CollectionState? FindCollection(CollectionId id) => Collections.GetValueOrDefault(id);
 

@@ -6,6 +6,9 @@ namespace OrleansPim.Grains.Subscribers;
 /// <param name="stopping">Set once the silo ends.</param>
 internal sealed class ChangeWait(SubscriberLedger ledger, CancellationToken stopping)
 {
+    /// <summary>How many calls are only waiting for a change; they do not keep the ledger in memory.</summary>
+    public int Waiting { get; private set; }
+
     /// <summary>Reads until a page tells something new.</summary>
     /// <param name="request">What is asked, and for how long.</param>
     /// <param name="read">Reads a page.</param>
@@ -34,6 +37,7 @@ internal sealed class ChangeWait(SubscriberLedger ledger, CancellationToken stop
     public async Task<bool> ForAsync(Task next, TimeSpan longest, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopping);
+        Waiting++;
         try
         {
             await next.WaitAsync(longest, ledger.Settings.Time, end.Token);
@@ -42,6 +46,10 @@ internal sealed class ChangeWait(SubscriberLedger ledger, CancellationToken stop
         catch (Exception exception) when (exception is TimeoutException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             return false;
+        }
+        finally
+        {
+            Waiting--;
         }
     }
 

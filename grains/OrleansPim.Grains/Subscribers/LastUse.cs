@@ -1,7 +1,6 @@
 using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Subscribers;
 
@@ -29,24 +28,12 @@ internal sealed class LastUse(SubscriberLedger subscriber, SubscriberChanges cha
         if (!IsDue(device, now) || (_tried.TryGetValue(device.Id, out var tried) && now - tried < RetryInterval))
             return;
         _tried[device.Id] = now;
-        subscriber.Blobs.Blobs.Background.Add(StoreAsync(new DeviceId(device.Id)));
+        var id = new DeviceId(device.Id);
+        changes.RunInBackground(id, (state, time) => Decide(state, id, time));
     }
 
     private static bool IsDue(StoredDevice device, DateTimeOffset now) =>
         now.ToUnixTimeMilliseconds() - Math.Max(device.LastChangedUnixMs, device.CreatedUnixMs) >= (long)Interval.TotalMilliseconds;
-
-    private async Task StoreAsync(DeviceId device)
-    {
-        try
-        {
-            await changes.RunAsync(
-                new RequestId(subscriber.Settings.Ids.NextId()), device, (state, time) => Decide(state, device, time), CancellationToken.None);
-        }
-        catch (Exception exception) when (exception is ReplicationException or PimException)
-        {
-            // Logged where it failed; the next login that is due tries again.
-        }
-    }
 
     // It may have been revoked, or have changed something, since it logged in.
     private static Decision<bool> Decide(SubscriberState state, DeviceId device, DateTimeOffset time) =>

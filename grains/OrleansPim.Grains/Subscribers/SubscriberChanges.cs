@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Push;
@@ -81,6 +82,25 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         CancellationToken cancellationToken) =>
         CommitAsync(ledger, subscriber.Settings.Time.GetTimestamp(), requestId, device, decide, null, cancellationToken);
 
+    /// <summary>Commits a change that no device waits for. It is loaded last under overload, and a failure is only logged: the caller tries again later.</summary>
+    public void RunInBackground<TResult>(DeviceId device, Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide)
+    {
+        subscriber.Blobs.Blobs.Background.Add(CommitLaterAsync());
+
+        async Task CommitLaterAsync()
+        {
+            try
+            {
+                await subscriber.OpenAsync(OpenPriority.Background, CancellationToken.None);
+                await RunAsync(new RequestId(subscriber.Settings.Ids.NextId()), device, decide, CancellationToken.None);
+            }
+            catch (Exception exception) when (exception is ReplicationException or PimException)
+            {
+                // Logged or counted where it failed.
+            }
+        }
+    }
+
     /// <summary>The open ledger, for a change.</summary>
     /// <remarks>
     /// A change that finds no ledger to go into has failed like one that no quorum took: after its first failure a ledger is opened anew, so
@@ -92,7 +112,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
     {
         try
         {
-            var ledger = await subscriber.OpenAsync(cancellationToken);
+            var ledger = await subscriber.OpenAsync(OpenPriority.Write, cancellationToken);
             await EnsureExistenceAsync(ledger, cancellationToken);
             return ledger;
         }

@@ -30,7 +30,7 @@ internal sealed partial class SubscriberGrain
     /// <inheritdoc/>
     public async Task<bool> HintAsync(LinkHint hint, CancellationToken cancellationToken)
     {
-        var state = await _ledger.ReadAsync(ReadConsistency.Bounded, cancellationToken);
+        var state = await _ledger.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
         if (!StoredPush.Links(state).Contains(hint.Address))
             return false;
         _marks?.Note(hint);

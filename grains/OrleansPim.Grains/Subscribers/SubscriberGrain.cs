@@ -4,13 +4,12 @@ using Orleans.Concurrency;
 using Orleans.Placement;
 using OrleansPim.Contracts.Push;
 using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Push;
 using OrleansPim.Grains.State;
-using OrleansPim.Replication.Errors;
-using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Subscribers;
@@ -47,15 +46,17 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     private readonly ChangeWait _wait;
 
     /// <summary>Opens nothing yet: the ledger is read when the first call needs it.</summary>
-    public SubscriberGrain(IGrainContext context, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos)
-        : this(SubscriberId.Parse(context.GrainId.Key.ToString()!), settings, instruments, witness, silos)
+    public SubscriberGrain(
+        IGrainContext context, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos, SiloCapacity capacity)
+        : this(SubscriberId.Parse(context.GrainId.Key.ToString()!), settings, instruments, witness, silos, capacity)
     {
         _wait = new ChangeWait(_ledger, context.ActivationServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
         _changes.Hints = context.ActivationServices.GetService<IPushOutlet>() is { } outlet ? new PushHints(_ledger.Id, outlet) : null;
     }
 
     /// <summary>The same without Orleans around it, for the simulation.</summary>
-    internal SubscriberGrain(SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos)
+    internal SubscriberGrain(
+        SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos, SiloCapacity? capacity = null)
     {
         _ledger = new SubscriberLedger(id, settings, instruments, witness, silos);
         _changes = new SubscriberChanges(_ledger);
@@ -76,55 +77,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         _lastUse = new LastUse(_ledger, _changes);
         _syncs = new SyncAnswers(_ledger);
         _wait = new ChangeWait(_ledger, CancellationToken.None);
-    }
-
-    /// <inheritdoc/>
-    public async Task Invoke(IIncomingGrainCallContext context)
-    {
-        var wasHeld = _ledger.Hold is not null;
-        try
-        {
-            await context.Invoke();
-        }
-        catch (ReplicationException exception)
-        {
-            if (exception is CorruptReplicasException)
-                _ledger.Settings.Regions.Violations.Add(IntegrityViolation.Ledger);
-            throw ReplicationErrors.ToPim(exception);
-        }
-        finally
-        {
-            // What this activation knows of a loss is known nowhere else, and has to be there when an operator asks.
-            if (_ledger.Hold is { IsProven: true })
-                DelayDeactivation(Hold.Memory);
-            else if (wasHeld)
-                DelayDeactivation(TimeSpan.Zero);
-        }
-    }
-
-    /// <inheritdoc/>
-    public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
-    {
-        _relief.End();
-        _restores.End();
-        return _ledger.FinishAsync(FlushTimeout);
-    }
-
-    /// <inheritdoc/>
-    public void OnDehydrate(IDehydrationContext dehydrationContext) => CarriedSighting.Write(dehydrationContext, _ledger.Seen);
-
-    /// <inheritdoc/>
-    public void OnRehydrate(IRehydrationContext rehydrationContext)
-    {
-        if (CarriedSighting.Read(rehydrationContext) is { } seen)
-            _ledger.Carry(seen);
-    }
-
-    /// <inheritdoc/>
-    public ValueTask DisposeAsync()
-    {
-        _restores.Dispose();
-        return _ledger.DisposeAsync();
+        _ledger.Residency = capacity is null ? null : new Residency(capacity, () => _ledger.EstimatedMemory + _history.EstimatedMemory, EvictAsync);
     }
 
     /// <inheritdoc/>
@@ -138,9 +91,8 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     /// <inheritdoc/>
     public async Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken)
     {
-        if (await _ledger.TryOpenAsync(cancellationToken) is null)
+        if (await _ledger.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
             return AuthenticationResult.Denied;
-        var state = await _ledger.ReadAsync(ReadConsistency.Bounded, cancellationToken);
         var device = AppPassword.Find(state.Devices.Values, password);
         if (device is null)
         {
@@ -159,16 +111,16 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     /// <inheritdoc/>
     public async Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        var ledger = await _ledger.OpenFreshAsync(consistency, cancellationToken);
-        var info = StateReads.Describe(ledger.Committed, _ledger.Id, ledger.Head.Segments.Count);
+        var (state, head) = await _ledger.TryReadSummaryAsync(consistency, cancellationToken) ?? throw SubscriberLedger.Unknown();
+        var info = StateReads.Describe(state, _ledger.Id, head?.Segments.Count ?? 0);
         return info with
         {
             Devices = _logins.Complete(info.Devices),
-            HistorySince = ledger.Head.Beginning is { } beginning ? StateViews.ToTime(beginning.TimeUnixMs) : null,
-            EarlierMoments = [.. ledger.Head.Moments.Select(moment => StateViews.ToTime(moment.TimeUnixMs))],
+            HistorySince = head?.Beginning is { } beginning ? StateViews.ToTime(beginning.TimeUnixMs) : null,
+            EarlierMoments = [.. (head?.Moments ?? []).Select(moment => StateViews.ToTime(moment.TimeUnixMs))],
             Restore = _restores.UnderWay,
-            PushDevices = StoredPush.Devices(ledger.Committed, _ledger.Settings.Time.GetUtcNow()),
-            Feeds = LinkReaders.Describe(ledger.Committed),
+            PushDevices = StoredPush.Devices(state, _ledger.Settings.Time.GetUtcNow()),
+            Feeds = LinkReaders.Describe(state),
         };
     }
 
@@ -299,7 +251,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<CollectionInfo>> GetCollectionsAsync(CancellationToken cancellationToken) =>
-        StateReads.Collections(await _ledger.ReadAsync(ReadConsistency.Bounded, cancellationToken));
+        StateReads.Collections(await _ledger.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken));
 
     /// <inheritdoc/>
     public async Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken)
@@ -349,21 +301,6 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     {
         await _ledger.OpenAsync(cancellationToken);
         return await _chunks.ReadAsync(chunk, cancellationToken) is { } content ? new Immutable<byte[]>(content) : null;
-    }
-
-    // Whoever goes through everybody does not want everybody in memory. A simulation has no runtime that could be told so.
-    private async Task<T> InPassingAsync<T>(Func<Task<T>> call)
-    {
-        var isInUse = _ledger.IsOpen || _ledger.Hold is not null;
-        try
-        {
-            return await call();
-        }
-        finally
-        {
-            if (!isInUse && _ledger.Hold is not { IsProven: true } && GrainContext is not null)
-                DeactivateOnIdle();
-        }
     }
 
     private static void CheckLimit(int limit, int maximum)

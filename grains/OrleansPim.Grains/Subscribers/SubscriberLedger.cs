@@ -1,9 +1,9 @@
+using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Grains.Subscribers;
 
@@ -12,7 +12,7 @@ namespace OrleansPim.Grains.Subscribers;
 /// Any number of activations may exist for one subscriber, alive or undead: every answer rests on what a quorum said, never on being
 /// the only one. <see cref="HoldJudge"/> says whether what was read may be served. Not thread-safe: all calls and continuations on the grain's scheduler.
 /// </remarks>
-internal sealed class SubscriberLedger(
+internal sealed partial class SubscriberLedger(
     SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos) : IAsyncDisposable
 {
     /// <summary>A read is never further behind a commit that was acknowledged elsewhere.</summary>
@@ -22,10 +22,11 @@ internal sealed class SubscriberLedger(
     private readonly HoldJudge _judge = new(id, settings, instruments, witness);
     private Ledger<SubscriberState>? _ledger;
     private Task<Ledger<SubscriberState>?>? _opening;
+    private Admission? _admission;
     private TaskCompletionSource? _noted;
     private bool _leads;
 
-    // What the activation that this one was migrated from had seen on a quorum.
+    // What was seen on a quorum and is no longer in memory: in a summary, before an eviction, or by the activation that this one was migrated from.
     private LedgerSighting? _carried;
 
     /// <summary>What all ledgers share.</summary>
@@ -46,12 +47,37 @@ internal sealed class SubscriberLedger(
     /// <summary>The immutable blobs of this ledger.</summary>
     public LedgerBlobs Blobs { get; } = settings.NewBlobs(new LedgerId(id.Value));
 
+    /// <summary>The activation's share of the silo's limits; <see langword="null"/> where there are none.</summary>
+    public Residency? Residency { get; set; }
+
+    /// <summary>The memory of the open ledger, or what is reserved for the one that is being opened, in bytes.</summary>
+    public long EstimatedMemory => (_admission?.Reserved ?? 0) + (_ledger is { } ledger ? ledger.Committed.EstimatedMemory + (2L * ledger.Head.TailLength) : 0);
+
+    /// <summary>Whether a summary may answer: the ledger is not in memory, and neither a hold nor a recovery has to be examined.</summary>
+    public bool MayUseSummary => _ledger is null && Hold is null && settings.Regions.Recovery is null;
+
+    /// <summary>Whether the ledger is being opened.</summary>
+    public bool IsOpening => _opening is { IsCompleted: false };
+
+    private HeadSummaries Summaries => field ??= new HeadSummaries(this, silos);
+
+    // Memory that is dropped was on a quorum all the same: should all regions have gone back behind it, nobody else may know.
+    private LedgerSighting? InMemory => _ledger is { Committed: { Sequence: > 0 } state } ? new LedgerSighting(state.Epoch, state.Sequence) : null;
+
+    // Restores, openings and writes that no call waits for are all background work.
+    private bool IsInUse => Hold is { IsProven: true } || Blobs.Blobs.Background.Count > 0 || _ledger is { IsIdle: false };
+
+    /// <summary>The open ledger, for a read.</summary>
+    /// <inheritdoc cref="TryOpenAsync(OpenPriority, CancellationToken)"/>
+    public ValueTask<Ledger<SubscriberState>?> TryOpenAsync(CancellationToken cancellationToken) => TryOpenAsync(OpenPriority.Read, cancellationToken);
+
     /// <summary>The open ledger, whose memory is as fresh as it happens to be.</summary>
+    /// <param name="priority">Its place in the admission queue, if the ledger has to be loaded.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>The ledger; <see langword="null"/> if the subscriber was never provisioned.</returns>
-    /// <exception cref="UnavailableException">The subscriber is held.</exception>
+    /// <exception cref="UnavailableException">The subscriber is held, or the silo is overloaded.</exception>
     /// <exception cref="ReplicationException">It cannot be opened now.</exception>
-    public async ValueTask<Ledger<SubscriberState>?> TryOpenAsync(CancellationToken cancellationToken)
+    public async ValueTask<Ledger<SubscriberState>?> TryOpenAsync(OpenPriority priority, CancellationToken cancellationToken)
     {
         if (Hold is { } hold)
         {
@@ -63,12 +89,14 @@ internal sealed class SubscriberLedger(
         if (_ledger is { IsDropped: false } ledger && !_judge.IsRecoveryNew)
             return ledger;
 
+        _admission?.Promote(priority);
+
         // What another call began to read may be older than this call: that there was nothing then says nothing of now.
         if (_opening is { IsCompleted: false } older && await older.WaitAsync(cancellationToken) is { } found)
             return found;
         if (_opening is not { IsCompleted: false })
         {
-            _opening = ReopenAsync();
+            _opening = AdmitAsync(priority);
 
             // All who wait may go away before it ends.
             Blobs.Blobs.Background.Add(_opening);
@@ -78,11 +106,29 @@ internal sealed class SubscriberLedger(
     }
 
     /// <summary>The open ledger of a subscriber that was provisioned.</summary>
-    /// <inheritdoc cref="TryOpenAsync"/>
+    /// <inheritdoc cref="TryOpenAsync(OpenPriority, CancellationToken)"/>
     /// <exception cref="InvalidException">The subscriber was never provisioned.</exception>
-    public async ValueTask<Ledger<SubscriberState>> OpenAsync(CancellationToken cancellationToken) =>
-        await TryOpenAsync(cancellationToken)
-        ?? throw new InvalidException(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
+    public async ValueTask<Ledger<SubscriberState>> OpenAsync(OpenPriority priority, CancellationToken cancellationToken) =>
+        await TryOpenAsync(priority, cancellationToken) ?? throw Unknown();
+
+    /// <summary>The same for a read.</summary>
+    public ValueTask<Ledger<SubscriberState>> OpenAsync(CancellationToken cancellationToken) => OpenAsync(OpenPriority.Read, cancellationToken);
+
+    /// <summary>A state for a read that needs no items: from the head's summary if the ledger is not open, and otherwise the whole state.</summary>
+    /// <returns><see langword="null"/> if the subscriber was never provisioned.</returns>
+    /// <exception cref="UnavailableException">The subscriber is held, or the silo is overloaded.</exception>
+    /// <exception cref="ReplicationException">It cannot be read now.</exception>
+    public async ValueTask<SummaryRead?> TryReadSummaryAsync(ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        if (await Summaries.TryReadAsync(consistency, cancellationToken) is { } summary)
+            return summary;
+        return await TryOpenFreshAsync(consistency, cancellationToken) is { } ledger ? new SummaryRead(ledger.Committed, ledger.Head) : null;
+    }
+
+    /// <summary>The same for a subscriber that was provisioned.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async ValueTask<SubscriberState> ReadSummaryAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        (await TryReadSummaryAsync(consistency, cancellationToken))?.State ?? throw Unknown();
 
     /// <summary>The state to answer a read from.</summary>
     /// <exception cref="InvalidException">The subscriber was never provisioned.</exception>
@@ -93,12 +139,19 @@ internal sealed class SubscriberLedger(
 
     /// <summary>The open ledger, whose memory is fresh enough to answer a read from.</summary>
     /// <inheritdoc cref="ReadAsync"/>
-    public async ValueTask<Ledger<SubscriberState>> OpenFreshAsync(ReadConsistency consistency, CancellationToken cancellationToken)
+    public async ValueTask<Ledger<SubscriberState>> OpenFreshAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        await TryOpenFreshAsync(consistency, cancellationToken) ?? throw Unknown();
+
+    /// <summary>The failure of a call for a subscriber that does not exist.</summary>
+    public static InvalidException Unknown() => new(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
+
+    private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, CancellationToken cancellationToken)
     {
         var came = settings.Time.GetTimestamp();
         while (true)
         {
-            var ledger = await OpenAsync(cancellationToken);
+            if (await TryOpenAsync(cancellationToken) is not { } ledger)
+                return null;
             if (consistency == ReadConsistency.Bounded && !silos.IsSettling && ledger.Age < MaximumStaleness)
                 return ledger;
 
@@ -148,7 +201,7 @@ internal sealed class SubscriberLedger(
     {
         try
         {
-            var ledger = await TryOpenAsync(cancellationToken);
+            var ledger = await TryOpenAsync(OpenPriority.Background, cancellationToken);
             return new SubscriberStanding(ledger is not null, ledger?.Committed.Sequence, null)
             {
                 IsLeaving = ledger?.Committed is { Stored.Deletion: not null, ItemCount: > 0 },
@@ -164,7 +217,7 @@ internal sealed class SubscriberLedger(
     public bool IsOpen => _ledger is { IsDropped: false };
 
     /// <summary>Whether nothing apart from the regions knows of the subscriber, and no recovery is under way.</summary>
-    public bool IsUnheardOf => _ledger is null && Hold is null && settings.Regions.Recovery is null && !Recalled(before: null).Any();
+    public bool IsUnheardOf => _ledger is null && Hold is null && settings.Regions.Recovery is null && Recall().Count == 0;
 
     /// <summary>Why the subscriber is held; <see langword="null"/> if it is not.</summary>
     public Hold? Hold => _judge.Hold;
@@ -186,14 +239,56 @@ internal sealed class SubscriberLedger(
     /// <summary>Ends when something is committed here.</summary>
     public Task NextNote => (_noted ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
-    /// <summary>How far the ledger was seen here, on a quorum; <see langword="null"/> if it is not open, or empty.</summary>
-    public LedgerSighting? Seen => _ledger is { IsDropped: false, Committed: { Sequence: > 0 } state } ? new LedgerSighting(state.Epoch, state.Sequence) : null;
+    /// <summary>How far the ledger was seen here, on a quorum; <see langword="null"/> if it was not.</summary>
+    public LedgerSighting? Seen => InMemory ?? _carried;
 
     /// <summary>
     /// Takes over what another activation had seen, which is all that is ever carried from one to another: neither memory nor leadership
     /// is, so this one reads the ledger from a quorum, and leads under a higher ballot. What it reads may not be behind that.
     /// </summary>
     public void Carry(LedgerSighting seen) => _carried = seen;
+
+    /// <summary>How far the ledger was seen on a quorum, here or by the witness.</summary>
+    public List<LedgerSighting> Recall()
+    {
+        var recalled = new List<LedgerSighting>(2);
+        if (InMemory is { } committed)
+            recalled.Add(committed);
+        if (witness.Recall(id) is { } witnessed)
+            recalled.Add(witnessed);
+        if (_carried is { } carried)
+            recalled.Add(carried);
+        return recalled;
+    }
+
+    /// <summary>Whether a summary may be served: it is not behind anything that was seen before. If so, it counts as seen.</summary>
+    public bool TryAccept(SubscriberState summary, List<LedgerSighting> recalled)
+    {
+        if (!MayUseSummary || _judge.Examine(summary, recalled) is not null)
+            return false;
+        var seen = new LedgerSighting(summary.Epoch, summary.Sequence);
+        if (_carried != seen)
+            Note(summary, summary.Sequence);
+        _carried = seen;
+        return true;
+    }
+
+    /// <summary>Drops the ledger from memory, unless it is on hold, is being restored or has a commit in flight. How far it was seen is kept.</summary>
+    /// <param name="isCalled">Whether a call is using it.</param>
+    /// <param name="timeout">How long lagging regions and upkeep are waited for.</param>
+    /// <returns>Whether it was dropped.</returns>
+    public async Task<bool> TryUnloadAsync(Func<bool> isCalled, TimeSpan timeout)
+    {
+        if (IsInUse || isCalled())
+            return false;
+        await FinishAsync(timeout);
+        if (IsInUse || isCalled())
+            return false;
+        _carried = InMemory ?? _carried;
+        _opening = null;
+        await ForgetAsync();
+        return true;
+    }
 
     /// <summary>A change came too late: the ledger is led before it is read again, or it would come too late for ever.</summary>
     public void LeadWhenReopened() => _leads = true;
@@ -202,7 +297,8 @@ internal sealed class SubscriberLedger(
     public async ValueTask AdoptAsync(Ledger<SubscriberState> ledger)
     {
         await ForgetAsync();
-        _ledger = ledger;
+        (_ledger, _carried) = (ledger, null);
+        Summaries.Forget();
     }
 
     /// <summary>Takes over a ledger in which what the subscriber was held for is given up.</summary>
@@ -226,6 +322,7 @@ internal sealed class SubscriberLedger(
     public async ValueTask DisposeAsync()
     {
         _judge.Release();
+        Residency?.Dispose();
         await ForgetAsync();
     }
 
@@ -235,82 +332,5 @@ internal sealed class SubscriberLedger(
         _ledger = null;
         if (ledger is not null)
             await ledger.DisposeAsync();
-    }
-
-    private async Task<Ledger<SubscriberState>?> ReopenAsync()
-    {
-        var before = _ledger;
-        await ForgetAsync();
-        SubscriberLog.IsCalled(settings.Logger, id, _ledgerId);
-
-        // Before anything is read: what another activation of this process commits meanwhile is younger than what is read, and proves nothing against it.
-        var recalled = Recalled(before).ToList();
-        var leads = _leads;
-        _leads = false;
-        var ledger = await TryReadAsync(before?.Superseded, leads);
-
-        // A ledger without a head is new only if nobody ever said that it exists; and a creation that broke off acknowledged nothing. That it exists is
-        // said last of all, so a head that was not there before that may be by now, and one that is not there after it is lost.
-        var isActive = ledger is null && await Existence.ReadAsync(CancellationToken.None) == ExistenceStage.Active;
-        if (isActive)
-            ledger = await TryReadAsync(null, leads: false);
-        if (ledger is not null)
-            await ReleaseAsync(ledger, recalled);
-        else if (isActive || recalled.Count > 0)
-            throw _judge.HoldMissing(recalled);
-
-        // Provisioned by this activation meanwhile.
-        if (_ledger is { IsDropped: false } adopted)
-        {
-            if (ledger is not null)
-                await ledger.DisposeAsync();
-            return adopted;
-        }
-
-        return _ledger = ledger;
-    }
-
-    private async Task<Ledger<SubscriberState>?> TryReadAsync(LedgerMemory<SubscriberState>? superseded, bool leads)
-    {
-        try
-        {
-            return superseded is { } known
-                ? await Ledger<SubscriberState>.ReopenAsync(settings, _ledgerId, known, leads, CancellationToken.None)
-                : await Ledger<SubscriberState>.OpenAsync(settings, _ledgerId, CancellationToken.None);
-        }
-        catch (CorruptReplicasException exception)
-        {
-            SubscriberLog.Corrupt(settings.Logger, _ledgerId, exception);
-            _judge.HoldOn(HeldReason.Corrupt, detail: exception.Message);
-            throw;
-        }
-    }
-
-    private async ValueTask ReleaseAsync(Ledger<SubscriberState> ledger, List<LedgerSighting> recalled)
-    {
-        var state = ledger.Committed;
-        if (_judge.Examine(state, recalled) is { } finding)
-        {
-            await ledger.DisposeAsync();
-            throw _judge.HoldOn(finding.Reason, state.Sequence, finding.Seen);
-        }
-
-        if (_judge.Release())
-            SubscriberLog.Released(settings.Logger, _ledgerId, state.Sequence);
-
-        // A ledger whose creation broke off has no epoch yet, and nothing to remember.
-        if (state.Sequence > 0)
-            Note(state, state.Sequence);
-    }
-
-    private IEnumerable<LedgerSighting> Recalled(Ledger<SubscriberState>? before)
-    {
-        // Memory that is dropped was on a quorum all the same: should all regions have gone back behind it, nobody else may know.
-        if (before is { Committed: { Sequence: > 0 } state })
-            yield return new LedgerSighting(state.Epoch, state.Sequence);
-        if (witness.Recall(id) is { } recalled)
-            yield return recalled;
-        if (_carried is { } carried)
-            yield return carried;
     }
 }

@@ -32,6 +32,10 @@ internal static partial class SubscriberLog
         "A device of subscriber {Subscriber} had seen sequence {Seen} of an epoch of the ledger that was given up after {Common}: it keeps its copy, and what it changed in between is missing here")]
     public static partial void WasAhead(ILogger logger, LedgerId subscriber, long seen, long common);
 
+    [LoggerMessage(3080, LogLevel.Error,
+        "The summary in the head of subscriber {Subscriber}, written by version {Release}, differs from the ledger; the next change replaces it")]
+    public static partial void WrongSummary(ILogger logger, LedgerId subscriber, string release);
+
     [LoggerMessage(3005, LogLevel.Debug, "Subscriber {Subscriber} is called {Alias} by this process")]
     public static partial void IsCalled(ILogger logger, SubscriberId subscriber, LedgerId alias);
 }

@@ -32,7 +32,8 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber)
     {
         try
         {
-            return await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
+            var summary = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
+            return !summary.IsSummary || StateReads.IsUnchanged(summary, request) ? summary : await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
         }
         catch (UnavailableException) when (request.Epoch is not null)
         {

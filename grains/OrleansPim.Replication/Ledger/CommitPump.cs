@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Google.Protobuf;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger.Upkeep;
 
@@ -170,7 +171,7 @@ internal sealed class CommitPump<TState>(
     private async Task CommitAsync()
     {
         using var span = ReplicationTrace.StartCommit(_pending, static pending => pending.Cause);
-        var (head, count) = _pending.Count > 0 ? await NextHeadAsync() : (upkeep.Complete(Head), 0);
+        var (head, count) = _pending.Count > 0 ? await NextHeadAsync() : (UpkeepHead(), 0);
         if (Head.Condemned.Count > 0)
             head = await SpareAsync(head, _pending[..count]);
         var isCurrent = await heads.WriteAsync(head);
@@ -193,23 +194,36 @@ internal sealed class CommitPump<TState>(
         for (var isFolded = false; ; isFolded = true)
         {
             var head = upkeep.Complete(Head);
-            var room = LedgerHead.MaximumLength - LedgerHead.Reserve - head.CalculateLength();
+            var room = head.CalculateRoom();
             var batch = new List<Entry>();
             foreach (var pending in _pending)
             {
-                room -= pending.Entry.Bytes.Length + LedgerHead.EntryOverhead;
-                if (room < 0)
+                var length = pending.Entry.Bytes.Length + LedgerHead.EntryOverhead;
+                if (length > room)
                     break;
+                room -= length;
                 batch.Add(pending.Entry);
             }
 
             if (batch.Count > 0)
-                return (head.With(batch, settings.WriterRelease), batch.Count);
+                return (head.With(batch, settings.WriterRelease, Summarize(_pending[batch.Count - 1].After, room)), batch.Count);
             if (isFolded)
                 throw new InvalidOperationException($"A folded head of {head.CalculateLength()} bytes has no room for an entry of {_pending[0].Entry.Bytes.Length}.");
             await FoldNowAsync();
         }
     }
+
+    // The last entries may have left no room for a summary.
+    private LedgerHead UpkeepHead()
+    {
+        var head = upkeep.Complete(Head);
+        return head.Summary is null ? head.With([], head.WriterRelease, Summarize(Committed, head.CalculateRoom())) : head;
+    }
+
+    // Entries come first: a head without a summary only makes the next poll open the ledger.
+    private ByteString? Summarize(TState after, int room) => after.Summarize(Math.Min(
+        room - LedgerHead.SummaryOverhead,
+        settings.Regions.IsUpgradeFinalized ? LedgerHead.MaximumSummaryLength : LedgerHead.MaximumSummaryLengthBeforeFinalizing));
 
     private async Task FoldNowAsync()
     {

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using OrleansPim.Replication.Blobs;
 
 namespace OrleansPim.Replication.Ledger;
@@ -22,6 +23,9 @@ internal interface ILedgerState<TSelf>
 
     /// <summary>The content that <paramref name="entry"/> names, whether it was named before or not.</summary>
     static abstract IEnumerable<BlobHash> ContentOf(Entry entry);
+
+    /// <summary>A small projection of the state for the head to carry; <see langword="null"/> if there is none of at most so many bytes.</summary>
+    ByteString? Summarize(int maximumLength) => null;
 
     /// <summary>The records of a snapshot, made one by one as they are enumerated.</summary>
     IEnumerable<ReadOnlyMemory<byte>> ToRecords();

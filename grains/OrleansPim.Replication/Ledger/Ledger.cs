@@ -43,6 +43,9 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <summary>Whether this memory must not be used any more.</summary>
     public bool IsDropped => _pump.Dropped is not null;
 
+    /// <summary>Whether no commit and no confirmation is in flight.</summary>
+    public bool IsIdle => _pump.Idle.IsCompleted;
+
     /// <summary>What it was when somebody else wrote, or an outcome was unknown; <see langword="null"/> if it is the newest, or wrong.</summary>
     public LedgerMemory<TState>? Superseded =>
         _pump.Dropped is FencedException or OutcomeUnknownException ? new LedgerMemory<TState>(Committed, Head.Chain) : null;
@@ -58,26 +61,45 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <exception cref="QuorumUnavailableException">It cannot be read now.</exception>
     /// <exception cref="CorruptReplicasException">Something that the head names is lost, or the history contradicts itself.</exception>
     public static Task<Ledger<TState>?> OpenAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken) =>
-        OpenAsync(settings, id, leads: false, mayCreate: false, known: null, cancellationToken);
+        OpenAsync(settings, id, new LedgerOpening<TState>(), cancellationToken);
 
-    /// <summary>Opens the ledger again after it was superseded, and reads only what came since.</summary>
-    /// <param name="settings">What all ledgers share.</param>
-    /// <param name="id">Which ledger.</param>
-    /// <param name="known">What was known of it.</param>
-    /// <param name="leads">
-    /// Whether it is led before it is read: whoever wrote until now is fenced, and the next commit is one round trip. Read first and acquired
-    /// afterwards, a ledger that somebody else writes all the time is never the newest.
-    /// </param>
-    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <summary>Opens the ledger in the given way.</summary>
     /// <inheritdoc cref="OpenAsync(LedgerSettings, LedgerId, CancellationToken)"/>
-    public static Task<Ledger<TState>?> ReopenAsync(
-        LedgerSettings settings, LedgerId id, LedgerMemory<TState> known, bool leads, CancellationToken cancellationToken) =>
-        OpenAsync(settings, id, leads, mayCreate: false, known, cancellationToken);
+    public static async Task<Ledger<TState>?> OpenAsync(
+        LedgerSettings settings, LedgerId id, LedgerOpening<TState> opening, CancellationToken cancellationToken)
+    {
+        if (opening is { Earlier: { } earlier, BeforeLoad: not null })
+            await opening.BeforeLoad(earlier);
+        var blobs = settings.NewBlobs(id);
+        var register = settings.NewRegister(blobs.Keys.Head);
+        try
+        {
+            var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+            var heardAt = settings.Time.GetTimestamp();
+            var (found, known) = await ReadHeadAsync(settings, blobs, heads, opening, cancellationToken);
+            if ((found ?? (opening.MayCreate ? LedgerHead.Empty(id) : null)) is not { } head)
+                return null;
+            if (opening is { Earlier: null, BeforeLoad: not null })
+                await opening.BeforeLoad(head);
+            var replay = new LedgerReplay<TState>(blobs, head, settings.Logger);
+            var state = await ReadAsync(
+                settings, blobs, head, () => known is null ? replay.RunAsync(cancellationToken) : replay.RunAsync(known, cancellationToken), cancellationToken);
+            var ledger = new Ledger<TState>(settings, blobs, register, heads, head, state, snapshot: null);
+            ledger._pump.HeardAt = heardAt;
+            register = null;
+            return ledger;
+        }
+        finally
+        {
+            if (register is not null)
+                await register.DisposeAsync();
+        }
+    }
 
     /// <summary>Opens the ledger for writing; one whose head was never written is empty, and the first commit creates it.</summary>
     /// <inheritdoc cref="OpenAsync(LedgerSettings, LedgerId, CancellationToken)"/>
     public static async Task<Ledger<TState>> OpenOrCreateAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken) =>
-        (await OpenAsync(settings, id, leads: true, mayCreate: true, known: null, cancellationToken))!;
+        (await OpenAsync(settings, id, new LedgerOpening<TState> { Leads = true, MayCreate = true }, cancellationToken))!;
 
     /// <inheritdoc cref="CommitPump{TState}.AppendAsync"/>
     public Task<Entry> AppendAsync(EntryDraft draft, CancellationToken cancellationToken) => _pump.AppendAsync(draft, cancellationToken);
@@ -140,34 +162,29 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         await Blobs.Blobs.Background.WhenIdleAsync(timeout, _settings.Time);
     }
 
-    private static async Task<Ledger<TState>?> OpenAsync(
-        LedgerSettings settings, LedgerId id, bool leads, bool mayCreate, LedgerMemory<TState>? known, CancellationToken cancellationToken)
+    // Whatever fails here fails again, with its proper handling, when the current head is replayed.
+    private static async Task<LedgerMemory<TState>?> TryLoadAsync(
+        LedgerSettings settings, LedgerBlobs blobs, LedgerHead earlier, CancellationToken cancellationToken)
     {
-        var blobs = settings.NewBlobs(id);
-        var register = settings.NewRegister(blobs.Keys.Head);
         try
         {
-            var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
-            var heardAt = settings.Time.GetTimestamp();
-            var head = await heads.OpenAsync(forWriting: leads, cancellationToken) ?? (mayCreate ? LedgerHead.Empty(id) : null);
-            if (head is not null)
-            {
-                var replay = new LedgerReplay<TState>(blobs, head, settings.Logger);
-                var state = await ReadAsync(
-                    settings, blobs, head, () => known is null ? replay.RunAsync(cancellationToken) : replay.RunAsync(known, cancellationToken), cancellationToken);
-                var ledger = new Ledger<TState>(settings, blobs, register, heads, head, state, snapshot: null);
-                ledger._pump.HeardAt = heardAt;
-                register = null;
-                return ledger;
-            }
-
+            return new LedgerMemory<TState>(await new LedgerReplay<TState>(blobs, earlier, settings.Logger).RunAsync(cancellationToken), earlier.Chain);
+        }
+        catch (ReplicationException)
+        {
             return null;
         }
-        finally
-        {
-            if (register is not null)
-                await register.DisposeAsync();
-        }
+    }
+
+    private static async Task<(LedgerHead? Head, LedgerMemory<TState>? Known)> ReadHeadAsync(
+        LedgerSettings settings, LedgerBlobs blobs, HeadRegister heads, LedgerOpening<TState> opening, CancellationToken cancellationToken)
+    {
+        var reading = heads.OpenAsync(forWriting: opening.Leads, cancellationToken);
+        if (opening.Earlier is not { } earlier)
+            return (await reading, opening.Known);
+        var loading = TryLoadAsync(settings, blobs, earlier, cancellationToken);
+        await Task.WhenAll(reading, loading);
+        return (await reading, await loading);
     }
 
     private static async Task<T> ReadAsync<T>(

@@ -26,6 +26,15 @@ internal sealed class LedgerHead
     /// <summary>What one entry in the tail costs beyond its own bytes.</summary>
     public const int EntryOverhead = 6;
 
+    /// <summary>The longest summary, in bytes.</summary>
+    public const int MaximumSummaryLength = 8 * 1024;
+
+    /// <summary>The same until the upgrade is finalized: version 0.2 never removes a summary, and must still find room for the longest entry.</summary>
+    public const int MaximumSummaryLengthBeforeFinalizing = 3 * 1024;
+
+    /// <summary>What a summary costs beyond its content, in bytes at most.</summary>
+    public const int SummaryOverhead = 64;
+
     /// <summary>No snapshot is longer, in bytes with its chunks: 1 TiB.</summary>
     private const long MaximumSnapshotLength = 1L << 40;
 
@@ -96,6 +105,13 @@ internal sealed class LedgerHead
         }
     }
 
+    /// <summary>How many bytes an opening reads, uncompressed: the newest snapshot and the entries after it.</summary>
+    public long LoadLength => (Snapshots.Count > 0 ? Snapshots[^1].Length : 0) + ReplayLength;
+
+    /// <summary>The summary of the state at this head; <see langword="null"/> if there is none, or if it belongs to another entry (rule S1).</summary>
+    public ByteString? Summary =>
+        _record.Summary is { } summary && summary.Sequence == _record.Sequence && summary.LastHash == _record.LastHash ? summary.Content : null;
+
     /// <summary>Before the first entry.</summary>
     public static LedgerHead Empty(LedgerId ledger) => new(new HeadRecord
     {
@@ -165,8 +181,11 @@ internal sealed class LedgerHead
     /// <summary>The length that <see cref="Write"/> would have.</summary>
     public int CalculateLength() => BlobFrame.Length + _record.CalculateSize();
 
-    /// <summary>This head with newer entries, written by <paramref name="writerRelease"/>.</summary>
-    public LedgerHead With(IReadOnlyList<Entry> entries, string writerRelease)
+    /// <summary>How many bytes of entries and summary the next head has room for.</summary>
+    public int CalculateRoom() => MaximumLength - Reserve - CalculateLength() + (_record.Summary?.Content.Length ?? 0);
+
+    /// <summary>This head with newer entries, written by <paramref name="writerRelease"/>, and with the summary of the state after them.</summary>
+    public LedgerHead With(IReadOnlyList<Entry> entries, string writerRelease, ByteString? summary = null)
     {
         var next = _record.Share();
         next.WriterRelease = writerRelease;
@@ -177,7 +196,25 @@ internal sealed class LedgerHead
             next.LastHash = entry.Hash.ToByteString();
         }
 
+        next.Summary = summary is null ? null : new HeadSummary { Sequence = next.Sequence, LastHash = next.LastHash, Content = summary };
         return new LedgerHead(next);
+    }
+
+    /// <summary>The part of this head that immutable blobs hold: it ends at the newest segment or snapshot. For reading only, never written.</summary>
+    /// <returns><see langword="null"/> if all entries are in the tail.</returns>
+    public LedgerHead? WithoutTail()
+    {
+        var (segment, snapshot) = (Segments.Count > 0 ? Segments[^1] : null, Snapshots.Count > 0 ? Snapshots[^1] : null);
+        if (segment is null && snapshot is null)
+            return null;
+        var part = _record.Share();
+        part.Tail.Clear();
+        part.Tail.Capacity = 0;
+        part.Summary = null;
+        (part.Sequence, part.LastHash) = snapshot is not null && snapshot.Sequence >= (segment?.LastSequence ?? 0)
+            ? (snapshot.Sequence, snapshot.LastHash)
+            : (segment!.LastSequence, segment.LastHash);
+        return new LedgerHead(part);
     }
 
     /// <summary>This head with entries moved out of the tail.</summary>

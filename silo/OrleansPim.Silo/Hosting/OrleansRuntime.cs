@@ -30,7 +30,13 @@ internal static class OrleansRuntime
         builder.Services.Configure<RegisterOptions>(settings.Replication.Apply);
         builder.UseOrleans(silo =>
         {
-            silo.AddPimGrains(grains => settings.Replication.Apply(grains.Register));
+            silo.AddPimGrains(grains =>
+            {
+                settings.Replication.Apply(grains.Register);
+                grains.MemoryBudgetBytes = settings.Silo.MemoryBudgetBytes;
+                grains.OpenCapacity = settings.Silo.OpenCapacity;
+                grains.IdleTime = settings.Silo.IdleTime;
+            });
 
             // What carries a trace from caller to grain costs every call something, so it is there only for who asked for traces.
             if (settings.Traces.IsOn)

@@ -1,8 +1,10 @@
+using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.Options;
+using OrleansPim.Grains.Hosting;
 
 namespace OrleansPim.Silo.Hosting;
 
-/// <summary>Where Orleans listens, section <c>Pim:Silo</c>.</summary>
+/// <summary>Where Orleans listens and how much the silo takes on, section <c>Pim:Silo</c>.</summary>
 internal sealed class SiloEndpointOptions
 {
     /// <summary>The section of the configuration.</summary>
@@ -19,6 +21,18 @@ internal sealed class SiloEndpointOptions
     /// <summary>For Orleans clients, such as a gateway in a process of its own; 1 to 65535, default 30000. 0 takes any free port.</summary>
     [Port(ErrorMessage = "Pim:Silo:GatewayPort must be 0 to 65535.")]
     public int GatewayPort { get; set; } = 30_000;
+
+    /// <inheritdoc cref="PimGrainsOptions.MemoryBudgetBytes"/>
+    [Range(typeof(long), "1048576", "1099511627776", ErrorMessage = "Pim:Silo:MemoryBudgetBytes must be 1048576 (1 MiB) to 1099511627776 (1 TiB).")]
+    public long? MemoryBudgetBytes { get; set; }
+
+    /// <inheritdoc cref="PimGrainsOptions.OpenCapacity"/>
+    [Range(1, 65_536, ErrorMessage = "Pim:Silo:OpenCapacity must be 1 to 65536.")]
+    public int? OpenCapacity { get; set; }
+
+    /// <inheritdoc cref="PimGrainsOptions.IdleTime"/>
+    [Range(typeof(TimeSpan), "00:02:00", "1.00:00:00", ErrorMessage = "Pim:Silo:IdleTime must be 00:02:00 to 1.00:00:00.")]
+    public TimeSpan IdleTime { get; set; } = new PimGrainsOptions().IdleTime;
 }
 
 /// <summary>Checks <see cref="SiloEndpointOptions"/> at start.</summary>

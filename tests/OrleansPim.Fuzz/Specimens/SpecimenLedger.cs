@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
@@ -73,7 +74,13 @@ internal sealed class SpecimenLedger
         var head = LedgerHead.Read(Id, value.Payload);
         var blobs = new LedgerBlobs(Id, new ImmutableBlobs(_regions, _options, TimeProvider.System, NullLogger.Instance));
         var replay = new LedgerReplay<SubscriberState>(blobs, head, NullLogger.Instance);
-        var digest = StateDigest.Of(await replay.RunAsync(CancellationToken.None));
+        var state = await replay.RunAsync(CancellationToken.None);
+
+        // A damaged summary counts as absent, or is served without an exception. The digest is that of the ledger, which does not depend on it.
+        if (StateSummary.Read(head) is { } summary)
+            StateReads.Describe(summary, SubscriberId.Parse("ann"), head.Segments.Count);
+        StateSummary.Contradicts(head, state);
+        var digest = StateDigest.Of(state);
         if (!withHistory)
             return digest;
         var past = await replay.RunAsync(head.Sequence / 2, CancellationToken.None);

@@ -42,6 +42,7 @@ internal sealed class SubscriberCheck(SubscriberBook book, SubscriberHistory his
         foreach (var view in history.Views)
             Check(view, model);
         CheckState(model, ledger.Committed, "now");
+        CheckSummary(model, ledger);
         for (var sequence = 1L; sequence < model.Sequence; sequence += 7)
             CheckState(model, await ledger.ReplayAsync(sequence, CancellationToken.None), $"replayed to {sequence}");
         await CheckPhotosAsync(subscriber, ledger.Committed);
@@ -153,6 +154,15 @@ internal sealed class SubscriberCheck(SubscriberBook book, SubscriberHistory his
         var contents = StateReads.List(state, request)!.Items.ToDictionary(item => item.Info.Name.Value, item => ItemTag.Of(item.Body).ToETag().Value);
         if (!AreEqual(contents, model.At(state.Sequence)))
             throw new Violation("contents", $"{history.Id} {when} is {Describe(contents)}, the entries say {Describe(model.At(state.Sequence))}.");
+    }
+
+    private void CheckSummary(SubscriberModel model, Ledger<SubscriberState> ledger)
+    {
+        if (StateSummary.Read(ledger.Head) is not { } summary)
+            return;
+        if (StateSummary.Contradicts(ledger.Head, ledger.Committed) || summary.FindCollection(CollectionId.Contacts)?.ItemCount != model.At(summary.Sequence).Count)
+            throw new Violation("summary", $"The summary of {history.Id} at entry {summary.Sequence} is not the projection of its state.");
+        book.World.Reach("subscriber: summary checked");
     }
 
     private static bool AreEqual(IReadOnlyDictionary<string, string> one, ImmutableDictionary<string, string> other) =>

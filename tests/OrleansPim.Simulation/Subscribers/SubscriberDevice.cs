@@ -70,6 +70,13 @@ internal sealed class SubscriberDevice
             await old.DisposeAsync();
         }
 
+        // Also while other devices have calls in flight in the same activation.
+        if (_random.Chance(0.15))
+        {
+            await GrainOf(history).EvictAsync();
+            _world.Reach("subscriber: asked to evict");
+        }
+
         try
         {
             if (!history.IsProvisioned || _random.Chance(0.02))

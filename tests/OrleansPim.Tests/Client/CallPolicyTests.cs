@@ -37,6 +37,17 @@ public sealed class CallPolicyTests
     }
 
     [Fact]
+    public async Task Refusal_of_an_overloaded_silo_is_not_retried_and_keeps_its_wait_after_a_lost_answer()
+    {
+        var overloaded = new UnavailableException("Overloaded.") { RetryAfter = TimeSpan.FromSeconds(7) };
+
+        var refused = await Assert.ThrowsAsync<UnavailableException>(() => RunAsync(_ => throw overloaded));
+        var unknown = await Assert.ThrowsAsync<UnknownOutcomeException>(() => RunAsync(call => call == 2 ? throw new TimeoutException() : throw overloaded));
+
+        Assert.Equal((3, overloaded.RetryAfter, overloaded.RetryAfter), (_calls, CallPolicy.RetryAfterOf(refused), CallPolicy.RetryAfterOf(unknown)));
+    }
+
+    [Fact]
     public async Task A_silo_that_died_is_given_the_time_to_be_replaced()
     {
         var result = await RunAsync(call =>

@@ -37,7 +37,7 @@ internal sealed class PageFailures(FailureAnswer failures)
             DavException { Status: < StatusCodes.Status500InternalServerError or StatusCodes.Status507InsufficientStorage } refusal => Refuse(guest, refusal.Status),
             BadHttpRequestException bad => Refuse(guest, bad.StatusCode),
             InvalidDataException or IOException => Refuse(guest, StatusCodes.Status400BadRequest),
-            _ => Postpone(guest),
+            _ => Postpone(guest, exception),
         };
     }
 
@@ -57,9 +57,9 @@ internal sealed class PageFailures(FailureAnswer failures)
         _ => "trouble.refused",
     });
 
-    private IResult Postpone(Guest guest)
+    private IResult Postpone(Guest guest, Exception exception)
     {
-        failures.Postpone(guest.Http.Response);
+        failures.Postpone(guest.Http.Response, exception);
         return guest.Trouble(StatusCodes.Status503ServiceUnavailable, "trouble.safe");
     }
 }

@@ -16,6 +16,7 @@ internal sealed partial class HeadRecord
             LastHash = LastHash,
             WriterRelease = WriterRelease,
             Index = Index,
+            Summary = Summary,
             Condemnations = Condemnations,
             CondemnedUnixMs = CondemnedUnixMs,
             BeginsWithSnapshot = BeginsWithSnapshot,

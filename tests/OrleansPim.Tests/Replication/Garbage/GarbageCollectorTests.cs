@@ -279,6 +279,7 @@ public sealed class GarbageCollectorTests
             Condemned = { new CondemnedBlob { Kind = CondemnedKind.Content, Sha256 = hash } },
             Condemnations = 3,
             CondemnedUnixMs = 11,
+            Summary = new HeadSummary { Sequence = 7, LastHash = hash, Content = hash },
             BeginsWithSnapshot = true,
             Moments = { new SnapshotReference { Sha256 = hash, Sequence = 1, LastHash = hash, Length = 90, TimeUnixMs = 4 } },
         };

@@ -91,7 +91,7 @@ public sealed class HistoryThinningTests
         await CollectAsync(world);
 
         await Assert.ThrowsAsync<FencedException>(() => world.AppendAsync(old, "late"));
-        await using var again = (await Ledger<TallyState>.ReopenAsync(world.Settings, LedgerWorld.Id, old.Superseded!, leads: true, Stop))!;
+        await using var again = (await Ledger<TallyState>.OpenAsync(world.Settings, LedgerWorld.Id, new() { Known = old.Superseded, Leads = true }, Stop))!;
         await world.AppendAsync(again, "now");
 
         Assert.Equal([.. contents, "now"], (await world.OpenAsync()).Committed.Contents);

@@ -21,7 +21,7 @@ public sealed class ReopenedLedgerTests
         foreach (var key in world.KeysUnder("segments/"))
             world.DeleteEverywhere(key);
 
-        var again = await Ledger<TallyState>.ReopenAsync(world.Settings, LedgerWorld.Id, ledger.Superseded!, leads: true, CancellationToken.None);
+        var again = await Ledger<TallyState>.OpenAsync(world.Settings, LedgerWorld.Id, new() { Known = ledger.Superseded, Leads = true }, CancellationToken.None);
 
         Assert.Equal([.. known, "the rival's"], again!.Committed.Contents);
     });
@@ -35,7 +35,7 @@ public sealed class ReopenedLedgerTests
         var wrong = new LedgerMemory<TallyState>(
             new TallyState(["wrong"]), new EntryChain(1, BlobHash.Of(Encoding.UTF8.GetBytes("another past"))));
 
-        var again = await Ledger<TallyState>.ReopenAsync(world.Settings, LedgerWorld.Id, wrong, leads: false, CancellationToken.None);
+        var again = await Ledger<TallyState>.OpenAsync(world.Settings, LedgerWorld.Id, new() { Known = wrong }, CancellationToken.None);
 
         Assert.Equal(contents, again!.Committed.Contents);
     });

@@ -1,0 +1,61 @@
+using System.Buffers.Binary;
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Options;
+using OrleansPim.Grains.Hosting;
+using OrleansPim.Replication;
+
+namespace OrleansPim.Grains.Capacity;
+
+/// <summary>The limits that all subscribers of a silo share, and their metrics.</summary>
+/// <remarks>Thread-safe; one for a process.</remarks>
+internal sealed class SiloCapacity
+{
+    /// <summary>A refused client is told to wait at least so long, in seconds.</summary>
+    public const int ShortestRetry = 2;
+
+    /// <summary>A refused client is told to wait at most so long, in seconds.</summary>
+    public const int LongestRetry = 30;
+
+    private readonly IIdSource _ids;
+    private readonly Counter<long> _evictions;
+    private readonly Counter<long> _refusals;
+
+    public SiloCapacity(IOptions<PimGrainsOptions> options, IMeterFactory meters, IIdSource ids, TimeProvider time)
+    {
+        _ids = ids;
+
+        // The rest of the heap is for the runtime, the gateway's caches, requests in progress and the garbage collector.
+        Memory = new MemoryBudget(options.Value.MemoryBudgetBytes ?? (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4), time);
+        Queue = new AdmissionQueue(options.Value.OpenCapacity ?? (64 * Environment.ProcessorCount), time);
+        var meter = meters.Create("OrleansPim.Grains");
+        meter.CreateObservableGauge("pim.memory.budget", () => Memory.Limit, "By", "The memory that the subscribers of this silo may use.");
+        meter.CreateObservableGauge("pim.memory.charged", () => Memory.Charged, "By", "The estimated memory of the subscribers of this silo.");
+        meter.CreateObservableGauge("pim.open_queue.length", () => Queue.Length, description: "Ledgers that wait to be opened.");
+        _evictions = meter.CreateCounter<long>("pim.evictions", description: "Subscribers that were dropped from memory to stay within the budget.");
+        _refusals = meter.CreateCounter<long>("pim.overload_refusals", description: "Openings that were refused because the silo is overloaded.");
+        _evictions.Add(0);
+        foreach (var priority in Enum.GetValues<OpenPriority>())
+            _refusals.Add(0, TagOf(priority));
+    }
+
+    public MemoryBudget Memory { get; }
+
+    public AdmissionQueue Queue { get; }
+
+    public void CountEviction() => _evictions.Add(1);
+
+    /// <summary>Counts a refusal and makes its exception. The wait is random, so that refused clients do not come back together.</summary>
+    public UnavailableException Refuse(OpenPriority priority, string reason)
+    {
+        _refusals.Add(1, TagOf(priority));
+        var jitter = BinaryPrimitives.ReadUInt16LittleEndian(_ids.NextId().ToByteArray()) % (LongestRetry - ShortestRetry + 1);
+        return new UnavailableException(reason) { RetryAfter = TimeSpan.FromSeconds(ShortestRetry + jitter) };
+    }
+
+    private static KeyValuePair<string, object?> TagOf(OpenPriority priority) => new("priority", priority switch
+    {
+        OpenPriority.Write => "write",
+        OpenPriority.Read => "read",
+        _ => "background",
+    });
+}

@@ -1,0 +1,104 @@
+using Google.Protobuf;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.State;
+
+/// <summary>Projects a state onto the summary that the head carries, and reads a summary back as a state without items. Pure.</summary>
+internal static class StateSummary
+{
+    private const int Version = 1;
+
+    // A collection takes 24 bytes or more, so no longer list fits; the check keeps a commit from walking thousands of photo folders.
+    private const int MaximumCollections = LedgerHead.MaximumSummaryLength / 24;
+
+    /// <summary>The summary; <see langword="null"/> if it would be longer than <paramref name="maximumLength"/>.</summary>
+    public static ByteString? Write(SubscriberState state, int maximumLength)
+    {
+        if (state.Collections.Count > MaximumCollections)
+            return null;
+        var summary = Project(state);
+        return summary.CalculateSize() <= maximumLength ? summary.ToByteString() : null;
+    }
+
+    /// <summary>The state that a head's summary describes.</summary>
+    /// <returns><see langword="null"/> if the head has no usable summary: open the ledger, never take that for an empty subscriber.</returns>
+    public static SubscriberState? Read(LedgerHead head)
+    {
+        try
+        {
+            return Parse(head) is { } summary ? ToState(summary, head.Sequence) : null;
+        }
+        catch (CorruptReplicasException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether a head has a valid summary that differs from the state which its entries add up to.</summary>
+    public static bool Contradicts(LedgerHead head, SubscriberState state) => Parse(head) is { } summary && !summary.Equals(Project(state));
+
+    private static StoredSummary Project(SubscriberState state)
+    {
+        var summary = new StoredSummary
+        {
+            Version = Version,
+
+            // Only a state that came from a snapshot has a sequence in this record.
+            Subscriber = state.Stored.Sequence == 0 ? state.Stored : new StoredSubscriber(state.Stored) { Sequence = 0 },
+            Bytes = state.Size.Bytes,
+            PropertyBytes = state.Size.PropertyBytes,
+            InlineBytes = state.Size.InlineBytes,
+        };
+        foreach (var (_, device) in state.Devices)
+            summary.Devices.Add(device);
+        foreach (var (_, collection) in state.Collections)
+            summary.Collections.Add(new SummarizedCollection { Collection = collection.Stored, Items = collection.ItemCount });
+        foreach (var window in state.Deletions.Marked)
+            summary.MassDeletions.Add(new SummarizedDeletion { Window = window, IsSettled = DeletionWindows.IsSettled(state, window) });
+        return summary;
+    }
+
+    private static StoredSummary? Parse(LedgerHead head)
+    {
+        try
+        {
+            return head.Summary is { } content && StoredSummary.Parser.ParseFrom(content) is { Version: Version } summary ? summary : null;
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
+
+    private static SubscriberState ToState(StoredSummary summary, long sequence)
+    {
+        var (collections, devices) = (SubscriberState.Empty.Collections.ToBuilder(), SubscriberState.Empty.Devices.ToBuilder());
+        long items = 0;
+        foreach (var one in summary.Collections)
+        {
+            var stored = StoredShape.Check(one.Collection ?? throw Refuse());
+            items += one.Items;
+            if (one.Items < 0 || items > int.MaxValue || !collections.TryAdd(stored.Key.ToId(), CollectionState.WithoutItems(stored, one.Items)))
+                throw Refuse();
+        }
+
+        foreach (var device in summary.Devices)
+            devices[device.Id] = StoredShape.Check(device);
+        return SubscriberState.Empty with
+        {
+            Sequence = sequence,
+            Stored = StoredShape.Check(summary.Subscriber ?? throw Refuse()),
+            Collections = collections.ToImmutable(),
+            Devices = devices.ToImmutable(),
+            Size = new StateSize((int)items, summary.Bytes, summary.PropertyBytes, summary.InlineBytes),
+            SummarizedDeletions = [.. summary.MassDeletions.Select(ToContract)],
+        };
+    }
+
+    private static MassDeletion ToContract(SummarizedDeletion deletion) =>
+        StoredShape.Check(deletion.Window ?? throw Refuse()).ToMassDeletion() with { IsSettled = deletion.IsSettled };
+
+    private static CorruptReplicasException Refuse() => StoredShape.Refuse("summary");
+}

@@ -1,0 +1,27 @@
+namespace OrleansPim.Replication.Ledger;
+
+/// <summary>How a ledger is opened.</summary>
+/// <typeparam name="TState">What the entries add up to.</typeparam>
+internal sealed record LedgerOpening<TState>
+{
+    /// <summary>
+    /// Whether the leadership is acquired before the head is read: the previous writer is fenced, and the next commit is one round trip.
+    /// A ledger that another process writes all the time is never current if it is read first and acquired afterwards.
+    /// </summary>
+    public bool Leads { get; init; }
+
+    /// <summary>Whether a ledger without a head is opened as an empty one.</summary>
+    public bool MayCreate { get; init; }
+
+    /// <summary>A committed state that is still in memory: only the entries after it are read.</summary>
+    public LedgerMemory<TState>? Known { get; init; }
+
+    /// <summary>
+    /// An earlier head, from <see cref="LedgerHead.WithoutTail"/>. Its blobs are loaded while the current head is read. It is only a hint:
+    /// the hash chain has to lead from the result to the current head, or the ledger is read again from that head.
+    /// </summary>
+    public LedgerHead? Earlier { get; init; }
+
+    /// <summary>Awaited once before any blob is read, with the head that tells how much there is to load. Its failure ends the opening.</summary>
+    public Func<LedgerHead, Task>? BeforeLoad { get; init; }
+}
