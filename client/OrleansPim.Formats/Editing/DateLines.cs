@@ -14,6 +14,10 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
     public static string TextOf(ICalendarDate date) =>
         date.Local.ToString(date.IsDate ? "yyyyMMdd" : date.IsUtc ? "yyyyMMdd'T'HHmmss'Z'" : "yyyyMMdd'T'HHmmss", CultureInfo.InvariantCulture);
 
+    /// <summary>A time of a series as <c>UNTIL</c> needs it: in UTC if it has a zone (RFC 5545 section 3.3.10).</summary>
+    public static ICalendarDate UntilOf(EventSeries series, ICalendarDate last) =>
+        last.ZoneId is null ? last : new ICalendarDate(series.Clocks.ToUtc(last), IsDate: false, IsUtc: true, ZoneId: null);
+
     /// <summary>The date that is wanted in the form of the one that is written, unless its zone was edited or it became a day or a time.</summary>
     public ICalendarDate KeepForm(ICalendarDate? written, ICalendarDate? shown, ICalendarDate wanted) =>
         written is { } form && shown is { } old && old.HasFormOf(wanted) && form.IsDate == wanted.IsDate ? series.InFormOf(wanted, form) : wanted;

@@ -160,8 +160,7 @@ internal sealed class EventEdit
     {
         var left = (instance is { } name ? _series.Find(name)?.Component : null) ?? _series.Main;
         left.Lines.FindAll(line => line.Name is "RRULE" or "RDATE" or "EXDATE" or "EXRULE" or "RECURRENCE-ID").ForEach(_edit.Remove);
-        foreach (var other in _series.Calendar.Instances.Where(component => !ReferenceEquals(component, left)))
-            _edit.Remove(other);
+        SeriesInstances.KeepOnly(_series, _edit, component => ReferenceEquals(component, left));
         if (instance is not null && _series.NameOf(left) == instance)
             SetTimes(left);
         else
@@ -218,14 +217,12 @@ internal sealed class EventEdit
             _edit.Replace(line, rule);
     }
 
-    /// <summary>A rule ends on a day as its start is one, and in UTC where that has a zone (RFC 5545 section 3.3.10).</summary>
+    /// <summary>Ends a rule on a day, in the form of its start.</summary>
     private string WithLastDay(string rule, ICalendarDate start, DateOnly? day)
     {
         if (day is not { } last)
             return RuleText.With(rule, "UNTIL", null);
         var until = start with { Local = last.ToDateTime(start.IsDate ? TimeOnly.MinValue : new TimeOnly(23, 59, 59)) };
-        if (until.ZoneId is not null)
-            until = new ICalendarDate(_series.Clocks.ToUtc(until), IsDate: false, IsUtc: true, ZoneId: null);
-        return RuleText.With(RuleText.With(rule, "COUNT", null), "UNTIL", DateLines.TextOf(until));
+        return RuleText.With(RuleText.With(rule, "COUNT", null), "UNTIL", DateLines.TextOf(DateLines.UntilOf(_series, until)));
     }
 }

@@ -41,9 +41,28 @@ internal static class SeriesInstances
         if (isOwn && !series.Overrides.Any())
             return null;
         if (isOwn)
-            edit.Remove(component);
+            KeepOnly(series, edit, other => !ReferenceEquals(other, component));
         if (!isOwn || series.NameOf(series.Main) is null)
             new DateLines(series, edit).Add(series.Main, "EXDATE", series.Anchor!.Value with { Local = name });
         return edit.ToArray();
+    }
+
+    /// <summary>Removes all other components of a series. The rest get its strictest class, or readers of a share could see what was hidden.</summary>
+    public static void KeepOnly(EventSeries series, BodyEdit edit, Func<Component, bool> isKept)
+    {
+        var components = series.Calendar.Instances.ToLookup(isKept);
+        foreach (var removed in components[false])
+            edit.Remove(removed);
+        var strictest = ReadersView.FindStrictestClass(components[false]);
+        if (ReadersView.StrictnessOf(strictest) <= ReadersView.StrictnessOf(ReadersView.FindStrictestClass(components[true])))
+            return;
+
+        // A class that we do not know counts as private, and its text could be of any length.
+        var name = strictest!.Value.Trim().Equals("CONFIDENTIAL", StringComparison.OrdinalIgnoreCase) ? "CONFIDENTIAL" : "PRIVATE";
+        foreach (var kept in components[true])
+        {
+            kept.Lines.FindAll(line => line.Name == "CLASS").ForEach(edit.Remove);
+            edit.Add(kept, $"CLASS:{name}");
+        }
     }
 }

@@ -48,6 +48,9 @@ internal sealed class EventSeries
     /// <summary>The instances that may touch a span of time in UTC, and some around it.</summary>
     public IEnumerable<Occurrence> Between(DateTime from, DateTime to) => _timeline.Between(from, to);
 
+    /// <summary>Whether an instance begins after the <c>UNTIL</c> of its rule.</summary>
+    public bool IsAfter(ICalendarDate? until, ICalendarDate instance) => _timeline.IsAfter(until, instance);
+
     /// <summary>The name of an instance; <see langword="null"/> if there are no others.</summary>
     public DateTime? NameOf(Occurrence instance) => !IsSeries ? null
         : instance.Original?.Anchor?.Local ?? (instance.IsRecurring ? instance.Anchor?.Local : NameOf(instance.Component) ?? instance.Anchor?.Local);

@@ -183,7 +183,8 @@ internal sealed class CalendarTimeline(CalendarObject calendar, ILocalClock floa
     private IEnumerable<DateTime> TimesOf(RecurrenceRule rule, ICalendarDate start, DateTime latest, IEnumerable<DateTime> times) =>
         times.TakeWhile(local => local <= latest && !IsAfter(rule.Until, start with { Local = local }));
 
-    private bool IsAfter(ICalendarDate? until, ICalendarDate instance) => until switch
+    /// <summary>Whether an instance begins after the <c>UNTIL</c> of its rule.</summary>
+    public bool IsAfter(ICalendarDate? until, ICalendarDate instance) => until switch
     {
         null => false,
         { IsDate: true } => instance.Local.Date > until.Value.Local,

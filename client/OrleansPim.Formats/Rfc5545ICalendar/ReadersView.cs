@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Frozen;
+using System.Text;
 
 namespace OrleansPim.Formats.Rfc5545ICalendar;
 
@@ -7,6 +8,11 @@ namespace OrleansPim.Formats.Rfc5545ICalendar;
 /// <remarks>The strictest class of a series and its exceptions counts for all of them: programs set it in one place, and mean the whole.</remarks>
 internal static class ReadersView
 {
+    /// <summary>The title of a confidential item.</summary>
+    public const string Busy = "Busy";
+
+    private const int Public = 0, Confidential = 1, Private = 2;
+
     /// <summary>The lines that say when something is, and not what.</summary>
     public static readonly FrozenSet<string> Times = FrozenSet.Create(
         StringComparer.Ordinal, "UID", "DTSTAMP", "SEQUENCE", "DTSTART", "DTEND", "DUE", "DURATION", "RRULE", "RDATE", "EXRULE", "EXDATE", "RECURRENCE-ID", "TRANSP", "STATUS", "CLASS");
@@ -22,12 +28,10 @@ internal static class ReadersView
         if (TryRead(body) is not { } calendar)
             return null;
         var parts = calendar.Components.FindAll(part => part.Name != "VTIMEZONE");
-        var classes = parts.SelectMany(part => part.Lines).Where(line => line.Name == "CLASS").Select(line => line.Value.Trim().ToUpperInvariant()).ToList();
-
-        // A class that is not known is private.
-        if (classes.Exists(one => one is not ("" or "PUBLIC" or "CONFIDENTIAL")))
+        var strictness = StrictnessOf(FindStrictestClass(parts));
+        if (strictness == Private)
             return null;
-        if (classes.Contains("CONFIDENTIAL"))
+        if (strictness == Confidential)
         {
             calendar.Lines.RemoveAll(line => !Frame.Contains(line.Name));
             parts.ForEach(LeaveTimes);
@@ -42,12 +46,24 @@ internal static class ReadersView
         return output.WrittenSpan.ToArray();
     }
 
+    /// <summary>The <c>CLASS</c> line that hides the most; <see langword="null"/> if the components have none.</summary>
+    public static ContentLine? FindStrictestClass(IEnumerable<Component> parts) =>
+        parts.SelectMany(part => part.Lines).Where(line => line.Name == "CLASS").MaxBy(StrictnessOf);
+
+    /// <summary>Orders <c>CLASS</c> lines by how much they hide. An unknown class is private.</summary>
+    public static int StrictnessOf(ContentLine? line) => line?.Value.Trim().ToUpperInvariant() switch
+    {
+        null or "" or "PUBLIC" => Public,
+        "CONFIDENTIAL" => Confidential,
+        _ => Private,
+    };
+
     /// <summary>Makes an event or a task say only that somebody is busy.</summary>
     public static void LeaveTimes(Component part)
     {
         part.Components.Clear();
         part.Lines.RemoveAll(line => !Times.Contains(line.Name));
-        part.Lines.Add(new ContentLine(string.Empty, "SUMMARY", [], "Busy"u8.ToArray(), "SUMMARY:Busy\r\n"u8.ToArray()));
+        part.Lines.Add(new ContentLine(string.Empty, "SUMMARY", [], Encoding.UTF8.GetBytes(Busy), Encoding.UTF8.GetBytes($"SUMMARY:{Busy}\r\n")));
     }
 
     private static Component? TryRead(byte[] body)
