@@ -94,6 +94,10 @@ internal static class ColumnWords
             plain.Append(character switch
             {
                 'ß' or 'ẞ' => "SS",
+                'ı' => "I",
+                'Æ' or 'æ' => "AE",
+                'Œ' or 'œ' => "OE",
+                'Đ' or 'đ' => "D",
                 'Ł' or 'ł' => "L",
                 'Ø' or 'ø' => "O",
                 _ => char.IsLetterOrDigit(character) ? char.ToUpperInvariant(character).ToString() : " ",

@@ -46,11 +46,11 @@ internal sealed record ContactFields
     /// <summary>Whether it is a list of other contacts.</summary>
     public bool IsGroup { get; init; }
 
-    /// <summary>How many contacts are in the group.</summary>
-    public int Members { get; init; }
+    /// <summary>The UIDs of the contacts in the group as they are written, usually after <c>urn:uuid:</c>.</summary>
+    public IReadOnlyList<string> Members { get; init; } = [];
 
-    /// <summary>What else the card says, by the names of its lines.</summary>
-    public IReadOnlyList<(string Name, string Text)> Others { get; init; } = [];
+    /// <summary>What else the card says.</summary>
+    public IReadOnlyList<ContactDetail> Others { get; init; } = [];
 
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public static ContactFields Read(ReadOnlyMemory<byte> body) => Of(ComponentReader.Read(body));
@@ -83,8 +83,8 @@ internal sealed record ContactFields
             Birthday = birthday,
             Portrait = card.Find("PHOTO"),
             IsGroup = LineText.Of(card.Find("KIND") ?? card.Find("X-ADDRESSBOOKSERVER-KIND")).Equals("group", StringComparison.OrdinalIgnoreCase),
-            Members = card.Count("MEMBER") + card.Count("X-ADDRESSBOOKSERVER-MEMBER"),
-            Others = [.. card.Lines.Where(IsOther).Take(MaximumValues).Select(line => (line.Name, LineText.Of(line)))],
+            Members = [.. card.Lines.Where(line => line.Name is "MEMBER" or "X-ADDRESSBOOKSERVER-MEMBER").Select(line => line.Value.Trim())],
+            Others = [.. card.Lines.Where(IsOther).Take(MaximumValues).Select(line => ContactDetail.Of(line, labels))],
         };
         return fields with { Name = whole.Length > 0 ? whole : fields.ComposeName() };
 

@@ -15,10 +15,19 @@ namespace OrleansPim.Gateway.People.Contacts;
 internal sealed record ContactDigest(CollectionId Collection, ItemName Name, string Title, string Detail, string Order, string Words, ContactKey Key) : ItemDigest(Collection, Name)
 {
     private const int MaximumSearched = 2_000;
+    private const int BytesOfString = 32;
+    private const string UidPrefix = "urn:uuid:";
 
     public bool IsGroup { get; init; }
 
-    public override int Size => (2 * Overhead) + (sizeof(char) * (Title.Length + Detail.Length + Order.Length + Words.Length + Key.Others.Length));
+    /// <summary>Its UID, as a group names it.</summary>
+    public string Uid { get; init; } = string.Empty;
+
+    /// <summary>The <see cref="Uid"/> of each contact in a group.</summary>
+    public IReadOnlyList<string> Members { get; init; } = [];
+
+    public override int Size => (2 * Overhead) + Members.Sum(member => BytesOfString + (sizeof(char) * member.Length))
+        + (sizeof(char) * (Title.Length + Detail.Length + Order.Length + Words.Length + Key.Others.Length + Uid.Length));
 
     public string Address => ItemAddress.Of(Collection, Name);
 
@@ -28,7 +37,10 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
     public static ContactDigest Of(ItemInfo item, ContactFields contact)
     {
         var reach = contact.Phones.Concat(contact.Mails).Select(value => value.Text).ToList();
-        var searched = string.Join(' ', [contact.Name, contact.Given, contact.Family, contact.Nickname, contact.Company, .. reach, .. contact.Addresses.Select(ContactFacts.TextOf), contact.Note]);
+        string[] names = [contact.Name, contact.Given, contact.Family, contact.Nickname, contact.Company];
+        var groups = contact.Others.Where(other => other.Name == "CATEGORIES").Select(other => other.Text);
+        var searched = string.Join(' ', [.. names, .. reach, .. groups, .. contact.Addresses.Select(ContactFacts.TextOf), contact.Note]);
+        var index = SearchWords.IndexOf(ItemTitle.Cut(searched, MaximumSearched));
         var order = Plain(ItemTitle.Shorten(contact.Family.Length > 0 ? $"{contact.Family} {contact.Given}" : contact.Name));
         return new(
             item.Collection,
@@ -36,10 +48,12 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
             ItemTitle.Shorten(contact.Name),
             ItemTitle.Shorten(string.Join(" · ", reach.Take(1).Append(contact.Company).Where(text => text.Length > 0 && text != contact.Name))),
             order.Length > 0 && char.IsLetter(order[0]) ? order : $"{char.MaxValue}{order}",
-            string.Join(' ', contact.Phones.Select(phone => Digits(ItemTitle.Shorten(phone.Text))).Prepend(Plain(ItemTitle.Cut(searched, MaximumSearched)))),
+            string.Join(' ', contact.Phones.Select(phone => Digits(ItemTitle.Shorten(phone.Text))).Prepend(index)),
             ContactKey.Of(contact, DifferentPeople.Of(item)))
         {
             IsGroup = contact.IsGroup,
+            Uid = WithoutPrefix(item.Uid ?? string.Empty),
+            Members = [.. contact.Members.Select(WithoutPrefix)],
         };
     }
 
@@ -53,6 +67,9 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
         var firsts = name.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => word.EnumerateRunes().First()).Where(System.Text.Rune.IsLetter).ToList();
         return string.Concat(firsts.Take(1).Concat(firsts.Skip(1).TakeLast(1))).ToUpperInvariant();
     }
+
+    // A group names a member by a URN, and the member's own UID may be written with or without the prefix.
+    private static string WithoutPrefix(string uid) => uid.StartsWith(UidPrefix, StringComparison.OrdinalIgnoreCase) ? uid[UidPrefix.Length..] : uid;
 }
 
 /// <summary>All contacts of a subscriber, in the order of their names.</summary>
@@ -92,15 +109,22 @@ internal sealed class ContactList : IDigestList<ContactList>
     public static ContactList Arrange(IEnumerable<ItemDigest> digests) =>
         new([.. digests.Cast<ContactDigest>().OrderBy(contact => contact.Order, StringComparer.Ordinal).ThenBy(contact => contact.Name)]);
 
-    /// <summary>Those in whom all words of a text occur, with or without accents; a number is found however its country is written.</summary>
+    /// <summary>The contacts that have all words of a text, or are in a group that has them. A number is found however its country is written.</summary>
     public IEnumerable<ContactDigest> Find(string text)
     {
         const int MaximumWords = 8;
         text = ItemTitle.Shorten(text);
         var number = text.Any(char.IsLetter) ? string.Empty : ContactKey.NumberOf(text).TrimStart('0');
-        var words = number.Length > 0 ? [number] : ColumnWords.Split(text).Take(MaximumWords).ToArray();
+        var words = number.Length > 0 ? [new SearchWord(number, number)] : SearchWords.Of(text).Take(MaximumWords).ToArray();
         return words.Length > 0
-            ? All.Where(contact => Array.TrueForAll(words, word => contact.Words.Contains(word, StringComparison.Ordinal)))
+            ? words.Aggregate(All.AsEnumerable(), Narrow)
             : All.Where(contact => contact.Title.Contains(text, StringComparison.Ordinal));
+    }
+
+    private IEnumerable<ContactDigest> Narrow(IEnumerable<ContactDigest> contacts, SearchWord word)
+    {
+        var members = All.Where(group => group.IsGroup && word.IsIn(group.Words))
+            .SelectMany(group => group.Members, (group, uid) => (group.Collection, uid)).ToHashSet();
+        return contacts.Where(contact => word.IsIn(contact.Words) || members.Contains((contact.Collection, contact.Uid)));
     }
 }

@@ -15,10 +15,10 @@ internal static class ContactFacts
         .Concat(contact.Mails.Select(mail => new Fact(LabelOf(words, "mail", mail.Kind, mail.Label), mail.Text, LinkToWrite(mail.Text))))
         .Concat(contact.Addresses.Select(address => new Fact(LabelOf(words, "address", address.Kind, string.Empty), TextOf(address))))
         .Append(new(words["fact.birthday"], contact.Birthday is { } day ? TextOf(words, day) : string.Empty))
-        .Concat(contact.Links.Select(link => new Fact(words["fact.link"], link, LinkToOpen(link))))
+        .Concat(contact.Links.Select(link => new Fact(words["fact.link"], link, WebLinks.Find(link))))
         .Append(new(words["fact.note"], contact.Note))
         .Append(new(words["fact.nickname"], contact.Nickname))
-        .Append(new(words["fact.members"], contact.IsGroup ? words.Number(contact.Members) : string.Empty))
+        .Append(new(words["fact.members"], contact.IsGroup ? words.Number(contact.Members.Count) : string.Empty))
         .Concat(Others(words, contact))
         .Where(fact => fact.Text.Length > 0);
 
@@ -29,7 +29,19 @@ internal static class ContactFacts
 
     /// <summary>The lines that only some programs know.</summary>
     private static IEnumerable<Fact> Others(Words words, ContactFields contact) =>
-        contact.Others.Select(other => new Fact(LabelOf(words, other.Name), other.Name == "NOTE" ? other.Text : ItemTitle.Shorten(other.Text, MaximumOtherLength)));
+        contact.Others.Select(other => new Fact(LabelOf(words, other), TextOf(words, other)));
+
+    private static string LabelOf(Words words, ContactDetail detail) => detail.Label.Length > 0 ? ItemTitle.Shorten(detail.Label)
+        : words.Has($"fact.kind.{detail.Kind}") ? words[$"fact.kind.{detail.Kind}"]
+        : LabelOf(words, detail.Name);
+
+    private static string TextOf(Words words, ContactDetail detail) => detail switch
+    {
+        { Day: { } day } => TextOf(words, day),
+        { Name: "NOTE" } => detail.Text,
+        { Name: "CATEGORIES" } => string.Join(", ", ItemTitle.Shorten(detail.Text, MaximumOtherLength).Split(',', StringSplitOptions.TrimEntries)),
+        _ => ItemTitle.Shorten(detail.Text, MaximumOtherLength),
+    };
 
     /// <summary>What a line of a name is called; one that nobody here knows, much as its program calls it.</summary>
     public static string LabelOf(Words words, string name) => words.Has($"fact.line.{name}") ? words[$"fact.line.{name}"]
@@ -50,9 +62,4 @@ internal static class ContactFacts
     // Escaped, or an address could name further recipients and a text for them.
     private static string? LinkToWrite(string address) =>
         address.Split('@') is [var user, var host] ? $"mailto:{Uri.EscapeDataString(user)}@{Uri.EscapeDataString(host)}" : null;
-
-    private static string? LinkToOpen(string link) =>
-        Uri.TryCreate(link.StartsWith("www.", StringComparison.OrdinalIgnoreCase) ? $"https://{link}" : link, UriKind.Absolute, out var address) && address.Scheme is "https" or "http"
-            ? address.AbsoluteUri
-            : null;
 }

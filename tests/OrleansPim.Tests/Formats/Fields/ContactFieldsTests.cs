@@ -16,7 +16,7 @@ public sealed class ContactFieldsTests
         Assert.Equal(("Dr. Ann Berg", "Ann", "Berg", "Berg, Dahl", "Nötter"), (contact.Name, contact.Given, contact.Family, contact.Company, contact.Note));
         Assert.Equal([new(ContactValueKind.Home, "08-1"), new(ContactValueKind.Mobile, "+46-70"), new(ContactValueKind.Other, "3") { Label = "Cabin" }], contact.Phones);
         Assert.Equal([new(ContactValueKind.Work, "Almvägen 14\nBack door", "Stockholm", "", "123 45", "")], contact.Addresses);
-        Assert.Equal([("X-RINGTONE", "Bells")], contact.Others);
+        Assert.Equal([new ContactDetail("X-RINGTONE", "Bells")], contact.Others);
     }
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class ContactFieldsTests
         var contact = Read("FN:Ann", "BDAY:1985-02-30");
 
         Assert.Null(contact.Birthday);
-        Assert.Equal([("BDAY", "1985-02-30")], contact.Others);
+        Assert.Equal([new ContactDetail("BDAY", "1985-02-30")], contact.Others);
     }
 
     [Theory]

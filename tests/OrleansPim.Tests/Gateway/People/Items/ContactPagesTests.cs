@@ -34,6 +34,51 @@ public sealed class ContactPagesTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Contact_is_found_by_other_spellings_of_its_name_and_by_its_groups()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutCardAsync("a", "FN:Ayşe Yılmaz");
+        await owner.PutCardAsync("b", "FN:Jörg Müller", "CATEGORIES:Choir,Neighbours");
+        await owner.PutCardAsync("c", "FN:Ute Schroeder");
+        await owner.PutCardAsync("g", "FN:Book club", "X-ADDRESSBOOKSERVER-KIND:group", "X-ADDRESSBOOKSERVER-MEMBER:urn:uuid:c");
+        string[] people = ["Yılmaz", "Müller", "Schroeder"];
+        (string Typed, string Found)[] searches =
+        [
+            ("yilmaz", "Yılmaz"), ("YILMAZ ayse", "Yılmaz"), ("Mueller", "Müller"), ("joerg muller", "Müller"), ("Schröder", "Schroeder"),
+            ("neighbours", "Müller"), ("book club", "Schroeder"), ("club ute", "Schroeder"),
+        ];
+
+        foreach (var (typed, found) in searches)
+        {
+            var text = (await owner.PressAsync("/contacts", "Search", ("q", typed))).Text;
+            Assert.Equal((typed, found), (typed, string.Join(' ', people.Where(name => text.Contains(name, StringComparison.Ordinal)))));
+        }
+    }
+
+    [Fact]
+    public async Task Dates_and_relatives_have_the_labels_that_the_phone_shows()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutCardAsync(
+            "a", "FN:Samira", "item1.X-ABDATE:1970-06-12", "item1.X-ABLabel:_$!<Anniversary>!$_",
+            "item2.X-ABRELATEDNAMES:Omar", "item2.X-ABLabel:_$!<Spouse>!$_",
+            "item3.X-ABDATE:1604-03-02", "item3.X-ABLabel:Name day", "RELATED;TYPE=child;VALUE=text:Lina",
+            "item4.X-ABRELATEDNAMES:Bo", "item4.X-ABLabel:_$!<Other>!$_");
+
+        Assert.Contains("Anniversary 12 June 1970 Spouse Omar Name day 2 March Child Lina Related Bo", await owner.ReadAsync(Page), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Count_of_contacts_and_that_of_doubles_are_two_sentences()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutCardAsync("a", Samira);
+        await owner.PutCardAsync("b", Samira);
+
+        Assert.Contains("2 contacts. 1 seems to be here twice", await owner.ReadAsync("/contacts"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Long_list_comes_in_pages_that_leave_nobody_out()
     {
         using var owner = await Owner.NewAsync(host);
