@@ -33,12 +33,11 @@ public static class LinkProperties
     /// <summary>The collection as it is at a link.</summary>
     /// <param name="link">The link.</param>
     /// <param name="answer">What the owner's grain has told of an open grant; <see langword="null"/> if it cannot be read now.</param>
-    internal static CollectionInfo Describe(ShareLink link, SharedAnswer? answer)
+    /// <param name="language">The reader's language, for its name.</param>
+    internal static CollectionInfo Describe(ShareLink link, SharedAnswer? answer, string? language)
     {
         var now = answer?.Offer ?? link;
-
-        // Everybody has a "calendar", and many programs show nothing but the name.
-        var properties = new Dictionary<string, string>(StringComparer.Ordinal) { [DisplayName] = $"{now.Name} ({now.OwnerName})".TrimStart('<') };
+        var properties = new Dictionary<string, string>(StringComparer.Ordinal) { [DisplayName] = SharedNames.WithOwner(now, language).TrimStart('<') };
         foreach (var (name, value) in (answer?.Collection?.Properties.Where(property => OfOwner.Contains(property.Key)) ?? []).Concat(link.Properties))
             properties[name] = value;
         return new CollectionInfo
@@ -54,7 +53,7 @@ public static class LinkProperties
         };
     }
 
-    /// <inheritdoc cref="Describe"/>
+    /// <summary>Whose collection is at a link, and whether it can be changed.</summary>
     internal static CollectionOrigin OriginOf(ShareLink link, SharedAnswer? answer) =>
         new() { Owner = link.Owner, IsReadOnly = (answer?.Offer ?? link).Access != ShareAccess.ReadWrite, Epoch = answer?.Offer?.Epoch };
 }

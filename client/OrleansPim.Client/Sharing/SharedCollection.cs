@@ -15,10 +15,14 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
 
     public CollectionId Id { get; } = link.Address;
 
+    /// <summary>The holder's language, for the name of the collection.</summary>
+    public string? Language { get; init; }
+
     public CollectionOrigin Origin => LinkProperties.OriginOf(link, _last);
 
     public async Task<CollectionInfo?> DescribeAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        await AskAsync(_read with { Consistency = consistency }, cancellationToken).ConfigureAwait(false) is { } answer ? LinkProperties.Describe(link, answer) : null;
+        await AskAsync(_read with { Consistency = consistency }, cancellationToken).ConfigureAwait(false) is { } answer
+            ? LinkProperties.Describe(link, answer, Language) : null;
 
     public async Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken)
     {
@@ -26,7 +30,7 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
             return null;
         var items = await ShowAsync(answer.Grant!, page.Items, request.WithBodies, cancellationToken).ConfigureAwait(false);
         var after = items.Count < page.Items.Count ? page.Items[items.Count - 1].Info.Name : page.After;
-        return page with { Items = [.. items.OfType<Item>()], After = after, Collection = LinkProperties.Describe(link, answer) };
+        return page with { Items = [.. items.OfType<Item>()], After = after, Collection = LinkProperties.Describe(link, answer, Language) };
     }
 
     public Task<IReadOnlyList<Item?>> GetItemsAsync(IReadOnlyList<ItemName> names, CancellationToken cancellationToken) =>

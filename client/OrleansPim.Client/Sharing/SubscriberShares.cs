@@ -86,9 +86,13 @@ public sealed class SubscriberShares
     }
 
     /// <summary>Asks the owners of some links, all at once. One whose owner cannot be read now is among the answers; one whose grant has ended is forgotten.</summary>
-    public async Task<IReadOnlyList<ReceivedShare>> ListAsync(IEnumerable<ShareLink> links, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<ReceivedShare>> ListAsync(IEnumerable<ShareLink> links, CancellationToken cancellationToken) =>
+        ListAsync(links, null, cancellationToken);
+
+    /// <summary>The same, with the <see cref="SharedNames"/> of a language.</summary>
+    public async Task<IReadOnlyList<ReceivedShare>> ListAsync(IEnumerable<ShareLink> links, string? language, CancellationToken cancellationToken)
     {
-        var shares = await Task.WhenAll(links.Where(link => !IsOver(link)).Select(link => FindAsync(link, cancellationToken))).ConfigureAwait(false);
+        var shares = await Task.WhenAll(links.Where(link => !IsOver(link)).Select(link => FindAsync(link, language, cancellationToken))).ConfigureAwait(false);
         return [.. shares.OfType<ReceivedShare>()];
     }
 
@@ -96,7 +100,7 @@ public sealed class SubscriberShares
     /// <exception cref="UnavailableException">The silo is of a release that knows no shares.</exception>
     public ICollectionSource Open(SubscriberInfo info, CollectionId address) =>
         Of(info).Links.FirstOrDefault(one => one.Address == address && one.State == ShareState.Accepted) is { } link
-            ? new SharedCollection(this, _own, _client.Subscriber(link.Owner), link, _client.ReaderFilter)
+            ? new SharedCollection(this, _own, _client.Subscriber(link.Owner), link, _client.ReaderFilter) { Language = info.Profile?.Language }
             : new NoCollection(address);
 
     private bool IsOver(ShareLink link) => link.State is ShareState.Declined or ShareState.Left && link.ChangedAt + ShareLink.Grace < _time.GetUtcNow();
@@ -104,7 +108,7 @@ public sealed class SubscriberShares
     private async Task<bool> TellAsync(ShareLink link, ShareChange change, CancellationToken cancellationToken) =>
         (await _client.Subscriber(link.Owner).ShareAsync(_requestIds.Next(), DeviceId.OfPerson(_own.Id), change, cancellationToken).ConfigureAwait(false)).Refusal is null;
 
-    private async Task<ReceivedShare?> FindAsync(ShareLink link, CancellationToken cancellationToken)
+    private async Task<ReceivedShare?> FindAsync(ShareLink link, string? language, CancellationToken cancellationToken)
     {
         var read = new SharedRead { Pass = link.PassOf(_own.Id) };
         var answer = await TryAsync(async stop => await _client.Subscriber(link.Owner).ReadSharedAsync(read, stop).ConfigureAwait(false), cancellationToken)
@@ -119,9 +123,11 @@ public sealed class SubscriberShares
         return answer switch
         {
             { Offer: { } now, Grant: { } grant } => new ReceivedShare(
-                link with { Name = now.Name, OwnerName = now.OwnerName, Access = now.Access }, LinkProperties.Describe(link, answer), grant.HasReminders || !grant.IsFiltered),
+                link with { Name = now.Name, OwnerName = now.OwnerName, Access = now.Access },
+                LinkProperties.Describe(link, answer, language),
+                grant.HasReminders || !grant.IsFiltered),
             { Standing: ShareStanding.Ended or ShareStanding.Gone } => null,
-            _ => new ReceivedShare(link, LinkProperties.Describe(link, null), null),
+            _ => new ReceivedShare(link, LinkProperties.Describe(link, null, language), null),
         };
     }
 

@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http.Headers;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
+using OrleansPim.Client.Sharing;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Gateway.Dispatch;
@@ -65,7 +66,8 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
 
     private async Task SendAsync(HttpContext http, LinkSecret secret, LinkedCalendar linked, DateTime since, Version version)
     {
-        var name = TextOf(linked.Calendar, WebDavProperties.DisplayName.Expanded) is { Length: > 0 } given ? given : linked.Calendar.Id.Name;
+        var name = TextOf(linked.Calendar, WebDavProperties.DisplayName.Expanded) is { Length: > 0 } given ? given
+            : await DefaultNameAsync(secret.Subscriber, linked, http.RequestAborted).ConfigureAwait(false);
         var file = new FileBufferingWriteStream(MaximumInMemory);
         await using (file.ConfigureAwait(false))
         {
@@ -83,6 +85,13 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
             if (HttpMethods.IsGet(http.Request.Method))
                 await file.DrainBufferAsync(http.Response.BodyWriter, http.RequestAborted).ConfigureAwait(false);
         }
+    }
+
+    // A link that shows only busy times names its owner by the user name, which its address reveals anyway.
+    private async Task<string> DefaultNameAsync(SubscriberId owner, LinkedCalendar linked, CancellationToken cancellationToken)
+    {
+        var profile = (await client.Subscriber(owner).GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false)).Profile;
+        return SharedNames.OfUnnamed(linked.Calendar.Id, (linked.ShowsDetails ? profile?.Name : null) ?? owner.Value, profile?.Language);
     }
 
     private static async Task WriteEventsAsync(

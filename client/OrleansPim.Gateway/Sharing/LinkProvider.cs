@@ -13,7 +13,8 @@ internal sealed class LinkProvider(PimClient client) : ICollectionProvider
     {
         if (info.Shares is not { Links: { Count: > 0 } links })
             return [];
-        var shares = await client.Shares(info.Id).ListAsync(links.Where(link => link.State == ShareState.Accepted), cancellationToken).ConfigureAwait(false);
+        var accepted = links.Where(link => link.State == ShareState.Accepted);
+        var shares = await client.Shares(info.Id).ListAsync(accepted, info.Profile?.Language, cancellationToken).ConfigureAwait(false);
         return [.. shares.Select(share => share.Collection)];
     }
 }

@@ -66,10 +66,12 @@ internal sealed class ShareResources(PimClient client)
         var invitations = await client.Shares(info.Id).ListAsync(waiting, call.Cancellation).ConfigureAwait(false);
         return
         [
-            .. invitations.Select(share => new Notification(share.Link.Id, IsInvitation: true, ShareXml.Invitation(info.Id, share.Link))),
+            .. invitations.Select(share => new Notification(share.Link.Id, IsInvitation: true, ShareXml.Invitation(info.Id, Named(share.Link)))),
             .. grants.Where(grant => grant is { IsAnswerNew: true, Collection.Kind: CollectionKind.Calendar, Standing: ShareStanding.Open })
                 .Select(grant => new Notification(grant.Id, IsInvitation: false, ShareXml.Reply(info.Id, grant))),
         ];
+
+        ShareLink Named(ShareLink link) => link with { Name = SharedNames.Of(link, info.Profile?.Language) };
     }
 
     private static Described Describe(DavCall call, List<Notification> all) => new(Hrefs.Notifications(call.Subscriber.Id), new()

@@ -33,6 +33,16 @@ public sealed class SecretLinkTests(GatewayHost host)
         Assert.EndsWith("END:VCALENDAR\r\n", answer.Text, StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("all", "Nora"), InlineData("busy", null)]
+    public async Task Calendar_without_a_name_is_named_after_its_owner_in_the_owners_language(string show, string? name)
+    {
+        var (phone, link) = await NewLinkAsync(show);
+        await host.Client.Subscriber(phone.Subscriber).SetProfileAsync(
+            new(Guid.NewGuid()), new("phone"), new() { Name = "Nora", Language = "de" }, TestContext.Current.CancellationToken);
+
+        Assert.Contains($"X-WR-CALNAME:Kalender von {name ?? phone.Subscriber.Value}", (await phone.With(null).GetAsync(link)).Text.Split("\r\n"));
+    }
+
     [Fact]
     public async Task Link_shows_only_the_documented_details_and_no_url()
     {

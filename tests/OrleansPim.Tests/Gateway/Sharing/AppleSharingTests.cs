@@ -103,7 +103,9 @@ public sealed class AppleSharingTests(GatewayHost host)
         var principal = home.Property(family.Link, Dav + "owner")!.Value;
         var owner = await family.Other.PropfindAsync(principal, 0, "<displayname/><resourcetype/><calendar-home-set xmlns='urn:ietf:params:xml:ns:caldav'/>");
 
-        Assert.Equal(("calendar (Ann <&> Berg)", "Ann <&> Berg"), (home.Property(family.Link, Dav + "displayname")!.Value, owner.Property(principal, Dav + "displayname")!.Value));
+        Assert.Equal(
+            ("Ann <&> Berg’s calendar", "Ann <&> Berg"),
+            (home.Property(family.Link, Dav + "displayname")!.Value, owner.Property(principal, Dav + "displayname")!.Value));
         Assert.Equal(404, owner.PropertyStatus(principal, XName.Get("calendar-home-set", "urn:ietf:params:xml:ns:caldav")));
         var (somebody, nobody) = (await stranger.PropfindAsync(principal, 0, "<displayname/>"), await stranger.PropfindAsync("/dav/principals/nobody/", 0, "<displayname/>"));
         Assert.Equal((403, nobody.Text), (somebody.Code, somebody.Text));

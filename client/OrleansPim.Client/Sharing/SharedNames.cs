@@ -1,0 +1,35 @@
+namespace OrleansPim.Client.Sharing;
+
+/// <summary>What other people see as the name of a collection. The ones that come with an account have no name until their owner sets one.</summary>
+/// <remarks>A language is a tag such as <c>de-AT</c>. Names exist in English, German and Spanish; any other language gets English. Thread-safe.</remarks>
+public static class SharedNames
+{
+    /// <summary>Whether this is the calendar, the task list or the address book that comes with every account.</summary>
+    public static bool IsDefault(CollectionId collection) =>
+        collection == CollectionId.Calendar || collection == CollectionId.Tasks || collection == CollectionId.Contacts;
+
+    /// <summary>The name that the owner has set, or else one such as "Nora’s calendar".</summary>
+    public static string Of(ShareLink link, string? language) => IsUnnamed(link) ? OfUnnamed(link.Collection, link.OwnerName, language) : link.Name;
+
+    /// <summary>The name of a collection whose owner has set none: "Nora’s calendar" for a default collection, and its address for any other.</summary>
+    public static string OfUnnamed(CollectionId collection, string owner, string? language)
+    {
+        if (!IsDefault(collection))
+            return collection.Name;
+        var (english, german, spanish) = collection == CollectionId.Calendar ? ("calendar", "Kalender", "Calendario")
+            : collection == CollectionId.Tasks ? ("tasks", "Aufgaben", "Tareas")
+            : ("contacts", "Kontakte", "Contactos");
+        return language?.Split('-', '_')[0].ToUpperInvariant() switch
+        {
+            "DE" => $"{german} von {owner}",
+            "ES" => $"{spanish} de {owner}",
+            _ => $"{owner}’s {english}",
+        };
+    }
+
+    /// <summary>A name that always says whose collection it is: many programs show nothing else.</summary>
+    internal static string WithOwner(ShareLink link, string? language) => IsUnnamed(link) ? Of(link, language) : $"{link.Name} ({link.OwnerName})";
+
+    // The link to a collection without a name carries its address as the name.
+    private static bool IsUnnamed(ShareLink link) => IsDefault(link.Collection) && link.Name == link.Collection.Name;
+}
