@@ -6,7 +6,7 @@ using OrleansPim.Gateway.People.Items;
 namespace OrleansPim.Gateway.People.Agenda;
 
 /// <summary>Entries as a list by day.</summary>
-/// <param name="First">The first day; what began earlier is listed there.</param>
+/// <param name="First">The first day.</param>
 /// <param name="Entries">In their order.</param>
 /// <param name="Incomplete">How many events may have instances that are missing.</param>
 internal sealed record AgendaDays(LocalDate First, IReadOnlyList<AgendaEntry> Entries, int Incomplete);
@@ -49,7 +49,7 @@ internal sealed class AgendaEndpoints(DigestCache digests) : IPeopleArea
         var entries = reader.Between(month.Start, LocalDate.Max(month.End, last));
         if (IsShown(AgendaView.Birthdays))
             entries.AddRange(AgendaReader.Birthdays(await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false), month.Start, LocalDate.Max(month.End, last)));
-        var week = AgendaReader.InOrder(entries.Where(entry => entry.LastDay >= first && entry.Start.Date <= last), first).ToList();
+        var week = AgendaReader.ByDay(entries, first, last);
         var skip = visit.Skip(week.Count, AgendaView.PageSize);
         var days = new AgendaDays(first, [.. week.Skip(skip).Take(AgendaView.PageSize)], reader.Incomplete);
         return visit.Show<AgendaPage>(new AgendaView(days, skip, week.Count, entries, IsShown));

@@ -12,6 +12,9 @@ namespace OrleansPim.Gateway.People.Agenda;
 /// <param name="End">When it ends; of whole days the day after the last.</param>
 internal sealed record AgendaEntry(ItemDigest Item, EventInstance? Instance, LocalDateTime Start, LocalDateTime End)
 {
+    /// <summary>The day under which it is listed: an event of several days has an entry for each.</summary>
+    public LocalDate Day { get; init; } = Start.Date;
+
     public bool IsWholeDay => Instance?.Start.IsDay ?? true;
 
     /// <summary>What ends at midnight does not touch the next day.</summary>
@@ -46,10 +49,16 @@ internal sealed class AgendaReader(CalendarList calendars, DateTimeZone zone, Fu
         }
     }
 
-    /// <summary>In the order in which a list from some day on has them: by day, whole days first.</summary>
-    public static IEnumerable<AgendaEntry> InOrder(IEnumerable<AgendaEntry> entries, LocalDate first) => entries
-        .OrderBy(entry => LocalDate.Max(entry.Start.Date, first)).ThenBy(entry => entry.Instance is null).ThenBy(entry => !entry.IsWholeDay).ThenBy(entry => entry.Start)
-        .ThenBy(entry => entry.Title, StringComparer.OrdinalIgnoreCase).ThenBy(entry => entry.Item.Name);
+    /// <summary>Lists each entry under every day that it touches from one day to another: whole days first, then birthdays, then by time.</summary>
+    public static List<AgendaEntry> ByDay(IEnumerable<AgendaEntry> entries, LocalDate first, LocalDate last) =>
+    [
+        .. entries.Where(entry => entry.Start.Date <= last && entry.LastDay >= first)
+            .SelectMany(
+                entry => new DateInterval(LocalDate.Max(entry.Start.Date, first), LocalDate.Min(entry.LastDay, last)),
+                (entry, day) => entry with { Day = day })
+            .OrderBy(entry => entry.Day).ThenBy(entry => !entry.IsWholeDay).ThenBy(entry => entry.Instance is null).ThenBy(entry => entry.Start)
+            .ThenBy(entry => entry.Title, StringComparer.OrdinalIgnoreCase).ThenBy(entry => entry.Item.Name),
+    ];
 
     /// <summary>The events that touch the days from one to another, in no order.</summary>
     public List<AgendaEntry> Between(LocalDate first, LocalDate last)

@@ -15,6 +15,9 @@ namespace OrleansPim.Gateway.People.Agenda;
 /// <param name="Instance">Its name; <see langword="null"/> for an event that is shown as a whole.</param>
 internal sealed record EventView(ItemInfo Item, EventSeries Series, EventFields Fields, DateTime? Instance)
 {
+    /// <summary>Whether "this and the following" is a choice.</summary>
+    public bool CanSplit { get; init; }
+
     /// <summary>The address of its page, or of one below it.</summary>
     public string AddressOf(string below = "") => $"{ItemAddress.Of(Item)}{below}{ItemAddress.OfInstance(Instance)}";
 
@@ -26,7 +29,7 @@ internal sealed record EventView(ItemInfo Item, EventSeries Series, EventFields 
 /// <param name="Stored">The event as it is stored; <see langword="null"/> for a new one.</param>
 internal sealed record EventEditView(ItemForm Form, EventView? Stored);
 
-/// <summary>Shows, edits and deletes events; of a series the instance that the address names with <c>at</c>, or all.</summary>
+/// <summary>Shows, edits and deletes events; of a series the instance that the address names with <c>at</c>, the following ones too, or all.</summary>
 internal sealed class EventEndpoints(ItemWriter writer) : IPeopleArea
 {
     private const string One = "/agenda/{collection}/{item}";
@@ -35,7 +38,7 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPeopleArea
 
     public void Map(PeopleRoutes routes)
     {
-        routes.Get("/agenda/new", visit => Task.FromResult(ShowForm(visit, ItemForm.Open(EventForm.New(AgendaEndpoints.DayOf(visit), visit.Words.Zone), null), null)));
+        routes.Get("/agenda/new", OpenNewAsync);
         routes.Post("/agenda/new", CreateAsync);
         routes.Get(One, ItemPages.Readable(async visit => await FindAsync(visit).ConfigureAwait(false) is { } view ? visit.Show<EventPage>(view) : visit.NotFound()));
         routes.Get($"{One}/edit", ItemPages.Readable(OpenAsync));
@@ -55,7 +58,17 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPeopleArea
         var series = new EventSeries(item.Body, ClockOf(visit));
         if (InstanceOf(visit) is not { } name || !series.IsSeries)
             return new EventView(item.Info, series, series.FieldsOf(series.Main), null);
-        return series.Find(name) is { } instance ? new EventView(item.Info, series, series.FieldsOf(instance), name) : null;
+        return series.Find(name) is { } instance
+            ? new EventView(item.Info, series, series.FieldsOf(instance), name) { CanSplit = SplitOf(visit, item.Body) is not null }
+            : null;
+    }
+
+    private static SeriesSplit? SplitOf(Visit visit, byte[] body) => InstanceOf(visit) is { } name ? SeriesSplit.Find(body, ClockOf(visit), name) : null;
+
+    private static async Task<IResult> OpenNewAsync(Visit visit)
+    {
+        var zone = visit.LacksZone ? await ReaderZone.FindAsync(visit.Subscriber, visit.Info, visit.Cancellation).ConfigureAwait(false) : visit.Words.Zone;
+        return ShowForm(visit, ItemForm.Open(EventForm.New(AgendaEndpoints.DayOf(visit), zone), null), null);
     }
 
     private static async Task<IResult> OpenAsync(Visit visit)
@@ -75,9 +88,23 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPeopleArea
         EventForm.Check(form, visit.Words);
         if (visit.Chosen(form, Kind, Component) is not { } calendar || form.Errors.Count > 0)
             return ShowForm(visit, form, null);
+        var zone = await AdoptZoneAsync(visit, form).ConfigureAwait(false);
+        if (form.Typed["zone"].Length == 0)
+            form.Typed["zone"] = zone.Id;
         var wanted = EventForm.Read(form.Typed);
         var item = await writer.CreateAsync(visit, calendar, uid => EventEdit.Create(uid, visit.Words.Now.UtcDateTime, wanted)).ConfigureAwait(false);
-        return Saved(visit, item, wanted, Undo.Of(visit, item.Info.Sequence));
+        return visit.Saved(ListOf(new EventSeries(item.Body, new DatabaseClock(zone)), wanted, zone), wanted.Title, Undo.Of(visit, item.Info.Sequence));
+    }
+
+    /// <summary>Saves the zone that the form asked for in a profile that has none.</summary>
+    /// <returns>The zone in which the pages show times from now on.</returns>
+    private static async Task<DateTimeZone> AdoptZoneAsync(Visit visit, ItemForm form)
+    {
+        if (visit.Info.Profile is not { TimeZone: null } profile || ReaderZone.Find(form.Typed["zone"]) is not { } zone)
+            return visit.Words.Zone;
+        var request = ItemWriter.IntentionOf(visit, "zone");
+        await visit.Subscriber.SetProfileAsync(request, visit.Author, profile with { TimeZone = zone.Id }, visit.Cancellation).ConfigureAwait(false);
+        return zone;
     }
 
     private async Task<IResult> SaveAsync(Visit visit)
@@ -90,29 +117,46 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPeopleArea
         if (form.Errors.Count > 0 || shown.Start is null || shown.End is null)
             return ShowForm(visit, stored is null ? form.AsOrphan() : form, stored);
         var instance = InstanceOf(visit);
-        var isOne = form.Typed["which"] == "one" && instance is not null;
-        var edit = new ItemEdit(
-            Kind,
-            body => isOne ? EventEdit.ApplyToOne(body, ClockOf(visit), instance!.Value, shown, wanted) : EventEdit.ApplyToAll(body, ClockOf(visit), instance, shown, wanted),
-            (item, undo) => Saved(visit, item, wanted, undo))
+        var (isOne, isSplit) = (form.Typed["which"] == "one" && instance is not null, form.Typed["which"] == "following");
+        var edit = new ItemEdit(Kind, Apply, (item, undo) => Saved(visit, item, wanted, undo, namesRule: !isOne))
         {
             Destination = destination,
+            Remainder = isSplit ? body => SplitOf(visit, body)!.WriteEarlier() : null,
             Gone = () => ShowForm(visit, form.AsOrphan(), null),
             Impossible = () =>
             {
                 if (isOne || stored is null)
                     return ShowForm(visit, form.AsOrphan(), null);
-                form.Errors["from"] = visit.Words["event.immovable"];
+                if (isSplit && !stored.CanSplit)
+                    form.Errors["which"] = visit.Words["event.no-split"];
+                else
+                    form.Errors["from"] = visit.Words["event.immovable"];
                 return ShowForm(visit, form, stored);
             },
         };
         return await writer.SaveAsync(visit, edit).ConfigureAwait(false);
+
+        byte[]? Apply(byte[] body)
+        {
+            if (isOne)
+                return EventEdit.ApplyToOne(body, ClockOf(visit), instance!.Value, shown, wanted);
+            if (!isSplit)
+                return EventEdit.ApplyToAll(body, ClockOf(visit), instance, shown, wanted);
+            if (SplitOf(visit, body)?.WriteFollowing(ItemWriter.UidOf(visit)) is not { } following)
+                return null;
+
+            // A form in which nothing was edited does not split the series.
+            var edited = EventEdit.ApplyToAll(following, ClockOf(visit), instance, shown, wanted);
+            return destination is null && edited.AsSpan().SequenceEqual(following) ? body : edited;
+        }
     }
 
     private async Task<IResult> DeleteAsync(Visit visit)
     {
         var list = AgendaEndpoints.AddressOf(EventForm.FindTime(visit.Field("day")) is { } day ? LocalDate.FromDateTime(day) : visit.Words.Today);
         var item = await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false);
+        if (visit.Field("which") == "following" && item is not null)
+            return await DeleteFollowingAsync(visit, item, list).ConfigureAwait(false);
         if (visit.Field("which") != "one" || item is null)
             return await writer.DeleteAsync(visit, Kind, list).ConfigureAwait(false);
         if (InstanceOf(visit) is not { } name)
@@ -123,8 +167,28 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPeopleArea
         return await writer.SaveAsync(visit, edit).ConfigureAwait(false);
     }
 
-    private static IResult Saved(Visit visit, WholeItem item, EventFields wanted, Undo? undo) => visit.Saved(
-        AgendaEndpoints.AddressOf(EventTime.Of(new EventSeries(item.Body, ClockOf(visit)), wanted.Start!.Value).In(visit.Words.Zone).Date), wanted.Title, undo);
+    private Task<IResult> DeleteFollowingAsync(Visit visit, WholeItem item, string list)
+    {
+        var words = visit.Words;
+        var edit = new ItemEdit(Kind, body => SplitOf(visit, body)?.WriteEarlier(), Done)
+        {
+            Impossible = () => ItemWriter.NotDeleted(visit, item.Info),
+        };
+        return writer.SaveAsync(visit, edit);
+
+        IResult Done(WholeItem rest, Undo? undo) =>
+            visit.Done(list, words["event.ended", visit.Field("title")], undo, EventFacts.RuleOf(words, new EventSeries(rest.Body, ClockOf(visit))));
+    }
+
+    private static IResult Saved(Visit visit, WholeItem item, EventFields wanted, Undo? undo, bool namesRule)
+    {
+        var series = new EventSeries(item.Body, ClockOf(visit));
+        var rule = namesRule && undo is not null ? EventFacts.RuleOf(visit.Words, series) : null;
+        return visit.Saved(ListOf(series, wanted, visit.Words.Zone), wanted.Title, undo, rule);
+    }
+
+    private static string ListOf(EventSeries series, EventFields wanted, DateTimeZone zone) =>
+        AgendaEndpoints.AddressOf(EventTime.Of(series, wanted.Start!.Value).In(zone).Date);
 
     private static IResult ShowForm(Visit visit, ItemForm form, EventView? stored) => visit.Show<EventEditPage>(new EventEditView(form, stored), form.Status);
 }

@@ -13,8 +13,10 @@ internal static class EventForm
     /// <summary>As browsers send a day.</summary>
     public const string DayFormat = "yyyy-MM-dd";
 
+    /// <summary>The name of UTC among the zones.</summary>
+    public const string Utc = "UTC";
+
     private const string TimeFormat = "yyyy-MM-dd'T'HH:mm";
-    private const string Utc = "UTC";
 
     // What whole days get, should they become a time.
     private static readonly TimeSpan Morning = TimeSpan.FromHours(9), Usual = TimeSpan.FromHours(1);
@@ -23,11 +25,11 @@ internal static class EventForm
     public static IReadOnlyList<string> Zones { get; } =
         [.. TzdbDateTimeZoneSource.Default.ZoneLocations!.Select(location => location.ZoneId).Append(Utc).Distinct().OrderBy(EventFacts.TownOf, StringComparer.Ordinal)];
 
-    /// <summary>The form of a new event in the morning of a day.</summary>
-    public static FormFields New(LocalDate day, DateTimeZone reader)
+    /// <summary>The form of a new event in the morning of a day; its zone is left open if the reader's is not known.</summary>
+    public static FormFields New(LocalDate day, DateTimeZone? reader)
     {
         var start = day.ToDateTimeUnspecified() + Morning;
-        return Write(new EventFields(), start, start + Usual, reader.Id);
+        return Write(new EventFields(), start, start + Usual, reader?.Id ?? string.Empty);
     }
 
     public static FormFields Write(EventSeries series, EventFields fields, DateTimeZone reader)
@@ -35,7 +37,9 @@ internal static class EventForm
         var (start, end) = (fields.Start!.Value, fields.End!.Value);
         if (start.IsDate)
             return Write(fields, start.Local + Morning, (end.Local.Date > start.Local ? end.Local.Date.AddDays(-1) : start.Local) + Morning + Usual, reader.Id);
-        var zone = start.ZoneId ?? reader.Id;
+
+        // A series in UTC does not follow the reader's summer time, so the form must not show it in the reader's zone.
+        var zone = series is { IsSeries: true, Anchor.IsUtc: true } ? Utc : start.ZoneId ?? reader.Id;
         return Write(fields, series.InFormOf(start, At(start.Local, zone)).Local, series.InFormOf(end, At(start.Local, zone)).Local, zone);
     }
 
@@ -68,7 +72,8 @@ internal static class EventForm
             form.Errors[wanted.Start is null ? "from" : "to"] = words["event.no-time"];
         else if ((wanted.Start, wanted.End) != (shown.Start, shown.End) && wanted.End.Value.Local.AddDays(wanted.End.Value.IsDate ? -1 : 0) < wanted.Start.Value.Local)
             form.Errors["to"] = words["event.ends-early"];
-        if (typed["zone"] != form.Shown["zone"] && DateTimeZoneProviders.Tzdb.GetZoneOrNull(typed["zone"]) is null)
+        var needsZone = typed["zone"] != form.Shown["zone"] || (form.IsNew && wanted is { Start.IsDate: false, Repetition: not Repetition.Never });
+        if (needsZone && DateTimeZoneProviders.Tzdb.GetZoneOrNull(typed["zone"]) is null)
             form.Errors["zone"] = words["event.no-zone"];
         if (typed["until"] != form.Shown["until"] && typed["until"].Length > 0 && !(wanted.Until?.ToDateTime(TimeOnly.MaxValue) >= wanted.Start?.Local))
             form.Errors["until"] = words["event.until-early"];

@@ -50,8 +50,8 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     /// <summary>The subscriber's own collections, and those of others.</summary>
     public IEnumerable<CollectionInfo> AllCollections => info.Collections.Concat(OtherCollections);
 
-    /// <summary>Whether this form has changed somebody else's collection: its entry is in their history, and only they can undo it.</summary>
-    public bool HasChangedShared { get; set; }
+    /// <summary>The collection of another subscriber that this form has changed. Only its owner can undo the change.</summary>
+    public CollectionId? ChangedElsewhere { get; set; }
 
     /// <summary>What the form before this page did.</summary>
     public Notice? Notice => Supplies.Envelope.Open<Notice>(NoticePurpose, Query(Notice.Parameter));
@@ -70,8 +70,18 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     }
 
     /// <summary>Asks the owners of what is shared; costs no call where nothing is.</summary>
-    public async Task FindSharedAsync(SubscriberShares shares) =>
-        (_shares, Shared) = (shares, await shares.ListAsync(info.Shares?.Links.Where(link => link.State == ShareState.Accepted) ?? [], Cancellation).ConfigureAwait(false));
+    public async Task FindSharedAsync(SubscriberShares shares)
+    {
+        _shares = shares;
+        Shared = await ListSharesAsync(link => link.State == ShareState.Accepted).ConfigureAwait(false);
+    }
+
+    /// <summary>Asks the owners of some of the subscriber's links, and names the collections in the reader's language.</summary>
+    public async Task<IReadOnlyList<ReceivedShare>> ListSharesAsync(Func<ShareLink, bool> isWanted) =>
+        _shares is null ? [] : await _shares.ListAsync(info.Shares?.Links.Where(isWanted) ?? [], Words.Language.Code, Cancellation).ConfigureAwait(false);
+
+    /// <summary>The accepted share at an address; <see langword="null"/> for any other collection.</summary>
+    public ReceivedShare? FindShare(CollectionId id) => Shared.FirstOrDefault(share => share.Collection.Id == id);
 
     /// <summary>The calls that serve one collection, whoever's it is.</summary>
     public SubscriberClient SubscriberOf(CollectionId id) =>
@@ -90,7 +100,13 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     /// <param name="title">What happened.</param>
     /// <param name="undo">How it is taken back.</param>
     /// <param name="text">A sentence more.</param>
-    public IResult Done(string address, string title, Undo? undo, string? text = null) => Tell(address, new Notice(title, text, HasChangedShared ? null : undo));
+    public IResult Done(string address, string title, Undo? undo, string? text = null)
+    {
+        if (ChangedElsewhere is not { } changed)
+            return Tell(address, new Notice(title, text, undo));
+        var ownerOnly = FindShare(changed) is { } share ? Words["shares.owner-undoes", share.Link.OwnerName] : null;
+        return Tell(address, new Notice(title, text is null ? ownerOnly : $"{text} {ownerOnly}", null));
+    }
 
     /// <summary>The same for any message.</summary>
     public IResult Tell(string address, Notice notice) =>
@@ -98,6 +114,9 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
 
     /// <summary>What the person calls an address book, calendar or folder.</summary>
     public string NameOf(CollectionId id) => NameOf(id, AllCollections.FirstOrDefault(collection => collection.Id == id)?.Properties);
+
+    /// <summary>The name of a collection that another subscriber shares, in the reader's language.</summary>
+    public string NameOf(ShareLink link) => SharedNames.Of(link, Words.Language.Code);
 
     /// <summary>What the person called one while it had some properties.</summary>
     public string NameOf(CollectionId id, IReadOnlyDictionary<string, string>? properties) => NameOf(id, properties, Words);

@@ -83,16 +83,35 @@ internal static class EventFacts
     {
         if (!RecurrenceRule.TryParse(fields.Rule, out var rule))
             return fields.Repetition == Repetition.Never ? string.Empty : words["fact.own-rule"];
-        var isTold = rule.Frequency >= RecurrenceFrequency.Daily && !rule.IsForeign && (fields.Repetition != Repetition.Other
-            || (rule.MonthDays.Count + rule.YearDays.Count + rule.Weeks.Count + rule.Positions.Count + rule.Months.Count + rule.Hours.Count == 0 && rule.Days.All(day => day.Ordinal == 0)));
+        var hasOnlyWeekdays = rule.MonthDays.Count + rule.YearDays.Count + rule.Weeks.Count + rule.Positions.Count + rule.Months.Count + rule.Hours.Count == 0
+            && rule.Days.All(day => day.Ordinal == 0 || (rule.Frequency == RecurrenceFrequency.Monthly && day.Ordinal is >= -1 and <= 4));
+        var isTold = rule.Frequency >= RecurrenceFrequency.Daily && !rule.IsForeign && (fields.Repetition != Repetition.Other || hasOnlyWeekdays);
         string[] parts =
         [
             isTold ? words.Count($"fact.every.{rule.Frequency}", rule.Interval) : words["fact.own-rule"],
-            isTold ? words.List([.. rule.Days.Select(day => day.Day == DayOfWeek.Sunday ? IsoDayOfWeek.Sunday : (IsoDayOfWeek)day.Day).Distinct().Select(words.Weekday)]) : string.Empty,
+            isTold ? words.List([.. rule.Days.Distinct().Select(day => WeekdayOf(words, day))]) : string.Empty,
             rule.Count is { } count ? words.Count("fact.times", count) : string.Empty,
             fields.Until is { } last ? words["fact.until", words.Date(LocalDate.FromDateOnly(last))] : string.Empty,
         ];
         return string.Join(", ", parts.Where(part => part.Length > 0));
+    }
+
+    /// <summary>Every week, Tuesday. First event: Tuesday, 2 March, 19:00. <see langword="null"/> if the event is not repeated.</summary>
+    public static string? RuleOf(Words words, EventSeries series)
+    {
+        var fields = series.FieldsOf(series.Main);
+        return series.IsSeries ? words["fact.rule", RepetitionOf(words, fields), TextOf(words, series, fields.Start)] : null;
+    }
+
+    private static string WeekdayOf(Words words, RecurrenceDay day)
+    {
+        var name = words.Weekday(day.Day == DayOfWeek.Sunday ? IsoDayOfWeek.Sunday : (IsoDayOfWeek)day.Day);
+        return day.Ordinal switch
+        {
+            -1 => words["fact.weekday.last", name],
+            >= 1 and <= 4 => words[$"fact.weekday.{day.Ordinal}", name],
+            _ => name,
+        };
     }
 
     /// <summary>Whole days end on the last of them; what takes no time, or one day, has no end worth telling.</summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansPim.Formats.Fields;
+using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Gateway.People.Frame;
 using OrleansPim.Gateway.Rfc4918WebDav;
 
@@ -50,6 +51,10 @@ internal static class ItemPages
     /// <summary>What an item is called in a heading or a sentence.</summary>
     public static string TitleOf(this Visit visit, string title) => title.Length > 0 ? ItemTitle.Shorten(title) : visit.Words["item.untitled"];
 
+    /// <summary>The same for an event or a task. A confidential one in a read-only share has an English placeholder, which is translated.</summary>
+    public static string TitleOf(this Visit visit, CollectionId calendar, string title) =>
+        title == ReadersView.Busy && visit.FindShare(calendar) is { Link.Access: ShareAccess.Read } ? visit.Words["agenda.busy"] : visit.TitleOf(title);
+
     /// <summary>How many entries of a list come before its page: never all of them, if it has become shorter.</summary>
     public static int Skip(this Visit visit, int count, int page) =>
         !int.TryParse(visit.Query("skip"), NumberStyles.None, CultureInfo.InvariantCulture, out var skip) ? 0 : skip < count ? skip : Math.Max(0, count - page);
@@ -60,8 +65,8 @@ internal static class ItemPages
             .Append(new(name, Convert.ToString(value, CultureInfo.InvariantCulture))));
 
     /// <summary>The answer to a form that was saved.</summary>
-    public static IResult Saved(this Visit visit, string address, string title, Undo? undo) =>
-        visit.Done(address, undo is null ? visit.Words["item.unchanged", visit.TitleOf(title)] : visit.Words["item.saved", visit.TitleOf(title)], undo);
+    public static IResult Saved(this Visit visit, string address, string title, Undo? undo, string? text = null) =>
+        visit.Done(address, undo is null ? visit.Words["item.unchanged", visit.TitleOf(title)] : visit.Words["item.saved", visit.TitleOf(title)], undo, text);
 
     /// <summary>Answers with what needs an item's body to be well formed; an older release took some that are not.</summary>
     public static Func<Visit, Task<IResult>> Readable(Func<Visit, Task<IResult>> answer) => async visit =>

@@ -31,6 +31,9 @@ internal sealed record ItemEdit(CollectionKind Kind, Func<byte[], byte[]?> Apply
     /// <summary>The collection in which it is to be afterwards, if that is another one.</summary>
     public CollectionId? Destination { get; init; }
 
+    /// <summary>Splits the item: makes the body that it keeps. The result of <see cref="Apply"/> becomes a new item.</summary>
+    public Func<byte[], byte[]>? Remainder { get; init; }
+
     /// <summary>The answer if there is no such item any more.</summary>
     public Func<IResult>? Gone { get; init; }
 
@@ -54,6 +57,9 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
 
     public static RequestId IntentionOf(RequestId form, string what) => new(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{form.Value}{what}")).AsSpan(0, 16)));
 
+    /// <summary>The UID of the item that a form creates; the same however often the form is sent.</summary>
+    public static string UidOf(Visit visit) => $"{IntentionOf(visit).Value}";
+
     /// <summary>The tag that a field of the form names; that of no item if it names none.</summary>
     public static ETag VersionOf(Visit visit, string field = "version") => visit.Field(field) is { Length: ETag.Length } tag && tag.All(char.IsAsciiHexDigitLower) ? new ETag(tag) : NoVersion;
 
@@ -64,7 +70,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     {
         locks.Check(visit.Subscriber.Id, changes);
         var subscriber = visit.SubscriberOf(changes[0].Collection);
-        visit.HasChangedShared |= subscriber.Source is not null;
+        visit.ChangedElsewhere = subscriber.Source is null ? visit.ChangedElsewhere : changes[0].Collection;
         var result = await subscriber.ChangeAsync(
             new ChangeRequest { RequestId = request, Device = visit.Author, Changes = changes, Quota = options.Value.SubscriberQuota }, visit.Cancellation).ConfigureAwait(false);
         return result.Refusal is { Reason: RefusalReason.LimitReached or RefusalReason.QuotaExceeded or RefusalReason.NotAllowed or RefusalReason.ComponentNotAccepted } refusal
@@ -98,12 +104,11 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <returns>The item; its sequence is that of the entry which made it.</returns>
     public async Task<WholeItem> CreateAsync(Visit visit, CollectionId collection, Func<string, byte[]> create)
     {
-        var request = IntentionOf(visit);
-        var name = new ItemName($"{request.Value}{(collection.Kind == CollectionKind.AddressBook ? ".vcf" : ".ics")}");
-        var put = await NewPutAsync(visit, collection, name, create($"{request.Value}")).ConfigureAwait(false) with { MustNotExist = true };
+        var name = NewNameOf(visit, collection.Kind);
+        var put = await NewPutAsync(visit, collection, name, create(UidOf(visit))).ConfigureAwait(false) with { MustNotExist = true };
         try
         {
-            await CommitAsync(visit, request, [put]).ConfigureAwait(false);
+            await CommitAsync(visit, IntentionOf(visit), [put]).ConfigureAwait(false);
         }
         catch (InvalidException sent) when (sent.Reason == InvalidReason.RequestId)
         {
@@ -124,13 +129,21 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
                 return (edit.Impossible ?? visit.NotFound)();
             if (edit.Destination is null && body.AsSpan().SequenceEqual(item.Body))
                 return edit.Done(item, null);
-            var put = await NewPutAsync(visit, source, item.Info.Name, body).ConfigureAwait(false) with { IfMatch = item.Info.ETag };
-            var result = await CommitAsync(visit, IntentionOf(visit), [put, .. MoveOf(source, item.Info.Name, edit)]).ConfigureAwait(false);
+            var changes = await ChangesOfAsync(visit, source, item, edit, body).ConfigureAwait(false);
+            var result = await CommitAsync(visit, IntentionOf(visit), changes).ConfigureAwait(false);
             if (result.IsCommitted)
                 return edit.Done(new WholeItem(item.Info with { Collection = edit.Destination ?? source }, body), Undo.Of(visit, result.Sequence));
             if (result.Refusal!.Index > 0)
                 return visit.Trouble(StatusCodes.Status409Conflict, "item.not-moved");
             item = await WholeItem.FindAsync(visit, edit.Kind).ConfigureAwait(false);
+        }
+
+        // The first click has split the item already.
+        if (edit.Remainder is not null
+            && await WholeItem.FindAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind)).ConfigureAwait(false) is { } part)
+        {
+            visit.ChangedElsewhere = visit.FindShare(source)?.Collection.Id;
+            return edit.Done(part, Undo.Of(visit, part.Info.Sequence));
         }
 
         var now = item ?? (edit.Destination is { } destination ? await WholeItem.FindAsync(visit, destination, new ItemName(visit.Route("item"))).ConfigureAwait(false) : null);
@@ -155,9 +168,13 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         if (result.IsCommitted)
             return visit.Done(list, words["item.deleted", visit.Field("title")], Undo.Of(visit, result.Sequence));
         return await visit.SubscriberOf(delete.Collection).GetItemAsync(delete.Collection, delete.Name, visit.Cancellation).ConfigureAwait(false) is { } changed
-            ? visit.Tell(ItemAddress.Of(changed.Info), new Notice(words["item.not-deleted"], words["item.not-deleted.text"], null) { Kind = "wrong" })
+            ? NotDeleted(visit, changed.Info)
             : visit.Done(list, words["item.gone-already", visit.Field("title")], null);
     }
+
+    /// <summary>The answer to a deletion of an item that was changed since it was shown.</summary>
+    public static IResult NotDeleted(Visit visit, ItemInfo item) =>
+        visit.Tell(ItemAddress.Of(item), new Notice(visit.Words["item.not-deleted"], visit.Words["item.not-deleted.text"], null) { Kind = "wrong" });
 
     /// <summary>Asks whether this very form has made an item what it is: the ledger answers a known request as it did the first time, and refuses any other for its tag.</summary>
     /// <param name="visit">The form.</param>
@@ -189,6 +206,18 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
             return null;
         }
     }
+
+    private async Task<Change[]> ChangesOfAsync(Visit visit, CollectionId source, WholeItem item, ItemEdit edit, byte[] body)
+    {
+        var kept = edit.Remainder?.Invoke(item.Body) ?? body;
+        var put = await NewPutAsync(visit, source, item.Info.Name, kept).ConfigureAwait(false) with { IfMatch = item.Info.ETag };
+        if (edit.Remainder is null)
+            return [put, .. MoveOf(source, item.Info.Name, edit)];
+        var added = await NewPutAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind), body).ConfigureAwait(false);
+        return [put, added with { MustNotExist = true }];
+    }
+
+    private static ItemName NewNameOf(Visit visit, CollectionKind kind) => new($"{UidOf(visit)}{(kind == CollectionKind.AddressBook ? ".vcf" : ".ics")}");
 
     private static IEnumerable<Change> MoveOf(CollectionId source, ItemName name, ItemEdit edit) =>
         edit.Destination is { } destination ? [new MoveItem { Collection = source, Name = name, Destination = destination, DestinationName = name }] : [];

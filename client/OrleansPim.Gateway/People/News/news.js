@@ -1,5 +1,13 @@
-// Shows the link "Something changed" when that is so. It changes nothing else, and loads no page.
+// The only script of the pages. Every page works without it.
 'use strict';
+
+// Preselects the browser's time zone where a form asks for the reader's.
+for (const list of document.querySelectorAll('select[data-browser-zone]')) {
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  if (list.value === '' && [...list.options].some(option => option.value === zone)) list.value = zone;
+}
+
+// Shows the link "Something changed" when that is so. It loads no page.
 (() => {
   const offer = document.querySelector('.news a');
   let events = null;

@@ -3,15 +3,23 @@ using OrleansPim.Gateway.People.Frame;
 using OrleansPim.Gateway.People.Items;
 using OrleansPim.Gateway.People.SignIn;
 using OrleansPim.Gateway.Sharing;
+using OrleansPim.Pages;
 
 namespace OrleansPim.Gateway.People.Shares;
 
 /// <summary>All shares at one glance, and what is wrong with a new one.</summary>
-internal sealed record SharesView(IReadOnlyList<ShareGrant> Given, IReadOnlyList<ReceivedShare> Received, IReadOnlyDictionary<string, string> Errors);
+internal sealed record SharesView(IReadOnlyList<ShareGrant> Given, IReadOnlyList<ReceivedShare> Received, IReadOnlyDictionary<string, string> Errors)
+{
+    /// <summary>A user name that looks like an e-mail address. The form invites it when it is sent again.</summary>
+    public SubscriberId? Questioned { get; init; }
+}
 
 /// <summary>The page on which people share, and answer what others share.</summary>
 internal sealed class SharesEndpoints(PimClient client) : IPeopleArea
 {
+    /// <summary>The form field that confirms a user name with an at sign.</summary>
+    public const string ConfirmedField = "confirmed";
+
     private const string Page = "/shares";
     private const string Give = "/shares/give";
     private const string End = "/shares/end";
@@ -29,11 +37,11 @@ internal sealed class SharesEndpoints(PimClient client) : IPeopleArea
     /// <summary>How a form names a collection.</summary>
     public static string TextOf(CollectionId collection) => $"{collection.Kind}/{collection.Name}";
 
-    private async Task<IResult> ShowAsync(Visit visit, Dictionary<string, string> errors)
+    private static async Task<IResult> ShowAsync(Visit visit, Dictionary<string, string> errors, SubscriberId? questioned = null)
     {
-        var (grants, links) = SubscriberShares.Of(visit.Info);
-        var others = await SharesOf(visit).ListAsync(links.Where(link => link.State != ShareState.Accepted), visit.Cancellation).ConfigureAwait(false);
-        var view = new SharesView(grants, [.. visit.Shared, .. others], errors);
+        var grants = SubscriberShares.Of(visit.Info).Grants;
+        var others = await visit.ListSharesAsync(link => link.State != ShareState.Accepted).ConfigureAwait(false);
+        var view = new SharesView(grants, [.. visit.Shared, .. others], errors) { Questioned = questioned };
         return visit.Show<SharesPage>(view, errors.Count > 0 ? StatusCodes.Status422UnprocessableEntity : StatusCodes.Status200OK);
     }
 
@@ -43,6 +51,8 @@ internal sealed class SharesEndpoints(PimClient client) : IPeopleArea
             return await RefuseAsync(visit, "who", "shares.wrong.name").ConfigureAwait(false);
         if (person == visit.Subscriber.Id)
             return await RefuseAsync(visit, "who", "shares.wrong.self").ConfigureAwait(false);
+        if (MayBeMailAddress(visit, person))
+            return await ShowAsync(visit, new() { ["who"] = visit.Words["shares.wrong.mail"] }, person).ConfigureAwait(false);
         var share = new GiveShare(CollectionOf(visit), person, visit.Field("access") == nameof(ShareAccess.ReadWrite) ? ShareAccess.ReadWrite : ShareAccess.Read);
         if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation).ConfigureAwait(false) is { } refusal)
             return await RefuseAsync(visit, "what", refusal == RefusalReason.LimitReached ? "shares.wrong.full" : "shares.wrong.gone").ConfigureAwait(false);
@@ -68,9 +78,10 @@ internal sealed class SharesEndpoints(PimClient client) : IPeopleArea
         if (LinkOf(visit) is not { } link || !await SharesOf(visit).AnswerAsync(ItemWriter.IntentionOf(visit), visit.Author, link.Id, state, visit.Cancellation).ConfigureAwait(false))
             return Withdrawn(visit);
         var undo = new Undo(Answer, new Dictionary<string, string> { ["share"] = $"{link.Id}", ["state"] = $"{(state == ShareState.Accepted ? ShareState.Left : ShareState.Accepted)}" });
+        var back = SeeOther.Local(visit.Field("back"), Page);
         return state == ShareState.Accepted
-            ? visit.Done(Page, visit.Words["shares.accepted", link.Name], undo)
-            : visit.Done(Page, visit.Words["shares.left", link.Name], undo, visit.Words["shares.left.text", link.OwnerName]);
+            ? visit.Done(back, visit.Words["shares.accepted", visit.NameOf(link)], undo)
+            : visit.Done(back, visit.Words["shares.left", visit.NameOf(link)], undo, visit.Words["shares.left.text", link.OwnerName]);
     }
 
     private async Task<IResult> SwitchAsync(Visit visit)
@@ -79,10 +90,15 @@ internal sealed class SharesEndpoints(PimClient client) : IPeopleArea
         if (LinkOf(visit) is not { } link || !await SharesOf(visit).SwitchRemindersAsync(link.Id, isOn, visit.Cancellation).ConfigureAwait(false))
             return Withdrawn(visit);
         var undo = new Undo("/shares/reminders", new Dictionary<string, string> { ["share"] = $"{link.Id}", ["reminders"] = isOn ? "off" : "on" });
-        return visit.Done(Page, visit.Words[isOn ? "shares.reminded" : "shares.unreminded", link.Name], undo);
+        return visit.Done(Page, visit.Words[isOn ? "shares.reminded" : "shares.unreminded", visit.NameOf(link)], undo);
     }
 
-    private Task<IResult> RefuseAsync(Visit visit, string field, string key) => ShowAsync(visit, new() { [field] = visit.Words[key] });
+    // The answer must not reveal who has an account, so the hint depends on the name alone. A subscriber whose own user name is an address needs none.
+    private static bool MayBeMailAddress(Visit visit, SubscriberId person) =>
+        person.Value.Contains('@', StringComparison.Ordinal) && !visit.Subscriber.Id.Value.Contains('@', StringComparison.Ordinal)
+        && visit.Field(ConfirmedField) != person.Value && SubscriberShares.Of(visit.Info).Grants.All(grant => grant.With != person);
+
+    private static Task<IResult> RefuseAsync(Visit visit, string field, string key) => ShowAsync(visit, new() { [field] = visit.Words[key] });
 
     private SubscriberShares SharesOf(Visit visit) => client.Shares(visit.Subscriber.Id);
 
@@ -97,6 +113,11 @@ internal sealed class SharesEndpoints(PimClient client) : IPeopleArea
         ? new CollectionId(known, name)
         : throw new BadHttpRequestException("The form names no collection.");
 
-    private static Undo UndoOf(string action, GiveShare share) =>
-        new(action, new Dictionary<string, string> { ["what"] = TextOf(share.Collection), ["who"] = share.With.Value, ["access"] = $"{share.Access}" });
+    private static Undo UndoOf(string action, GiveShare share) => new(action, new Dictionary<string, string>
+    {
+        ["what"] = TextOf(share.Collection),
+        ["who"] = share.With.Value,
+        [ConfirmedField] = share.With.Value,
+        ["access"] = $"{share.Access}",
+    });
 }

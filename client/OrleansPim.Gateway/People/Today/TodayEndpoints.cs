@@ -1,3 +1,4 @@
+using OrleansPim.Client.Sharing;
 using OrleansPim.Gateway.People.Agenda;
 using OrleansPim.Gateway.People.Contacts;
 using OrleansPim.Gateway.People.Frame;
@@ -12,7 +13,14 @@ namespace OrleansPim.Gateway.People.Today;
 /// <param name="Tasks">Those that are due within a week, or late.</param>
 /// <param name="Birthdays">Those of the next two weeks.</param>
 /// <param name="Photos">The newest.</param>
-internal sealed record TodayView(AgendaDays Days, int MoreEvents, IReadOnlyList<TaskDigest> Tasks, IReadOnlyList<AgendaEntry> Birthdays, IReadOnlyList<PhotoDigest> Photos);
+/// <param name="Invitations">Shares that wait for an answer.</param>
+internal sealed record TodayView(
+    AgendaDays Days,
+    int MoreEvents,
+    IReadOnlyList<TaskDigest> Tasks,
+    IReadOnlyList<AgendaEntry> Birthdays,
+    IReadOnlyList<PhotoDigest> Photos,
+    IReadOnlyList<ReceivedShare> Invitations);
 
 /// <summary>The first page.</summary>
 internal sealed class TodayEndpoints(DigestCache digests) : IPeopleArea
@@ -25,16 +33,19 @@ internal sealed class TodayEndpoints(DigestCache digests) : IPeopleArea
     private async Task<IResult> ShowAsync(Visit visit)
     {
         var (readCalendars, readContacts, readPhotos) = (digests.ReadAsync<CalendarList>(visit), digests.ReadAsync<ContactList>(visit), digests.ReadAsync<PhotoList>(visit));
-        await Task.WhenAll(readCalendars, readContacts, readPhotos).ConfigureAwait(false);
+        var readInvitations = visit.ListSharesAsync(link => link.State == ShareState.Invited);
+        await Task.WhenAll(readCalendars, readContacts, readPhotos, readInvitations).ConfigureAwait(false);
         var (calendars, contacts, photos) = (await readCalendars.ConfigureAwait(false), await readContacts.ConfigureAwait(false), await readPhotos.ConfigureAwait(false));
         var (today, zone) = (visit.Words.Today, visit.Words.Zone);
         var reader = new AgendaReader(calendars, zone, _ => true);
-        var events = reader.Between(today, today.PlusDays(EventDays - 1));
+        var (lastEvent, lastBirthday) = (today.PlusDays(EventDays - 1), today.PlusDays(BirthdayDays - 1));
+        var events = AgendaReader.ByDay(reader.Between(today, lastEvent), today, lastEvent);
         return visit.Show<TodayPage>(new TodayView(
-            new AgendaDays(today, [.. AgendaReader.InOrder(events, today).Take(MaximumEvents)], reader.Incomplete),
+            new AgendaDays(today, [.. events.Take(MaximumEvents)], reader.Incomplete),
             Math.Max(0, events.Count - MaximumEvents),
             [.. calendars.OpenTasks(zone).Take(MaximumRows).Where(task => task.Due?.In(zone).Date < today.PlusDays(TaskDays))],
-            [.. AgendaReader.InOrder(AgendaReader.Birthdays(contacts, today, today.PlusDays(BirthdayDays - 1)), today).Take(MaximumRows)],
-            [.. photos.All.Where(photo => photo.IsPicture).Take(MaximumPhotos)]));
+            [.. AgendaReader.ByDay(AgendaReader.Birthdays(contacts, today, lastBirthday), today, lastBirthday).Take(MaximumRows)],
+            [.. photos.All.Where(photo => photo.IsPicture).Take(MaximumPhotos)],
+            await readInvitations.ConfigureAwait(false)));
     }
 }

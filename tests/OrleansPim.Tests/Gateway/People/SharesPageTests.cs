@@ -23,7 +23,8 @@ public sealed class SharesPageTests(GatewayHost host, SharedChromium chromium) :
         var accepted = await other.PressAsync(invited, "Accept");
 
         Assert.StartsWith($"{jonas.Subscriber} is invited to “Contacts”", sent.Notice, StringComparison.Ordinal);
-        Assert.Contains($"Ann Berg would like to show you “contacts” Address book of the user {ann.Subscriber}.", invited.Text, StringComparison.Ordinal);
+        Assert.Contains(
+            $"Ann Berg would like to show you “Ann Berg’s contacts” Address book of the user {ann.Subscriber}.", invited.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("/edit", (await other.FollowAsync(await other.GetAsync("/contacts"), "Ingrid Holm")).Html, StringComparison.Ordinal);
         var left = await other.PressAsync(accepted, "Remove from my devices");
         Assert.DoesNotContain("Ingrid Holm", (await other.GetAsync("/contacts")).Text, StringComparison.Ordinal);
@@ -44,6 +45,86 @@ public sealed class SharesPageTests(GatewayHost host, SharedChromium chromium) :
         Assert.Contains("SUMMARY:Dentist", (await family.Owner.GetAsync(family.Own + "a.ics")).Text, StringComparison.Ordinal);
         Assert.Contains("Dentist", saved.Notice, StringComparison.Ordinal);
         Assert.DoesNotContain("Undo", saved.Notice, StringComparison.Ordinal);
+        Assert.EndsWith($"Only {family.Owner.Subscriber} can undo this.", saved.Notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Shared_series_is_split_in_one_entry_of_the_owner_by_a_double_click()
+    {
+        var family = await Family.NewAsync(host);
+        await family.PutAsync("a", "RRULE:FREQ=DAILY;COUNT=5\r\n");
+        using var other = await host.SignInAsync(family.Other);
+        var (form, entries) = (await other.GetAsync($"/agenda/shared-{family.Id}/a.ics/edit?at=20260107T090000"), await family.SequenceAsync());
+
+        await other.PressAsync(form, "Save", ("which", "following"), ("title", "Dentist"));
+        var saved = await other.PressAsync(form, "Save", ("which", "following"), ("title", "Dentist"));
+
+        Assert.Equal((entries + 1, 2), (await family.SequenceAsync(), (await Family.NamesAsync(family.Owner, family.Own)).Split(' ').Length));
+        Assert.Contains("Every day, 3 times", saved.Notice, StringComparison.Ordinal);
+        Assert.DoesNotContain("Undo", saved.Notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Deleting_in_a_shared_calendar_says_whose_it_is_and_who_can_bring_it_back()
+    {
+        var family = await new Family(host, await NewPersonAsync("Nora"), await host.NewPhoneAsync(), CollectionId.Calendar).ShareAsync("read-write");
+        await family.PutAsync("a");
+        using var owner = await host.SignInAsync(family.Owner);
+        using var other = await host.SignInAsync(family.Other);
+
+        var (theirs, own) = ((await other.GetAsync($"/agenda/shared-{family.Id}/a.ics")).Text, (await owner.GetAsync("/agenda/calendar/a.ics")).Text);
+
+        Assert.Contains("This belongs to Nora. It is deleted for everybody, and only Nora can bring it back.", theirs, StringComparison.Ordinal);
+        Assert.DoesNotContain("your history", theirs, StringComparison.Ordinal);
+        Assert.Contains("and from those of the people you share it with", own, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Invitation_is_on_Today_until_it_is_accepted_there_or_withdrawn()
+    {
+        var (nora, jonas) = (await NewPersonAsync("Nora"), await host.NewPhoneAsync());
+        var withdrawn = new Family(host, nora, jonas, CollectionId.Contacts);
+        await withdrawn.GiveAsync("read");
+        await withdrawn.EndAsync();
+        await new Family(host, nora, jonas, CollectionId.Calendar).GiveAsync("read");
+        using var other = await host.SignInAsync(jonas);
+
+        var today = await other.GetAsync("/");
+        var accepted = await other.PressAsync(today, "Accept");
+
+        Assert.Contains("Nora would like to show you “Nora’s calendar”", today.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("Nora’s contacts", today.Text, StringComparison.Ordinal);
+        Assert.StartsWith("/?done=", accepted.Address, StringComparison.Ordinal);
+        Assert.All(["would like", "Nothing is here yet"], text => Assert.DoesNotContain(text, accepted.Text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Name_that_looks_like_a_mail_address_is_invited_only_after_a_hint()
+    {
+        var (phone, jonas) = (await host.NewPhoneAsync($"nora-{Guid.NewGuid():N}"), await host.NewPhoneAsync());
+        using var owner = await host.SignInAsync(phone);
+
+        var hint = await owner.PressAsync(await owner.GetAsync("/shares"), "Send invitation", ("who", jonas.Subscriber.Value));
+        Assert.Contains("This looks like an e-mail address", hint.Notice, StringComparison.Ordinal);
+        Assert.Empty(await Family.SharesAsync(phone, "given"));
+
+        await owner.PressAsync(hint, "Send invitation");
+        Assert.Single(await Family.SharesAsync(jonas, "received"));
+    }
+
+    [Fact]
+    public async Task Default_calendar_and_its_confidential_events_are_named_in_the_readers_language()
+    {
+        var family = await new Family(host, await NewPersonAsync("Nora"), await NewPersonAsync("Jonas", "de-AT"), CollectionId.Calendar).ShareAsync("read");
+        await family.PutAsync("a", "CLASS:CONFIDENTIAL\r\n");
+        using var owner = await host.SignInAsync(family.Owner);
+        using var other = await host.SignInAsync(family.Other);
+
+        Assert.Contains("Beschäftigt Kalender von Nora", (await other.GetAsync("/agenda?from=2026-01-05")).Text, StringComparison.Ordinal);
+        foreach (var (address, depth) in new[] { (family.HomeOf(family.Other), 1), (family.Link, 0) })
+            Assert.Contains(">Kalender von Nora<", (await family.Other.PropfindAsync(address, depth, "<displayname/>")).Text, StringComparison.Ordinal);
+        var given = (await owner.GetAsync("/shares")).Text;
+        Assert.All(["Calendar calendar", "(calendar)"], text => Assert.DoesNotContain(text, given, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -100,13 +181,15 @@ public sealed class SharesPageTests(GatewayHost host, SharedChromium chromium) :
         await person.InspectAsync("shares");
         await person.FollowAsync("Accept");
 
-        Assert.Contains("“tasks” comes to your devices", await person.ReadAsync(), StringComparison.Ordinal);
+        Assert.Contains("“Karin Holm’s tasks” comes to your devices", await person.ReadAsync(), StringComparison.Ordinal);
     }
 
-    private async Task<Phone> NewPersonAsync(string name)
+    private async Task<Phone> NewPersonAsync(string name, string? language = null)
     {
         var phone = await host.NewPhoneAsync();
-        await host.Client.Subscriber(phone.Subscriber).SetProfileAsync(new RequestId(host.Cluster.Ids.NextId()), DeviceId.Administration, new SubscriberProfile { Name = name }, CancellationToken.None);
+        var profile = new SubscriberProfile { Name = name, Language = language };
+        await host.Client.Subscriber(phone.Subscriber).SetProfileAsync(
+            new RequestId(host.Cluster.Ids.NextId()), DeviceId.Administration, profile, CancellationToken.None);
         return phone;
     }
 }

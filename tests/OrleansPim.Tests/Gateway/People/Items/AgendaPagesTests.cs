@@ -4,15 +4,11 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.People.Items;
 
-/// <summary>Goal: people see their days on their own clock, and change one event or a whole series. Method: a browser and a phone at a whole gateway.</summary>
+/// <summary>Goal: people see their days on their own clock, and keep their events and tasks. Method: a browser and a phone at a whole gateway.</summary>
 [Collection(nameof(GatewayTests))]
 public sealed partial class AgendaPagesTests(GatewayHost host)
 {
-    private const string Third = "/agenda/calendar/a.ics/edit?at=20210316T190000";
-
-    // Tuesdays in March 2021, at the end of which the clocks were put forward.
-    private static readonly string[] Choir =
-        [$"DTSTART;TZID={Owner.Zone}:20210302T190000", $"DTEND;TZID={Owner.Zone}:20210302T210000", "RRULE:FREQ=WEEKLY;BYDAY=TU;COUNT=5", "SUMMARY:Choir", "X-OWN;a=b:kept"];
+    private static readonly string[] Choir = SeriesPagesTests.Choir;
 
     [Fact]
     public async Task Week_is_listed_by_day_on_the_readers_clock_beside_its_month()
@@ -22,17 +18,62 @@ public sealed partial class AgendaPagesTests(GatewayHost host)
         await owner.PutEventAsync("b", "DTSTART;TZID=Europe/Lisbon:20210329T233000", "DURATION:PT45M", "SUMMARY:Call");
         await owner.PutEventAsync("c", "DTSTART;VALUE=DATE:20210327", "DTEND;VALUE=DATE:20210403", "SUMMARY:Holidays");
         await owner.PutEventAsync("d", "DTSTART:20210401T080000", "SUMMARY:Pills");
-        await owner.PutCardAsync("s", "FN:Samira", "BDAY:1985-04-02");
+        await owner.PutCardAsync("s", "FN:Samira", "BDAY:1985-04-01");
 
         var text = await owner.ReadAsync("/agenda?from=2021-03-29");
 
         Assert.Contains(
-            "Monday, 29 March 2021 All day Holidays Calendar · until 2 April Tuesday, 30 March 2021 00:30 Call Calendar · 23:30 in Lisbon · until 01:15 19:00 Choir Calendar · until 21:00 "
-            + "Thursday, 1 April 2021 08:00 Pills Calendar Friday, 2 April 2021 All day Samira Birthday · turns 36",
+            "Monday, 29 March 2021 All day Holidays Calendar · day 3 of 7 · until 2 April "
+            + "Tuesday, 30 March 2021 All day Holidays Calendar · day 4 of 7 · until 2 April "
+            + "00:30 Call Calendar · 23:30 in Lisbon · until 01:15 19:00 Choir Calendar · until 21:00 "
+            + "Wednesday, 31 March 2021 All day Holidays Calendar · day 5 of 7 · until 2 April "
+            + "Thursday, 1 April 2021 All day Holidays Calendar · day 6 of 7 · until 2 April All day Samira Birthday · turns 36 08:00 Pills Calendar "
+            + "Friday, 2 April 2021 All day Holidays Calendar · day 7 of 7 7 days earlier",
             text,
             StringComparison.Ordinal);
         Assert.Contains("22, free 23, 1 event 24, free 25, free 26, free 27, 1 event 28, 1 event 29, 1 event 30, 3 events 31, 1 event", text, StringComparison.Ordinal);
         Assert.DoesNotContain("Choir", await owner.ReadAsync("/agenda?from=2021-03-29&c=/"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Event_that_ends_on_a_later_day_is_listed_on_each_day_with_the_time_of_its_end()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutEventAsync("a", "DTSTART:20211231T200000", "DTEND:20220101T020000", "SUMMARY:Party");
+        await owner.PutEventAsync("b", "DTSTART:20220102T090000", "DTEND:20220103T170000", "SUMMARY:Fair");
+
+        Assert.Contains(
+            "Friday, 31 December 2021 20:00 Party Calendar · until 1 January, 02:00 Saturday, 1 January 2022 Goes on Party Calendar · until 02:00 "
+            + "Sunday, 2 January 2022 09:00 Fair Calendar · day 1 of 2 · until 3 January, 17:00 "
+            + "Monday, 3 January 2022 Goes on Fair Calendar · day 2 of 2 · until 17:00",
+            await owner.ReadAsync("/agenda?from=2021-12-30"),
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Month_marks_the_chosen_day_and_the_days_that_are_listed()
+    {
+        using var owner = await Owner.NewAsync(host);
+
+        var html = (await owner.Browser.GetAsync("/agenda?from=2021-03-10")).Html;
+
+        Assert.Equal(
+            ["10 shown chosen", "11 shown", "12 shown", "13 shown", "14 shown", "15 shown", "16 shown"],
+            MarkedDay().Matches(html).Select(day => $"{day.Groups[1]} {day.Groups[2]}"));
+    }
+
+    [Fact]
+    public async Task Web_address_in_a_note_is_a_link_and_nothing_else_is()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutEventAsync(
+            "a", Choir[0], "SUMMARY:Call", "DESCRIPTION:Join (https://meet.example/a?b=1&c=2). <b>Or</b> javascript:alert(1) ftp://x.example");
+
+        var page = await owner.Browser.GetAsync("/agenda/calendar/a.ics");
+
+        Assert.Equal("https://meet.example/a?b=1&c=2", page.Link("https://meet"));
+        Assert.Contains("Note Join (https://meet.example/a?b=1&c=2). <b>Or</b> javascript:alert(1) ftp://x.example", page.Text, StringComparison.Ordinal);
+        Assert.All(["<b>", "href=\"javascript", "href=\"ftp"], markup => Assert.DoesNotContain(markup, page.Html, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -108,92 +149,6 @@ public sealed partial class AgendaPagesTests(GatewayHost host)
         Assert.Equal([Owner.Calendar("VEVENT", "a", lines).Replace("Choir", "Mass", StringComparison.Ordinal)], await owner.ReadAllAsync(owner.Phone.Calendar));
     }
 
-    [Theory]
-    [InlineData("one", "2 19:00, 9 19:00, 17 20:00, 23 19:00, 30 19:00")]
-    [InlineData("all", "3 20:00, 10 20:00, 17 20:00, 24 20:00, 31 20:00")]
-    public async Task This_one_or_all_of_a_series_are_moved_once_by_a_double_click_and_back_by_undo(string which, string march)
-    {
-        using var owner = await Owner.NewAsync(host);
-        await owner.PutEventAsync("a", Choir);
-        var form = await owner.Browser.GetAsync(Third);
-        (string, string?)[] typed = [("which", which), ("from", "2021-03-17T20:00"), ("to", "2021-03-17T22:00")];
-
-        await owner.Browser.PressAsync(form, "Save", typed);
-        var page = await owner.Browser.PressAsync(form, "Save", typed);
-
-        Assert.Equal(march, await MarchAsync(owner));
-        await owner.Browser.PressAsync(page, "Undo");
-        Assert.Equal([Owner.Calendar("VEVENT", "a", Choir)], await owner.ReadAllAsync(owner.Phone.Calendar));
-    }
-
-    [Theory]
-    [InlineData("Delete only 16 March", "2 19:00, 9 19:00, 23 19:00, 30 19:00")]
-    [InlineData("Delete all of them", "")]
-    public async Task This_one_or_all_of_a_series_are_deleted(string button, string march)
-    {
-        using var owner = await Owner.NewAsync(host);
-        await owner.PutEventAsync("a", Choir);
-
-        var page = await owner.Browser.PressAsync(await owner.Browser.FollowAsync(await owner.Browser.GetAsync("/agenda?from=2021-03-15"), "Choir"), button);
-
-        Assert.Equal(march, await MarchAsync(owner));
-        await owner.Browser.PressAsync(page, "Undo");
-        Assert.Equal([Owner.Calendar("VEVENT", "a", Choir)], await owner.ReadAllAsync(owner.Phone.Calendar));
-    }
-
-    [Fact]
-    public async Task Conflict_about_the_time_of_a_series_shows_both_and_mine_is_the_time_that_was_typed()
-    {
-        using var owner = await Owner.NewAsync(host);
-        await owner.PutEventAsync("a", Choir);
-        var form = await owner.Browser.GetAsync(Third);
-        await owner.PutEventAsync("a", [Choir[0].Replace("T19", "T18", StringComparison.Ordinal), .. Choir[1..]]);
-
-        var conflict = await owner.Browser.PressAsync(form, "Save", ("which", "all"), ("from", "2021-03-16T20:00"));
-        await owner.Browser.PressAsync(conflict, "Keep mine");
-
-        Assert.Contains("Starts Tuesday, 2 March 2021, 20:00 Tuesday, 2 March 2021, 18:00", conflict.Text, StringComparison.Ordinal);
-        Assert.Equal("2 20:00, 9 20:00, 16 20:00, 23 20:00, 30 20:00", await MarchAsync(owner));
-    }
-
-    [Theory]
-    [InlineData("to", "2021-03-16T18:00", "It ends before it starts")]
-    [InlineData("from", "soon", "Choose a day and a time")]
-    [InlineData("title", " ", "Give it a title")]
-    [InlineData("zone", "Moon/Base", "Choose a time zone")]
-    [InlineData("guests", "a@example.org\r\nBo Berg", "“Bo Berg” is no e-mail address")]
-    [InlineData("repeat", "Daily", "only be changed for all")]
-    public async Task Wrong_field_is_named_and_all_that_was_typed_stays(string field, string value, string error)
-    {
-        using var owner = await Owner.NewAsync(host);
-        await owner.PutEventAsync("a", Choir);
-
-        var page = await owner.PressAsync(Third, "Save", (field, value), ("place", "Church"));
-
-        Assert.Contains(error, page.Notice, StringComparison.Ordinal);
-        Assert.Contains(("place", "Church"), page.Form("Save").Fields);
-        Assert.Equal([Owner.Calendar("VEVENT", "a", Choir)], await owner.ReadAllAsync(owner.Phone.Calendar));
-    }
-
-    [Fact]
-    public async Task Event_goes_to_another_calendar_in_one_change()
-    {
-        using var owner = await Owner.NewAsync(host);
-        var work = $"/dav/calendars/{owner.Phone.Segment}/work/";
-        await owner.Phone.SendAsync("MKCALENDAR", work);
-        await owner.PutEventAsync("a", Choir);
-        var form = await owner.Browser.GetAsync(Third);
-
-        await owner.Browser.PressAsync(form, "Save", ("which", "all"), ("collection", "work"));
-        var page = await owner.Browser.PressAsync(form, "Save", ("which", "all"), ("collection", "work"));
-
-        Assert.Equal([Owner.Calendar("VEVENT", "a", Choir)], await owner.ReadAllAsync(work));
-        Assert.Empty(await owner.ReadAllAsync(owner.Phone.Calendar));
-        await owner.Browser.PressAsync(page, "Undo");
-        Assert.Empty(await owner.ReadAllAsync(work));
-        Assert.Single(await owner.ReadAllAsync(owner.Phone.Calendar));
-    }
-
     [Fact]
     public async Task Task_is_written_down_edited_ticked_and_opened_again()
     {
@@ -236,18 +191,13 @@ public sealed partial class AgendaPagesTests(GatewayHost host)
         var page = await owner.Browser.GetAsync("/");
 
         Assert.All(["Dentist", "To do Done: Pay", "Birthdays S Samira", "/photo/tree.png?size=256"], part => Assert.Contains(part, page.Text + page.Html, StringComparison.Ordinal));
+        Assert.Contains("Dentist Calendar · day 2 of 2", page.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("Far", page.Text, StringComparison.Ordinal);
         Assert.StartsWith("/?done=", (await owner.Browser.PressAsync(page, "Done: Pay")).Address, StringComparison.Ordinal);
 
         static string In(int days) => DateTime.UtcNow.AddDays(days).ToString("yyyyMMdd", CultureInfo.InvariantCulture);
     }
 
-    private static async Task<string> MarchAsync(Owner owner)
-    {
-        var weeks = await Task.WhenAll(Enumerable.Range(0, 5).Select(week => owner.ReadAsync($"/agenda?from=2021-03-{1 + (7 * week):00}")));
-        return string.Join(", ", Entry().Matches(string.Concat(weeks)).Select(entry => $"{entry.Groups[1]} {entry.Groups[2]}"));
-    }
-
-    [GeneratedRegex(@"(\d+) March 2021 (\d\d:\d\d) Choir")]
-    private static partial Regex Entry();
+    [GeneratedRegex("""from=2021-03-(\d+)" class="([a-z ]+)"[^>]*><time""")]
+    private static partial Regex MarkedDay();
 }
