@@ -12,6 +12,11 @@ public sealed partial class SubscriberClient
     public SubscriberClient With(SubscriberInfo info, ICollectionSource source) =>
         new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = new HomeView(info, source) };
 
+    /// <summary>The same subscriber for one user action: the requests that this client builds from a list of changes form one event in the history.</summary>
+    /// <param name="fileName">The file that is imported, or <see langword="null"/>.</param>
+    public SubscriberClient InBatch(string? fileName) =>
+        new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = _view, _batch = new ChangeBatch(_requestIds.Next(), fileName) };
+
     /// <inheritdoc cref="ISubscriberGrain.ShareAsync"/>
     internal Task<ShareResult> ShareAsync(RequestId requestId, DeviceId device, ShareChange change, CancellationToken cancellationToken) =>
         NameAsync(requestId, Calls().ExecuteAloneAsync(

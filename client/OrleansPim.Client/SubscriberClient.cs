@@ -21,6 +21,7 @@ public sealed partial class SubscriberClient : ISubscriberClient
     private readonly long? _quota;
     private readonly bool _checksItems;
     private HomeView? _view;
+    private ChangeBatch? _batch;
 
     internal SubscriberClient(
         SubscriberId id, ISubscriberGrain grain, CallPolicy policy, RequestIdSource requestIds, ChangeInstruments instruments, long? quota, bool checksItems = false)
@@ -164,7 +165,7 @@ public sealed partial class SubscriberClient : ISubscriberClient
     /// <summary>Commits changes together, or none of them, under a request id of its own.</summary>
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
     public Task<ChangeResult> ChangeAsync(DeviceId device, IReadOnlyList<Change> changes, CancellationToken cancellationToken) =>
-        ChangeAsync(new ChangeRequest { RequestId = _requestIds.Next(), Device = device, Changes = changes }, cancellationToken);
+        ChangeAsync(new ChangeRequest { RequestId = _requestIds.Next(), Device = device, Changes = changes, Batch = _batch }, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
     public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) =>

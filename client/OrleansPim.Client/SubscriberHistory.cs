@@ -13,6 +13,8 @@ public sealed class SubscriberHistory
     // Far below what Orleans waits for an answer.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
+    private static readonly RequestIdSource PreviewIds = new();
+
     private readonly ISubscriberGrain _grain;
     private readonly CallPolicy _policy;
 
@@ -44,10 +46,61 @@ public sealed class SubscriberHistory
     public Task<UndoResult> PreviewUndoAsync(UndoRequest request, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, request), static (call, token) => call._grain.PreviewUndoAsync(call.request, token), isChange: false, cancellationToken);
 
+    /// <summary>Brings back what mass deletions removed. Other deletions stay, also those of the same device in other collections.</summary>
+    /// <param name="deletions">From <see cref="SubscriberInfo.MassDeletions"/>; at least one.</param>
+    /// <param name="order">Names the order: a retry with the same id has one effect.</param>
+    /// <param name="by">The author that the history shows.</param>
+    /// <param name="cancellationToken">Stops the wait, not the undo.</param>
+    /// <exception cref="UnknownOutcomeException">Retry with the same id.</exception>
+    public Task<UndoResult> UndoMassDeletionAsync(IReadOnlyList<MassDeletion> deletions, RequestId order, DeviceId by, CancellationToken cancellationToken) =>
+        UndoAsync(RequestOf(deletions, order) with { By = by }, cancellationToken);
+
+    /// <summary>Reports what <see cref="UndoMassDeletionAsync"/> would bring back, and changes nothing.</summary>
+    public async Task<MassDeletionOffer> PreviewMassDeletionAsync(IReadOnlyList<MassDeletion> deletions, CancellationToken cancellationToken)
+    {
+        var preview = await PreviewUndoAsync(RequestOf(deletions, PreviewIds.Next()), cancellationToken).ConfigureAwait(false);
+        return new MassDeletionOffer(deletions, preview.Counts, preview.Since ?? deletions.Min(deletion => deletion.At));
+    }
+
+    /// <summary>Previews the mass deletions that <see cref="MassDeletion.Open"/> offers, newest first, as far as the caller enumerates.</summary>
+    /// <remarks>Skips those with no missing items, and those that the history no longer reaches.</remarks>
+    public async IAsyncEnumerable<MassDeletionOffer> FindOffersAsync(
+        IEnumerable<MassDeletion> deletions, DateTimeOffset now, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var incident in MassDeletion.Open(deletions, now))
+        {
+            MassDeletionOffer offer;
+            try
+            {
+                offer = await PreviewMassDeletionAsync(incident, cancellationToken).ConfigureAwait(false);
+            }
+            catch (InvalidException exception) when (exception.Reason == InvalidReason.HistoryLost)
+            {
+                continue;
+            }
+
+            if (offer.Items > 0)
+                yield return offer;
+        }
+    }
+
     /// <inheritdoc cref="ISubscriberGrain.SettleDeletionsAsync"/>
     public Task<bool> SettleDeletionsAsync(RequestId requestId, DeviceId device, IReadOnlyList<long> deletions, bool isOnPurpose, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, requestId, device, deletions, isOnPurpose),
         static (call, token) => call._grain.SettleDeletionsAsync(call.requestId, call.device, call.deletions, call.isOnPurpose, token), isChange: true, cancellationToken);
+
+    // Spans, Collection and Until keep the undo narrow on a silo of release 0.2, which ignores Deletions.
+    private static UndoRequest RequestOf(IReadOnlyList<MassDeletion> deletions, RequestId order) => deletions is not [var first, ..]
+        ? throw new InvalidException(InvalidReason.Argument, "Name at least one mass deletion to undo.")
+        : new UndoRequest
+        {
+            Order = order,
+            Deletions = [.. deletions],
+            OnlyRemovals = true,
+            Spans = [.. deletions.Select(deletion => new ChangeSpan(deletion.Before + 1, long.MaxValue, deletion.Device))],
+            Collection = deletions.All(deletion => deletion.Collection == first.Collection) ? first.Collection : null,
+            Until = deletions.Max(deletion => deletion.At) + MassDeletion.Window,
+        };
 
     private TracedCalls Calls([CallerMemberName] string method = "") => new(_policy, method);
 }

@@ -11,6 +11,7 @@ internal sealed class ImportEndpoint(FileImport import)
     public async Task<Ok<ImportResultModel>> ImportAsync(HttpContext http, string? existing, string? charset, string? preview)
     {
         var call = JsonCall.Of(http);
+        call = call with { Subscriber = call.Subscriber.InBatch(fileName: null) };
         var replaces = existing switch
         {
             null or "keep" => false,

@@ -47,6 +47,7 @@ internal static class PeoplePages
         services.AddSingleton<IPeopleArea, CalendarLinkEndpoints>();
         services.TryAddSingleton<DigestCache>();
         services.TryAddSingleton<ItemWriter>();
+        services.TryAddSingleton<FieldUndo>();
         services.TryAddSingleton<PhotoUpload>();
         services.TryAddSingleton<RunningImports>();
         services.AddSingleton<IPeopleArea, ContactEndpoints>();

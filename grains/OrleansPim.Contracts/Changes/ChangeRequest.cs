@@ -48,6 +48,10 @@ public sealed record ChangeRequest
     [Id(5)]
     public string? Release { get; init; }
 
+    /// <summary>The user action that the request is part of; <see langword="null"/> lets the history group it by device, kind and time.</summary>
+    [Id(35)]
+    public ChangeBatch? Batch { get; init; }
+
     /// <summary>How many bytes of inline bodies fit into one request beside the names of its puts and deletions.</summary>
     public static int InlineBytesFor(IEnumerable<Change> changes) => Math.Min(MaximumBytes, MaximumStoredBytes - changes.Sum(LengthBesideBody));
 

@@ -64,6 +64,12 @@ public enum InvalidReason
     /// <summary>A share with oneself, with nobody, or of what is neither a calendar nor an address book.</summary>
     Share = 30,
 
+    /// <summary>An argument is malformed, or does not fit the other arguments or the account.</summary>
+    Argument = 35,
+
+    /// <summary>The change, item or moment that the request names is not in the history.</summary>
+    NotFound = 36,
+
     /// <summary>A secret link or a feed has not the shape that it needs.</summary>
     Feed = 40,
 

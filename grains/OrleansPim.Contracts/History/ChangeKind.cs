@@ -13,6 +13,6 @@ public enum ChangeKind
     /// <summary>It is not there after.</summary>
     Removed = 3,
 
-    /// <summary>The same body has another name, or lies in another collection.</summary>
+    /// <summary>The item has another name or collection. Its body may have changed as well.</summary>
     Moved = 4,
 }

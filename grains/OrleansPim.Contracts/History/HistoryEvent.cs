@@ -34,4 +34,8 @@ public sealed record HistoryEvent
     /// <summary>Whether it removed items, and all of them are there again now.</summary>
     [Id(6)]
     public bool IsBack { get; init; }
+
+    /// <summary>The name of the imported file; <see langword="null"/> for other events, and unless contents were requested.</summary>
+    [Id(7)]
+    public string? FileName { get; init; }
 }

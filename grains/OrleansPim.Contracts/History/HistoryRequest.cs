@@ -10,7 +10,8 @@ public sealed record HistoryRequest
     /// <summary>The longest text that is searched for, in characters.</summary>
     public const int MaximumTextLength = 100;
 
-    /// <summary>Only events that end before this entry, as <see cref="HistoryPage.Earlier"/> tells it; <see langword="null"/> for the newest.</summary>
+    /// <summary>Only changes before this entry, as given by <see cref="HistoryPage.Earlier"/>; <see langword="null"/> for the newest.</summary>
+    /// <remarks>An event that continues beyond the entry is cut there.</remarks>
     [Id(0)]
     public long? Before { get; init; }
 

@@ -42,4 +42,17 @@ public sealed record UndoRequest
     /// <summary>After how long it is told how far it is, while it goes on; <see langword="null"/> to be told only of its end.</summary>
     [Id(8)]
     public TimeSpan? Patience { get; init; }
+
+    /// <summary>Parts of the preview that stay as they are now, at most <see cref="MaximumChoices"/>.</summary>
+    /// <remarks>A silo of release 0.2 ignores this. Its previews have no <see cref="UndoResult.Samples"/>.</remarks>
+    [Id(9)]
+    public IReadOnlyList<UndoPart>? Except { get; init; }
+
+    /// <summary>Whether a preview includes <see cref="UndoResult.Samples"/>.</summary>
+    [Id(10)]
+    public bool WithContents { get; init; }
+
+    /// <summary>Only changes that belong to one of these mass deletions: same device, collection and time window. <see langword="null"/> for all.</summary>
+    [Id(11)]
+    public IReadOnlyList<MassDeletion>? Deletions { get; init; }
 }

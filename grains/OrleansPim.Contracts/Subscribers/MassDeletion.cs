@@ -1,6 +1,6 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>One device deleted so much of a collection in so short a time that somebody should look: it was done, is marked, and can be undone.</summary>
+/// <summary>One device deleted more than <see cref="MinimumItems"/> items within <see cref="Window"/>. There is one record for each collection.</summary>
 /// <param name="Device">The device.</param>
 /// <param name="Collection">What it deleted from.</param>
 /// <param name="Before">The newest entry before the first deletion.</param>
@@ -16,14 +16,17 @@ public sealed record MassDeletion(
     [property: Id(4)] int Items,
     [property: Id(5)] int OutOf)
 {
-    /// <summary>So many items or fewer are nobody's concern.</summary>
+    /// <summary>This many deletions or fewer are not a mass deletion.</summary>
     public const int MinimumItems = 20;
 
-    /// <summary>So much of a collection or less is nobody's concern, in percent.</summary>
+    /// <summary>A mass deletion of more than this percentage of a collection also sends a message and counts for alerts.</summary>
     public const int MinimumPercent = 25;
 
     /// <summary>Deletions of one device count together for so long after the first.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
+
+    /// <summary>How long the portal and the desk offer to undo a mass deletion.</summary>
+    public static readonly TimeSpan OfferPeriod = TimeSpan.FromDays(30);
 
     /// <summary>Whether nobody has to look any more: what it took is back, or the subscriber said that it was on purpose.</summary>
     [Id(6)]
@@ -41,6 +44,23 @@ public sealed record MassDeletion(
         return [.. all.Where(deletion => deletion.Device == newest!.Device && newest.At - deletion.At <= Window)];
     }
 
-    /// <summary>Whether it is one: over both limits.</summary>
+    /// <summary>The mass deletions that are offered for undo: not settled, and younger than <see cref="OfferPeriod"/>.</summary>
+    /// <param name="all">All that are known, oldest first.</param>
+    /// <param name="now">The current time.</param>
+    /// <returns>Newest first, grouped as <see cref="ToUndo"/> does.</returns>
+    public static IReadOnlyList<IReadOnlyList<MassDeletion>> Open(IEnumerable<MassDeletion> all, DateTimeOffset now)
+    {
+        var open = all.Where(deletion => !deletion.IsSettled && now - deletion.At < OfferPeriod).ToList();
+        var incidents = new List<IReadOnlyList<MassDeletion>>();
+        while (open.Count > 0)
+        {
+            incidents.Add(ToUndo(open, since: null));
+            open.RemoveAll(incidents[^1].Contains);
+        }
+
+        return incidents;
+    }
+
+    /// <summary>Whether a deletion is above both <see cref="MinimumItems"/> and <see cref="MinimumPercent"/>.</summary>
     public static bool IsMass(long items, long outOf) => items > MinimumItems && items * 100 > outOf * MinimumPercent;
 }

@@ -21,7 +21,7 @@ internal static class ChangeDecider
         if (bar is { } barred)
             return Refuse(request, new StoredRefusal { Reason = (int)barred });
         var stamp = new EntryStamp(state.Sequence + 1, time.ToUnixTimeMilliseconds());
-        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Change } };
+        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Change }, Batch = ToStored(request.Batch) };
         for (var index = 0; index < request.Changes.Count; index++)
         {
             var step = Decide(state, request.Changes[index]);
@@ -66,6 +66,12 @@ internal static class ChangeDecider
             ? new ReachedLimit(LimitKind.PropertyBytes, state.PropertyBytes, SubscriberLimits.PropertyBytes)
             : null;
     }
+
+    private static StoredBatch? ToStored(ChangeBatch? batch) => batch is null ? null : new StoredBatch
+    {
+        Id = FormerEpochs.ToBytes(batch.Id.Value),
+        FileName = string.Concat((batch.FileName ?? string.Empty).EnumerateRunes().Take(ChangeBatch.MaximumFileNameLength)),
+    };
 
     private static StoredLimit? ToStored(ReachedLimit? limit) =>
         limit is null ? null : new StoredLimit { Kind = (int)limit.Kind, Present = limit.Present, Maximum = limit.Maximum };

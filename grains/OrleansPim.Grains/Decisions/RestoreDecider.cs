@@ -1,4 +1,3 @@
-using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 
@@ -131,8 +130,15 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
         var existing = now.Items.Find(item.Name);
         if (!RestoreComparison.IsToComeBack(now, item, scope))
             return;
-        if (StoredShares.OriginOf(now.Stored) != StoredShares.OriginOf(then.Stored) && ShutOut(now))
+        if (RestoreAudience.WouldExpose(_state, now, then, item, scope))
+        {
+            // The subscriber's record may fill a whole entry. The item follows in the next one.
+            _isCut = true;
+            if (_mutations.Count == 0)
+                Do(RestoreAudience.Close(_state, now.Id));
             return;
+        }
+
         if (item.Uid.Length > 0 && now.Items.FindByUid(item.Uid) is { } holder && holder != item.Name)
         {
             if (scope.Removes && !scope.IsNewer(now, holder))
@@ -161,28 +167,6 @@ internal sealed class RestoreDecider(SubscriberState state, SubscriberState past
 
         if (!isWhole)
             RestoreProperties(then, item);
-    }
-
-    /// <summary>Pauses the shares of a collection and ends its secret links, before it gets what lay in another one of its name: that was never shown to them.</summary>
-    /// <returns>Whether there were any; the item then comes with the next entry.</returns>
-    private bool ShutOut(CollectionState collection)
-    {
-        bool IsGrant(StoredGrant grant) => grant.Key.ToId() == collection.Id && StoredShares.Judge(_state, grant) == ShareStanding.Open;
-        bool IsLink(StoredCalendarLink link) => StoredFeeds.Open(_state, link)?.Id == collection.Id;
-        if (!_state.Stored.Grants.Any(IsGrant) && !_state.Stored.CalendarLinks.Any(IsLink))
-            return false;
-
-        // The subscriber's record may need all the room of an entry.
-        _isCut = true;
-        if (_mutations.Count > 0)
-            return true;
-        var (subscriber, noEpoch) = (_state.CopyStored(), FormerEpochs.ToBytes(Guid.Empty));
-        foreach (var grant in subscriber.Grants.Where(IsGrant))
-            grant.Epoch = noEpoch;
-        foreach (var link in subscriber.CalendarLinks.Where(IsLink))
-            link.Epoch = noEpoch;
-        Do(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } });
-        return true;
     }
 
     private void RestoreProperties(CollectionState then, StoredItem item)

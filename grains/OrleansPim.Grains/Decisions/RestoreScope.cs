@@ -29,6 +29,9 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>The only items and collections that may be touched, a collection before what is in it; <see langword="null"/> for whatever is different.</summary>
     public IReadOnlyList<RestoreDifference>? Places { get; init; }
 
+    /// <summary>Where the items came from, if the past is assembled from several states; <see langword="null"/> if it is one state.</summary>
+    public ItemOrigins? Origins { get; init; }
+
     /// <summary>Everything as it was, or only what is missing: as the caller asked.</summary>
     public static RestoreScope Of(RestoreRequest request) => new(request.Collection, !request.OnlyMissing, !request.OnlyMissing);
 

@@ -29,13 +29,16 @@ internal sealed class EntryChanges
 
     public bool IsRestore => _content.Result?.Kind == RequestKind.Restore;
 
+    /// <summary>The user action that the entry is part of; <see langword="null"/> if the caller named none.</summary>
+    public StoredBatch? Batch => _content.Batch;
+
     /// <summary>Restores are all written in the name of the administration, and say who ordered them.</summary>
     public DeviceId Author => new(_content.Result?.Restore?.By is { Length: > 0 } by ? by : Entry.Device);
 
     /// <summary>Its changes, always in the same order: a collection comes before what is in it. The first entry, which makes the subscriber, has none.</summary>
     public IReadOnlyList<StoredChange> List()
     {
-        List<StoredChange> changes = Entry.Sequence == 1 ? [] : [.. PairMoves([.. Touched().SelectMany(Compare)])];
+        List<StoredChange> changes = Entry.Sequence == 1 ? [] : Moves.Pair(Touched().SelectMany(Compare));
         return [.. changes.Select((change, index) => change with { Id = new ChangeId(Entry.Sequence, index), At = Entry.Time })];
     }
 
@@ -66,23 +69,6 @@ internal sealed class EntryChanges
                 yield return new StoredChange(old is null ? null : new StoredVersion(then!.Stored, old), fresh is null ? null : new StoredVersion(now!.Stored, fresh));
         }
     }
-
-    private static IEnumerable<StoredChange> PairMoves(List<StoredChange> changes)
-    {
-        var gone = changes.Where(change => change is { Before.Item: not null, After: null })
-            .GroupBy(change => ItemTag.Of(change.Before!.Item!)).ToDictionary(same => same.Key, same => new Queue<StoredChange>(same));
-        var moved = new HashSet<StoredChange>(ReferenceEqualityComparer.Instance);
-        for (var index = 0; index < changes.Count && gone.Count > 0; index++)
-        {
-            if (changes[index] is { Before: null, After.Item: { } item } && gone.GetValueOrDefault(ItemTag.Of(item)) is { Count: > 0 } same)
-            {
-                moved.Add(same.Peek());
-                changes[index] = changes[index] with { Before = same.Dequeue().Before };
-            }
-        }
-
-        return changes.Where(change => !moved.Contains(change));
-    }
 }
 
 /// <summary>An item in its collection, or a collection itself, as it was at one time.</summary>
@@ -100,6 +86,11 @@ internal sealed record StoredVersion(StoredCollection Collection, StoredItem? It
         CollectionKind.Calendar => Item.Component == "VTODO" ? ItemKind.Task : ItemKind.Event,
         _ => ItemKind.Photo,
     };
+
+    /// <summary>What a state has in a place; <see langword="null"/> if it is empty.</summary>
+    public static StoredVersion? At(SubscriberState state, RestoreDifference place) => state.FindCollection(place.Collection) is not { } collection ? null
+        : place.Item is null ? new StoredVersion(collection.Stored, null)
+        : collection.Items.Find(place.Item) is { } item ? new StoredVersion(collection.Stored, item) : null;
 
     public static bool AreSame(StoredItem? one, StoredItem? other) => one is null || other is null ? one is null && other is null : RestoreComparison.HasSameBody(one, other);
 }

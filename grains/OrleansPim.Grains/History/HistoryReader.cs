@@ -49,7 +49,9 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         var floor = Math.Max(EntryWalk.StartOf(ledger), request.After);
         var search = string.IsNullOrWhiteSpace(request.Text) ? null : new NameSearch(request.Text.Trim(), chunks);
         var remembered = search is null ? await RecallAsync(ledger, now, cancellationToken) : null;
-        var isNewest = remembered is not null && last >= remembered.After;
+
+        // A cached event cannot be cut, so a page that ends inside one is read from the ledger.
+        var isNewest = remembered is not null && last >= remembered.After && !remembered.Events.Exists(one => one.Span.First <= last && one.Span.Last > last);
         var stretch = isNewest ? remembered! : new Stretch(last, []);
 
         // One more than is shown: the oldest may have begun before the window.

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using OrleansPim.Contracts.History;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.History;
 
@@ -30,6 +31,9 @@ internal sealed record StoredEvent(
     /// <summary>How many events of others may lie between two parts of one, as when two phones sync at once.</summary>
     private const int MaximumBetween = 8;
 
+    /// <summary>The user action that it is; <see langword="null"/> if its entries name none.</summary>
+    public StoredBatch? Batch { get; init; }
+
     /// <summary>Roughly the bytes of memory that it holds on to.</summary>
     public long Size => 500 + (Counts.Count * 200) + (Removed.Count * 200L) + Samples.Sum(change => 500 + (change.Before?.Item?.Body.Length ?? 0) + (change.After?.Item?.Body.Length ?? 0));
 
@@ -41,7 +45,10 @@ internal sealed record StoredEvent(
         entry.IsRestore ? entry.Entry.RequestId : null,
         StoredChange.Sum(changes.Select(change => change.ToCount())),
         [.. changes.Take(HistoryEvent.MaximumSamples)],
-        [.. changes.Select(change => change.Removed).OfType<RemovedItem>()]);
+        [.. changes.Select(change => change.Removed).OfType<RemovedItem>()])
+    {
+        Batch = entry.Batch,
+    };
 
     /// <summary>Puts it behind events that are in the order of their ends, as a part of its author's newest one if it goes on with that.</summary>
     /// <remarks>With no other one: so all entries of an author from an event's first to its last are that event, and a span names it.</remarks>
@@ -74,6 +81,7 @@ internal sealed record StoredEvent(
         IsRestore = Restore is not null,
         Counts = Counts,
         Samples = withContents ? [.. Samples.Select(change => change.ToDetail(now))] : [],
+        FileName = withContents && Batch is { FileName.Length: > 0 } ? Batch.FileName : null,
         IsBack = !Removed.IsEmpty && Removed.All(item => item.IsIn(now)),
     };
 
@@ -81,6 +89,8 @@ internal sealed record StoredEvent(
     {
         if (Restore is not null || earlier.Restore is not null)
             return Restore == earlier.Restore;
+        if (Batch is not null || earlier.Batch is not null)
+            return Equals(Batch, earlier.Batch);
         var kind = Counts[0].Change;
         return Counts.Concat(earlier.Counts).All(count => count.Change == kind)
             && (Began - earlier.At).Duration() <= (kind == ChangeKind.Changed ? PauseOfEdits : Pause)

@@ -5,127 +5,66 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>What an undo has to do: a past that holds only what is to come back, and the only places that may be touched.</summary>
-/// <param name="Past">What is not in it, of those places, goes.</param>
-/// <param name="Scope">The places.</param>
-/// <param name="Counts">What it will have done.</param>
-/// <param name="Kept">Items that it leaves as they are now.</param>
-internal sealed record UndoPlan(SubscriberState Past, RestoreScope Scope, IReadOnlyList<ChangeCount> Counts, int Kept);
-
-/// <summary>Follows the chosen changes, and plans to take them back. Pure.</summary>
-/// <remarks>
-/// For each place it notes what was there before the chosen changes and what they left. A place goes back only if it still holds what they left, so nothing
-/// that was not chosen is ever taken away, unless the request says so. Not thread-safe.
-/// </remarks>
-internal sealed class UndoTrace(UndoRequest request)
+/// <summary>What an undo will do, expressed as a restore of single items and collections. The preview and the undo both use it. Pure.</summary>
+internal sealed class UndoPlan
 {
-    private readonly HashSet<ChangeId>? _only = request.Only?.ToHashSet();
-    private readonly Dictionary<RestoreDifference, (StoredVersion? Before, StoredVersion? After)> _notes = [];
+    private readonly SubscriberState _now;
 
-    // As they were when something was taken out of them, with the folders above: they may be gone by now.
-    private readonly Dictionary<CollectionId, StoredCollection> _homes = [];
-
-    // The noted past of what the chosen changes left in a place. Of what they moved it is another place's; what they made has none.
-    private readonly Dictionary<RestoreDifference, StoredVersion> _origins = [];
-
-    // The pasts of what somebody else changed between two chosen changes.
-    private readonly HashSet<StoredVersion> _overtaken = new(ReferenceEqualityComparer.Instance);
-
-    private IEnumerable<KeyValuePair<RestoreDifference, StoredVersion>> Moves => _origins.Where(origin => origin.Key != origin.Value.Place);
-
-    public void Follow(EntryChanges entry)
+    /// <param name="now">The present state.</param>
+    /// <param name="steps">What each place gets; <see langword="null"/> empties it.</param>
+    public UndoPlan(SubscriberState now, IReadOnlyDictionary<RestoreDifference, StoredVersion?> steps)
     {
-        if (entry.Entry.Time > request.Until || !request.Spans.Any(span => span.Contains(entry.Entry.Sequence, entry.Author)))
-            return;
-        foreach (var change in entry.List().Where(IsChosen))
-        {
-            var isMove = change.Kind == ChangeKind.Moved;
-            if (change.Before is { Place: var from })
-            {
-                Note(from, change.Before, isMove ? null : change.After);
-                foreach (var home in FolderTree.Above(from.Collection).Append(from.Collection).Select(entry.Before.FindCollection).OfType<CollectionState>())
-                    _homes[home.Id] = home.Stored;
-            }
-
-            if (change.After is { } after && (isMove || change.Before is null))
-                Note(after.Place, null, after);
-            if (change.Kind is ChangeKind.Moved or ChangeKind.Removed && _origins.Remove(change.Before!.Place, out var origin) && isMove)
-                _origins[change.After!.Place] = origin;
-        }
+        var origins = new ItemOrigins();
+        foreach (var version in steps.Values.Where(version => version?.Item is not null))
+            origins.Add(version!.Collection, version.Item!);
+        _now = now;
+        Past = PastOf(now, steps);
+        Scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true) { LastSeen = now.Sequence, Places = PlacesOf(steps), Origins = origins };
+        Changes = ChangesOf(now, steps);
     }
 
-    /// <summary>Plans against a state; whatever is committed after it stays.</summary>
-    public UndoPlan Plan(SubscriberState now)
+    /// <summary>Holds only what comes back. A place of <see cref="Scope"/> that is not in it is emptied.</summary>
+    public SubscriberState Past { get; }
+
+    /// <summary>The only places that may be touched.</summary>
+    public RestoreScope Scope { get; }
+
+    /// <summary>The difference between now and afterwards, each item once.</summary>
+    public IReadOnlyList<StoredChange> Changes { get; }
+
+    /// <inheritdoc cref="UndoResult.Kept"/>
+    public int Kept { get; init; }
+
+    /// <inheritdoc cref="UndoResult.Since"/>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>What steps would change, with moves paired.</summary>
+    public static List<StoredChange> ChangesOf(SubscriberState now, IReadOnlyDictionary<RestoreDifference, StoredVersion?> steps) =>
+        Moves.Pair(PlacesOf(steps).Select(place => new StoredChange(StoredVersion.At(now, place), steps[place])));
+
+    public UndoResult ToResult(bool withContents) => new(StoredChange.Sum(Changes.Select(change => change.ToCount())), Kept, Span: null)
     {
-        var open = _notes.Where(note => !AreSame(At(now, note.Key), note.Value.Before)).ToList();
-        var steps = open.Where(note => request.Overwrites || AreSame(At(now, note.Key), note.Value.After)).ToDictionary(note => note.Key, note => note.Value.Before);
-        LeaveOutRivals(now, steps);
-        var left = open.Select(note => note.Key).Where(place => place.Item is not null && !steps.ContainsKey(place)).ToHashSet();
+        Samples = withContents ? [.. Samples().Select(change => change.ToDetail(_now))] : null,
+        Since = Since,
+        Paused = [.. Past.Collections.Values.Where(IsPaused).Select(collection => collection.Id)],
+    };
 
-        // What stays where it was moved is one item, not one more for the place that it left empty.
-        var kept = left.Count - Moves.Count(move => left.Contains(move.Key) && left.Contains(move.Value.Place) && At(now, move.Value.Place) is null);
-        LeaveOutCollectionsInUse(now, steps);
-        foreach (var home in steps.Where(step => step.Value is not null).SelectMany(step => FolderTree.Above(step.Key.Collection).Append(step.Key.Collection)).Distinct().ToList())
-        {
-            if (now.FindCollection(home) is null && _homes.TryGetValue(home, out var stored))
-                steps.TryAdd(new RestoreDifference(home, Item: null), new StoredVersion(stored, null));
-        }
+    private bool IsPaused(CollectionState collection) =>
+        collection.Items.Items.Any(item => RestoreAudience.WouldExpose(_now, collection, collection, item, Scope));
 
-        // A collection comes before what is in it; what goes makes room for what comes.
-        List<RestoreDifference> places = [.. steps.Keys.OrderBy(place => place.Collection, CollectionOrder.Instance).ThenBy(place => place.Item is null ? 0 : steps[place] is null ? 1 : 2)];
-        var scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true) { LastSeen = now.Sequence, Places = places };
-        return new UndoPlan(PastOf(now, steps), scope, StoredChange.Sum(places.Select(place => new StoredChange(At(now, place), steps[place]).ToCount())), kept);
-    }
+    // Removals first: if the limit cuts the list, they matter most.
+    private IEnumerable<StoredChange> Samples() => Changes.GroupBy(change => (change.Newest.Place.Collection, change.Newest.Kind, Change: change.Kind))
+        .OrderBy(same => same.Key.Change != ChangeKind.Removed)
+        .SelectMany(same => same.Count() <= UndoResult.MaximumListed ? same : same.Take(HistoryEvent.MaximumSamples)).Take(DetailsPage.MaximumChanges);
 
-    private static StoredVersion? At(SubscriberState state, RestoreDifference place) => state.FindCollection(place.Collection) is not { } collection ? null
-        : place.Item is null ? new StoredVersion(collection.Stored, null)
-        : collection.Items.Find(place.Item) is { } item ? new StoredVersion(collection.Stored, item) : null;
+    // A collection comes before its items, and removals make room for what comes back.
+    private static List<RestoreDifference> PlacesOf(IReadOnlyDictionary<RestoreDifference, StoredVersion?> steps) =>
+    [
+        .. steps.Keys.OrderBy(place => place.Collection, CollectionOrder.Instance).ThenBy(place => place.Item is null ? 0 : steps[place] is null ? 1 : 2)
+            .ThenBy(place => place.Item, StringComparer.Ordinal),
+    ];
 
-    private static bool AreSame(StoredVersion? one, StoredVersion? other) => one is { Item: null } && other is not null
-        ? PropertyList.ToDictionary(one.Collection.Properties).ToHashSet().SetEquals(PropertyList.ToDictionary(other.Collection.Properties))
-        : (one is null) == (other is null) && StoredVersion.AreSame(one?.Item, other?.Item);
-
-    /// <summary>
-    /// A UID is one item's in a collection: what is there under another name stays, and of two pasts that had it, the newer one comes back. What was moved
-    /// and cannot go back stays where it is, and what was changed or removed where it was moved to does not come back where it was.
-    /// </summary>
-    private void LeaveOutRivals(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps)
-    {
-        var rivals = steps.Where(step => step.Value?.Item is { Uid.Length: > 0 }).GroupBy(step => (step.Key.Collection, step.Value!.Item!.Uid)).ToList();
-        foreach (var older in rivals.SelectMany(same => same.OrderByDescending(step => step.Value!.Item!.Sequence).Skip(1)))
-            steps.Remove(older.Key);
-
-        var destinations = new Dictionary<StoredVersion, RestoreDifference>(Moves.Select(move => KeyValuePair.Create(move.Value, move.Key)), ReferenceEqualityComparer.Instance);
-
-        // One that stays keeps its own UID from another one in turn.
-        while (steps.Where(step => IsTaken(step) || HasNoWayBack(step.Key) || HasGoneOn(step.Value)).Select(step => step.Key).ToList() is { Count: > 0 } taken)
-            taken.ForEach(place => steps.Remove(place));
-
-        bool HasNoWayBack(RestoreDifference place) =>
-            _origins.TryGetValue(place, out var origin) && !AreSame(steps.TryGetValue(origin.Place, out var past) ? past : At(now, origin.Place), origin);
-
-        bool HasGoneOn(StoredVersion? past) => !request.Overwrites && past is not null
-            && (_overtaken.Contains(past) || (destinations.TryGetValue(past, out var place) && !steps.ContainsKey(place) && !NeedsNoStep(place)));
-
-        // What was moved there is like what it took the place of.
-        bool NeedsNoStep(RestoreDifference place) => AreSame(At(now, place), _notes[place].After) && AreSame(At(now, place), _notes[place].Before);
-
-        bool IsTaken(KeyValuePair<RestoreDifference, StoredVersion?> step) => step.Value?.Item is { Uid.Length: > 0 } item
-            && now.FindCollection(step.Key.Collection)?.Items.FindByUid(item.Uid) is { } holder && !steps.ContainsKey(step.Key with { Item = holder });
-    }
-
-    /// <summary>A collection that was made goes only if nothing stays in it, and nothing comes back into it.</summary>
-    private static void LeaveOutCollectionsInUse(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps)
-    {
-        var made = steps.Where(step => step is { Key.Item: null, Value: null }).Select(step => step.Key).ToList();
-        var filled = steps.Where(step => step.Value is not null).Select(step => step.Key.Collection).ToHashSet();
-        made.Where(place => filled.Any(id => FolderTree.Contains(place.Collection, id)) || !FolderTree.Of(now, place.Collection).All(Goes)).ToList().ForEach(place => steps.Remove(place));
-
-        bool Goes(CollectionState collection) => collection.Items.Items.Select(item => (string?)item.Name).Prepend(null)
-            .All(name => steps.TryGetValue(new RestoreDifference(collection.Id, name), out var before) && before is null);
-    }
-
-    private static SubscriberState PastOf(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps)
+    private static SubscriberState PastOf(SubscriberState now, IReadOnlyDictionary<RestoreDifference, StoredVersion?> steps)
     {
         var past = SubscriberState.Empty;
         foreach (var places in steps.GroupBy(step => step.Key.Collection))
@@ -137,25 +76,10 @@ internal sealed class UndoTrace(UndoRequest request)
             // Of one that is there only the properties go back: what it accepts would take its items with it.
             var stored = (now.FindCollection(places.Key)?.Stored ?? itself!.Collection).Clone();
             stored.Properties = isTouched ? itself!.Collection.Properties : stored.Properties;
-            past = past.With(new CollectionState(stored, places.Select(step => step.Value?.Item).OfType<StoredItem>().Aggregate(ItemIndex.Empty, (items, item) => items.Put(item))));
+            var items = places.Select(step => step.Value?.Item).OfType<StoredItem>().Aggregate(ItemIndex.Empty, (index, item) => index.Put(item));
+            past = past.With(new CollectionState(stored, items));
         }
 
         return past;
-    }
-
-    private bool IsChosen(StoredChange change) => (_only?.Contains(change.Id) ?? true) && (!request.OnlyRemovals || change.Kind == ChangeKind.Removed)
-        && (request.Collection is not { } only || ((StoredVersion?[])[change.Before, change.After]).Any(version => version is not null && FolderTree.Contains(only, version.Place.Collection)));
-
-    // The oldest past counts as long as each chosen change went on from the one before.
-    private void Note(RestoreDifference place, StoredVersion? before, StoredVersion? after)
-    {
-        var goesOn = _notes.TryGetValue(place, out var noted) && (request.Overwrites || AreSame(noted.After, before));
-        _notes[place] = (goesOn ? noted.Before : before, after);
-        if (goesOn)
-            return;
-        if (_origins.Remove(place, out var origin))
-            _overtaken.Add(origin);
-        if (before is { Item: not null })
-            _origins[place] = before;
     }
 }

@@ -11,8 +11,14 @@ namespace OrleansPim.Grains.History;
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges changes, HistoryRestore restore, RestoreQueue restores)
 {
-    // What the newest order was to do, for whoever hears of its end.
-    private (RequestId Order, IReadOnlyList<ChangeCount> Counts, int Kept) _newest;
+    private const int MaximumCachedOffers = 8;
+
+    // Pages preview open mass deletions on every view, and each preview replays history. Valid until the next entry.
+    private readonly List<(UndoRequest Request, UndoResult Result)> _offers = [];
+    private (Guid Epoch, long Sequence) _offersAt;
+
+    // The plan of the newest order, for the caller that waits for its end.
+    private (RequestId Order, UndoResult? Result) _newest;
 
     public async Task<UndoResult> RunAsync(UndoRequest request, CancellationToken cancellationToken)
     {
@@ -21,15 +27,33 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var result = await restores.RunAsync(identity, request.Patience, stop => BringBackAsync(request, identity, stop), cancellationToken);
         if (result.UnderWay is { } underWay)
             return new UndoResult([], 0, Span: null) { UnderWay = underWay };
-        var told = _newest.Order == request.Order ? new UndoResult(_newest.Counts, _newest.Kept, Span: null) : await PreviewAsync(request, cancellationToken);
+        var told = _newest is { Result: { } planned } && _newest.Order == request.Order
+            ? planned
+            : (await PlanAsync(await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken), request, cancellationToken)).ToResult(false);
         return result.Sequence > result.Before ? told with { Span = new ChangeSpan(result.Before + 1, result.Sequence, request.By) } : told with { Counts = [] };
     }
 
     public async Task<UndoResult> PreviewAsync(UndoRequest request, CancellationToken cancellationToken)
     {
         Check(request);
-        var plan = await PlanAsync(await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken), request, cancellationToken);
-        return new UndoResult(plan.Counts, plan.Kept, Span: null);
+        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var at = (ledger.Committed.Epoch, ledger.Committed.Sequence);
+        if (_offersAt == at && _offers.Find(offer => AreSame(offer.Request, request)).Result is { } cached)
+            return cached;
+        var result = (await PlanAsync(ledger, request, cancellationToken)).ToResult(request.WithContents);
+        if (request is { Deletions: not null, WithContents: false })
+        {
+            if (_offersAt != at || _offers.Count == MaximumCachedOffers)
+                _offers.Clear();
+            _offersAt = at;
+            _offers.Add((request, result));
+        }
+
+        return result;
+
+        static bool AreSame(UndoRequest offer, UndoRequest other) =>
+            offer with { Order = other.Order, Spans = other.Spans, Deletions = other.Deletions } == other
+            && offer.Spans.SequenceEqual(other.Spans) && offer.Deletions!.SequenceEqual(other.Deletions ?? []);
     }
 
     /// <summary>Notes that mass deletions were on purpose, or that they may not have been after all.</summary>
@@ -40,7 +64,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
 
         Decision<bool> Decide(SubscriberState state, DateTimeOffset time)
         {
-            var known = state.Deletions.Marked.Select(window => window.BeforeSequence).Distinct();
+            var known = state.Deletions.Reported.Select(window => window.BeforeSequence).Distinct();
             List<long> meant = [.. known.Where(before => deletions.Contains(before) ? isOnPurpose : state.Stored.DeletionsOnPurpose.Contains(before))];
             if (meant.SequenceEqual(state.Stored.DeletionsOnPurpose))
                 return Decision<bool>.Nothing(false);
@@ -57,9 +81,12 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
     {
         ChangeRules.Check(request.Order, request.By);
         if (request.Spans is not { Count: > 0 and <= UndoRequest.MaximumChoices } || request.Only?.Count > UndoRequest.MaximumChoices
+            || request.Except?.Count > UndoRequest.MaximumChoices || request.Deletions?.Count > UndoRequest.MaximumChoices
             || request.Spans.Any(span => span.First < 1 || span.First > span.Last))
         {
-            throw new InvalidException(InvalidReason.Limit, $"An undo names 1 to {UndoRequest.MaximumChoices} spans of entries, each by its first and its last, and as many single changes at most.");
+            throw new InvalidException(
+                InvalidReason.Argument,
+                $"An undo names 1 to {UndoRequest.MaximumChoices} spans of entries, each by its first and its last, and as many single changes at most.");
         }
     }
 
@@ -68,7 +95,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         var condemnationsSeen = ledger.Head.Condemnations;
         var plan = await PlanAsync(ledger, request, cancellationToken);
-        _newest = (request.Order, plan.Counts, plan.Kept);
+        _newest = (request.Order, plan.ToResult(withContents: false));
         return await restore.BringBackAsync(ledger, plan.Past, plan.Scope, condemnationsSeen, identity, cancellationToken);
     }
 
@@ -76,7 +103,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
     {
         var (now, first, start) = (ledger.Committed, request.Spans.Min(span => span.First), EntryWalk.StartOf(ledger));
         if (now.Stored.Deletion is not null)
-            throw new InvalidException(InvalidReason.Limit, "The account is deleted: it comes back as a whole, or not at all.");
+            throw new InvalidException(InvalidReason.Argument, "The account is deleted: it comes back as a whole, or not at all.");
 
         // An order that was begun before is planned as it was then, so that it has the same effect and the same answer.
         var seen = new RestoreIdentity(request.Order, IsNamed: true).FindEarlier(now, subscriber.Settings.Time.GetUtcNow())?.Restore.SeenSequence;

@@ -14,6 +14,7 @@ internal sealed class DeletionWindows
     public const int Maximum = 64;
 
     private readonly ImmutableList<StoredDeletionWindow> _windows;
+    private IReadOnlyList<StoredDeletionWindow>? _reported;
 
     private DeletionWindows(ImmutableList<StoredDeletionWindow> windows) => _windows = windows;
 
@@ -22,12 +23,16 @@ internal sealed class DeletionWindows
     /// <summary>Oldest first.</summary>
     public IReadOnlyList<StoredDeletionWindow> All => _windows;
 
-    /// <summary>Those that are mass deletions, oldest first.</summary>
+    /// <summary>The mass deletions, whatever their share of the collection, oldest first.</summary>
+    /// <remarks>Derived from the windows and not stored, so replay is the same in every release.</remarks>
+    public IReadOnlyList<StoredDeletionWindow> Reported => _reported ??= FindReported();
+
+    /// <summary>The mass deletions that also took a large share of their collection, oldest first. They send a message and count for alerts.</summary>
     public IEnumerable<StoredDeletionWindow> Marked => _windows.Where(window => window.MarkedSequence > 0);
 
     /// <summary>The mass deletion that began in a collection right after an entry.</summary>
     public StoredDeletionWindow? Find(long before, CollectionId? collection) =>
-        Marked.FirstOrDefault(window => window.BeforeSequence == before && window.Key.ToId() == collection);
+        Reported.FirstOrDefault(window => window.BeforeSequence == before && window.Key.ToId() == collection);
 
     /// <summary>With one from a snapshot.</summary>
     public DeletionWindows Add(StoredDeletionWindow window) => new(_windows.Add(window));
@@ -71,8 +76,24 @@ internal sealed class DeletionWindows
         // A collection that was deleted as a whole has left no tombstones.
         if (collection.Stored.CreatedSequence > window.BeforeSequence)
             return FolderTree.Of(state, collection.Id).Sum(one => one.Items.Items.Count) * 2 > window.Items;
-        return !collection.Items.ChangedSince(window.BeforeSequence).TakeWhile(change => change.Sequence <= window.MarkedSequence)
-            .Where(change => collection.Items.Tombstones.ContainsKey(change.Name)).Skip(MassDeletion.MinimumItems / 2).Any();
+
+        // A window does not record its last entry. The first deletion after its time is an upper bound.
+        var later = state.Deletions.All.FirstOrDefault(other => other.BeforeSequence > window.BeforeSequence && other.FirstUnixMs > window.FirstUnixMs
+            && !Covers(window, other.FirstUnixMs));
+        var last = later?.BeforeSequence ?? long.MaxValue;
+        var tolerated = Math.Min(window.Items, MassDeletion.MinimumItems) / 2;
+        return !collection.Items.Tombstones.Values.Where(sequence => sequence > window.BeforeSequence && sequence <= last).Skip(tolerated).Any();
+    }
+
+    // Small windows count together when one device began them within the same period, as when it empties many small folders.
+    private List<StoredDeletionWindow> FindReported()
+    {
+        var bursts = _windows.Where(window => window.Items <= MassDeletion.MinimumItems).GroupBy(window => window.Device).Where(IsMany)
+            .SelectMany(small => small.Select(first => small.Where(window => Covers(first, window.FirstUnixMs))).Where(IsMany))
+            .SelectMany(burst => burst).ToHashSet<StoredDeletionWindow>(ReferenceEqualityComparer.Instance);
+        return [.. _windows.Where(window => window.Items > MassDeletion.MinimumItems || bursts.Contains(window))];
+
+        static bool IsMany(IEnumerable<StoredDeletionWindow> windows) => windows.Sum(window => window.Items) > MassDeletion.MinimumItems;
     }
 
     private static ImmutableList<StoredDeletionWindow> Trim(ImmutableList<StoredDeletionWindow> windows)

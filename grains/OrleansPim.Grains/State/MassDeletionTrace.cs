@@ -15,6 +15,9 @@ internal sealed class MassDeletionTrace(StoredDeletionWindow window, SubscriberS
     /// <summary>The state before, with what came or changed while the deletion went on and was taken by it.</summary>
     public SubscriberState Past { get; private set; } = past;
 
+    /// <summary>Where the deleted items came from: the device may have replaced the collection between two deletions.</summary>
+    public ItemOrigins Origins { get; } = new();
+
     /// <summary>Goes on to the next entry.</summary>
     /// <param name="before">The state before it.</param>
     /// <param name="entry">The entry.</param>
@@ -44,8 +47,10 @@ internal sealed class MassDeletionTrace(StoredDeletionWindow window, SubscriberS
         }
     }
 
-    private void Take(CollectionState collection, IEnumerable<StoredItem> items)
+    private void Take(CollectionState collection, IReadOnlyCollection<StoredItem> items)
     {
+        foreach (var item in items)
+            Origins.Add(collection.Stored, item);
         var known = Past.FindCollection(collection.Id) ?? new CollectionState(collection.Stored, ItemIndex.Empty);
 
         // Unchanged parts are shared between states: most of what is deleted at once is there already.

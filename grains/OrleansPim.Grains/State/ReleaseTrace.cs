@@ -21,6 +21,9 @@ internal sealed class ReleaseTrace(RevertRequest request)
     /// <summary>The collections that the release deleted, or whose properties it changed.</summary>
     public IReadOnlySet<CollectionId> DamagedCollections => _collections.Where(noted => noted.Value is not null).Select(noted => noted.Key).Union(_deleted.Keys).ToHashSet();
 
+    /// <summary>Where the items came from: the release may have replaced a collection by another one of the same name.</summary>
+    public ItemOrigins Origins { get; } = new();
+
     /// <summary>Whether an entry is one of those that are to be taken back.</summary>
     public bool IsMeant(Entry entry) => entry.WentThrough(request.Release)
         && (request.Since is not { } since || entry.Time >= since) && (request.Until is not { } until || entry.Time < until);
@@ -93,6 +96,9 @@ internal sealed class ReleaseTrace(RevertRequest request)
             : now!.Items.ChangedSince(sequence - 1).Select(change => change.Name);
         foreach (var name in names.ToArray())
         {
+            if (isItsOwn && then?.Items.Find(name) is { } replaced)
+                Origins.Add(then.Stored, replaced);
+
             // Nor may it have brought back all properties of an item that is there again.
             if (!isRestore || noted.GetValueOrDefault(name) is not { } past || now?.Items.Find(name) is not { } back || !ItemReturn.IsUnfinished(back, past))
                 Note(noted, name, then?.Items.Find(name), isItsOwn);

@@ -103,7 +103,7 @@ internal static class StateReads
         Bytes = state.Bytes,
         Segments = segments,
         MassDeletions = state.SummarizedDeletions
-            ?? [.. state.Deletions.Marked.Select(window => window.ToMassDeletion() with { IsSettled = DeletionWindows.IsSettled(state, window) })],
+            ?? [.. state.Deletions.Reported.Select(window => window.ToMassDeletion() with { IsSettled = DeletionWindows.IsSettled(state, window) })],
         DeletedAt = state.Stored.Deletion is { } deletion ? StateViews.ToTime(deletion.AtUnixMs) : null,
     };
 

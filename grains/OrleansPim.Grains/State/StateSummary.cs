@@ -55,7 +55,7 @@ internal static class StateSummary
             summary.Devices.Add(device);
         foreach (var (_, collection) in state.Collections)
             summary.Collections.Add(new SummarizedCollection { Collection = collection.Stored, Items = collection.ItemCount });
-        foreach (var window in state.Deletions.Marked)
+        foreach (var window in state.Deletions.Reported)
             summary.MassDeletions.Add(new SummarizedDeletion { Window = window, IsSettled = DeletionWindows.IsSettled(state, window) });
         return summary;
     }

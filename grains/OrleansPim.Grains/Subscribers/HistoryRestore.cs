@@ -54,21 +54,22 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         if (request.Sequence > newest || (request.Sequence < oldest && !moments.Contains(request.Sequence)))
         {
             throw new InvalidException(
-                InvalidReason.Limit, $"A restore leads to an entry from {oldest} to {newest}{string.Concat(moments.Select(moment => $", or to {moment}"))}.");
+                InvalidReason.NotFound,
+                $"A restore leads to an entry from {oldest} to {newest}{string.Concat(moments.Select(moment => $", or to {moment}"))}.");
         }
 
         var past = await ledger.ReplayAsync(request.Sequence, cancellationToken);
         if (request.Item is { } item)
             return ItemPast.Of(ledger.Committed, past, request.Collection ?? default, item);
+        var scope = RestoreScope.Of(request);
         if (request.OnlyMissing && request.Sequence >= oldest && ledger.Committed.Deletions.Find(request.Sequence, request.Collection) is { } window)
         {
             var trace = new MassDeletionTrace(window, past);
             await ledger.AggregateAsync(request.Sequence, DateTimeOffset.MinValue, past, trace.Follow, cancellationToken);
-            past = trace.Past;
+            (past, scope) = (trace.Past, scope with { Origins = trace.Origins });
         }
 
         // What phones did while the history was read is theirs as well. What they deleted comes back all the same, if only that is asked for.
-        var scope = RestoreScope.Of(request);
         if (request.OnlyEntries is { } runs)
         {
             var entries = EntryRuns.Read(runs, newest);
@@ -117,7 +118,8 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             // Of older days one state each is left.
             var earliest = StateViews.ToTime(ledger.Head.Moments.Append(beginning).First().TimeUnixMs);
             return ledger.Head.Moments.LastOrDefault(moment => StateViews.ToTime(moment.TimeUnixMs) <= time)?.Sequence
-                ?? throw new InvalidException(InvalidReason.Limit, $"The history has become too long, and reaches back to {earliest:u} only: choose a later time.");
+                ?? throw new InvalidException(
+                    InvalidReason.NotFound, $"The history has become too long, and reaches back to {earliest:u} only: choose a later time.");
         }
 
         try

@@ -54,6 +54,7 @@ internal static class ReleaseHistory
         }
     }
 
-    private static RestoreScope ScopeOf(ReleaseTrace trace, long lastSeen) =>
-        new(Collection: null, Overwrites: true, Removes: false) { LastSeen = lastSeen, Repairable = trace.DamagedCollections };
+    /// <summary>What a revert may touch.</summary>
+    public static RestoreScope ScopeOf(ReleaseTrace trace, long lastSeen) =>
+        new(Collection: null, Overwrites: true, Removes: false) { LastSeen = lastSeen, Repairable = trace.DamagedCollections, Origins = trace.Origins };
 }

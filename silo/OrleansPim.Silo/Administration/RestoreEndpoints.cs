@@ -1,8 +1,10 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Replication;
 using OrleansPim.Silo.Trust.Orders;
 
 namespace OrleansPim.Silo.Administration;
@@ -14,7 +16,8 @@ internal static class RestoreEndpoints
         string id, [AsParameters] RestoreQuery query, PimClient client, CancellationToken cancellationToken)
     {
         var subscriber = client.Subscriber(SubscriberId.Parse(id));
-        return await RestoreAsync(subscriber, await query.ReadAsync(subscriber, cancellationToken), cancellationToken);
+        var request = await query.ReadAsync(subscriber, cancellationToken);
+        return TypedResults.Ok(ToReport(subscriber.Id.Value, request.Sequence, await subscriber.RestoreAsync(request, cancellationToken)));
     }
 
     /// <summary>Only tells what a restore would do, to whoever may order it.</summary>
@@ -27,7 +30,7 @@ internal static class RestoreEndpoints
     }
 
     public static async Task<Results<Ok<RestoreReport>, ProblemHttpResult>> UndeleteAsync(
-        string id, string? since, TimeProvider time, PimClient client, CancellationToken cancellationToken)
+        string id, string? since, TimeProvider time, IIdSource ids, PimClient client, CancellationToken cancellationToken)
     {
         var subscriber = client.Subscriber(SubscriberId.Parse(id));
         var earliest = since is null ? (DateTimeOffset?)null : OrderedMoment.ReadTime(since, time);
@@ -35,35 +38,10 @@ internal static class RestoreEndpoints
         var deletions = MassDeletion.ToUndo(info.MassDeletions, earliest);
         if (deletions.Count == 0)
             return TypedResults.Problem($"Subscriber {id} has no mass deletion to undo.", statusCode: StatusCodes.Status404NotFound);
-        RestoreReport? report = null;
-        foreach (var deletion in deletions)
-        {
-            var request = new RestoreRequest { Sequence = deletion.Before, Collection = deletion.Collection, OnlyMissing = true };
-            var one = (await RestoreAsync(subscriber, request, cancellationToken)).Value!;
-
-            // What came back before does not come back twice.
-            if (one.Repeated)
-                one = one with { Restored = 0, Removed = 0 };
-            report = report is null
-                ? one
-                : one with
-                {
-                    To = Math.Min(report.To, one.To),
-                    Before = Math.Min(report.Before, one.Before),
-                    Sequence = Math.Max(report.Sequence, one.Sequence),
-                    Restored = report.Restored + one.Restored,
-                    Removed = report.Removed + one.Removed,
-                    Repeated = report.Repeated && one.Repeated,
-                };
-        }
-
-        return TypedResults.Ok(report);
-    }
-
-    private static async Task<Ok<RestoreReport>> RestoreAsync(SubscriberClient subscriber, RestoreRequest request, CancellationToken cancellationToken)
-    {
-        var result = await subscriber.RestoreAsync(request, cancellationToken);
-        return TypedResults.Ok(ToReport(subscriber.Id.Value, request.Sequence, result));
+        var result = await subscriber.History.UndoMassDeletionAsync(deletions, new RequestId(ids.NextId()), DeviceId.Administration, cancellationToken);
+        var (before, last) = result.Span is { } span ? (span.First - 1, span.Last) : (info.Sequence, info.Sequence);
+        var restored = result.Counts.Where(count => count.Kind != ItemKind.Collection).Sum(count => count.Count);
+        return TypedResults.Ok(new RestoreReport(id, deletions.Min(deletion => deletion.Before), before, last, restored, Removed: 0));
     }
 
     /// <summary>What a restore to an entry did.</summary>

@@ -55,6 +55,22 @@ public sealed class UndeleteTests(RunningNode node)
         }
     }
 
+    [Fact]
+    public async Task What_another_device_deleted_on_purpose_stays_deleted()
+    {
+        using var phone = await NewPhoneAsync("cli-undelete-only");
+        const string Book = "dav/addressbooks/cli-undelete-only/contacts/";
+        using var other = PhoneOf("cli-undelete-only", (await CommandLine.RunAsync(node, "device", "add", "cli-undelete-only", "other", "--json")).Output);
+        for (var number = 0; number <= Items; number++)
+            Assert.True((await SendAsync(phone, "PUT", $"{Book}{number}.vcf", Card(number))).IsSuccessStatusCode);
+        for (var number = 0; number <= Items; number++)
+            Assert.True((await SendAsync(number < Items ? phone : other, "DELETE", $"{Book}{number}.vcf", null)).IsSuccessStatusCode);
+
+        var undone = await CommandLine.RunAsync(node, "subscriber", "undelete", "cli-undelete-only", "--json");
+
+        Assert.Equal((Items, 404), (RestoredBy(undone.Output), (int)(await SendAsync(phone, "GET", $"{Book}{Items}.vcf", null)).StatusCode));
+    }
+
     private static int RestoredBy(string json)
     {
         using var report = JsonDocument.Parse(json);
@@ -72,10 +88,11 @@ public sealed class UndeleteTests(RunningNode node)
         return await phone.SendAsync(request, TestContext.Current.CancellationToken);
     }
 
-    private async Task<HttpClient> NewPhoneAsync(string id)
+    private async Task<HttpClient> NewPhoneAsync(string id) => PhoneOf(id, (await CommandLine.RunAsync(node, "subscriber", "add", id, "--json")).Output);
+
+    private HttpClient PhoneOf(string id, string json)
     {
-        var added = await CommandLine.RunAsync(node, "subscriber", "add", id, "--json");
-        using var answer = JsonDocument.Parse(added.Output);
+        using var answer = JsonDocument.Parse(json);
         var pair = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{answer.RootElement.GetProperty("password").GetString()}"));
         return new HttpClient { BaseAddress = node.Gateway, DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Basic", pair) } };
     }

@@ -21,8 +21,19 @@ internal sealed class Authors(Visit visit, AccessInfo access)
     public static string NameOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) => author == DeviceId.Administration ? visit.Words["history.by.staff"]
         : author == DeletionMessenger.Author ? "OrleansPim"
         : author == visit.Author ? visit.Words["history.by.you"]
-        : author.SignedInWith() is { } device ? visit.Words["history.by.browser", NameOf(visit, devices, device)]
+        : author.SignedInWith() is { } device ? BrowserOf(visit, devices, device)
         : devices.FirstOrDefault(one => one.Id == author)?.NameIn(visit.Words) ?? PersonOf(visit, author) ?? author.Value;
+
+    /// <summary>Selects the text for an author, where a sentence cannot simply quote the name.</summary>
+    public static string KindOf(Visit visit, DeviceId author) => author == visit.Author ? "you"
+        : author == DeviceId.Administration ? "staff"
+        : author.SignedInWith() is not null ? "browser"
+        : "named";
+
+    private static string BrowserOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId device) =>
+        devices.Any(one => one.Id == device && one.Kind == DeviceKind.Account)
+            ? visit.Words["history.by.browser.account"]
+            : visit.Words["history.by.browser", NameOf(visit, devices, device)];
 
     // Everybody chooses their own name, so the user name stands beside it.
     private static string? PersonOf(Visit visit, DeviceId author) =>

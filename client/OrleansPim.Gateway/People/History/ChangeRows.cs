@@ -88,7 +88,7 @@ internal static class ChangeRows
     }
 
     /// <returns><see langword="null"/> for a photo, and for what is damaged everywhere: the other changes are told all the same.</returns>
-    private static async Task<byte[]?> ReadBodyAsync(Visit visit, ChangeDetail change, Item? item) => item is null || change.What.Kind == ItemKind.Photo
+    public static async Task<byte[]?> ReadBodyAsync(Visit visit, ChangeDetail change, Item? item) => item is null || change.What.Kind == ItemKind.Photo
         ? null
         : item.Body ?? (await ItemBody.TryReadAsync(visit.Subscriber, item, visit.Cancellation).ConfigureAwait(false))?.ToArray();
 }

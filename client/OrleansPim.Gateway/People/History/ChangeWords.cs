@@ -40,6 +40,10 @@ internal static class ChangeWords
     public static string Place(Visit visit, CollectionId collection, string? displayName) =>
         visit.NameOf(collection, displayName is null ? null : new Dictionary<string, string> { [Visit.DisplayName] = displayName });
 
+    /// <summary>The sentence that names the collections whose sharing an undo pauses; <see langword="null"/> if there are none.</summary>
+    public static string? Paused(Visit visit, string key, UndoResult result) =>
+        result.Paused is { Count: > 0 } paused ? visit.Words[key, visit.Words.List([.. paused.Select(id => visit.NameOf(id))])] : null;
+
     public static string Key(ItemKind kind) => kind.ToString().ToLowerInvariant();
 
     public static string Key(ChangeKind change) => change.ToString().ToLowerInvariant();

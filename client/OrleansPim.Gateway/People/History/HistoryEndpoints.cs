@@ -37,18 +37,21 @@ internal sealed class HistoryEndpoints(PimClient client) : IPeopleArea
         if (SpanText.ReadEntry(visit.Route("entry")) is not { } entry || entry > visit.Info.Sequence)
             return visit.NotFound();
         var whole = new ChangeSpan(entry, visit.Info.Sequence, AuthorOf(visit));
-        var request = new HistoryRequest { After = entry - 1, Before = whole.Last + 1, Author = whole.Author, Limit = GoingBack.MaximumRows, WithContents = true };
-        var page = await visit.Subscriber.History.ReadAsync(request, visit.Cancellation).ConfigureAwait(false);
-        var authors = await Authors.ReadAsync(visit).ConfigureAwait(false);
-        var by = whole.Author is { } author ? authors.NameOf(author) : null;
-        if (page.Earlier is null)
-        {
-            var events = page.Events.Select(one => one with { Span = one.Span with { First = Math.Max(entry, one.Span.First) } }).ToList();
-            return events.Count == 0 ? visit.NotFound() : visit.Show<GoBackPage>(new GoingBack(whole, by, await ChangeRows.ReadAsync(visit, authors, events).ConfigureAwait(false), Sum: null));
-        }
+        var undo = new UndoRequest { Order = new RequestIdSource().Next(), Spans = [whole], WithContents = true };
+        var result = await visit.Subscriber.History.PreviewUndoAsync(undo, visit.Cancellation).ConfigureAwait(false);
+        var rows = await UndoPreview.ListAsync(visit, result).ConfigureAwait(false);
+        var title = await TitleAsync(visit, whole).ConfigureAwait(false);
+        return visit.Show<UndoPreviewPage>(new UndoPreview(title, [("changes", SpanText.Of(whole))], result, rows) { IsGoingBack = true });
+    }
 
-        var undo = new UndoRequest { Order = new RequestIdSource().Next(), Spans = [whole] };
-        return visit.Show<GoBackPage>(new GoingBack(whole, by, [], await visit.Subscriber.History.PreviewUndoAsync(undo, visit.Cancellation).ConfigureAwait(false)));
+    private static async Task<string> TitleAsync(Visit visit, ChangeSpan span)
+    {
+        if (span.Author is { } author)
+            return visit.Words[$"history.go-back.by.{Authors.KindOf(visit, author)}", (await Authors.ReadAsync(visit).ConfigureAwait(false)).NameOf(author)];
+        var first = new HistoryRequest { After = span.First - 1, Before = span.First + 1, Limit = 1 };
+        return (await visit.Subscriber.History.ReadAsync(first, visit.Cancellation).ConfigureAwait(false)).Events is [var one, ..]
+            ? visit.Words["history.go-back.title", visit.Words.Moment(one.At)]
+            : visit.Words["history.go-back"];
     }
 
     private async Task<HistoryList> ReadAsync(Visit visit, bool onlyRemovals)
@@ -97,13 +100,3 @@ internal sealed record HistoryList(HistoryRequest Request, Authors Authors, IRea
 
 /// <summary>Single changes to choose from.</summary>
 internal sealed record Choice(DetailsRequest Request, string By, IReadOnlyList<NamedChange> Changes, ChangeId? Next);
-
-/// <summary>What going back would undo.</summary>
-/// <param name="Whole">All of it.</param>
-/// <param name="By">Whose changes alone; <see langword="null"/> for anybody's.</param>
-/// <param name="Rows">Each event, newest first; none if there are too many.</param>
-/// <param name="Sum">What it would do, where there are too many to choose from.</param>
-internal sealed record GoingBack(ChangeSpan Whole, string? By, IReadOnlyList<ChangeRow> Rows, UndoResult? Sum)
-{
-    public const int MaximumRows = 100;
-}

@@ -10,6 +10,16 @@ internal static class SpanText
 
     public static string Of(ChangeId change) => string.Create(CultureInfo.InvariantCulture, $"{change.Sequence}-{change.Index}");
 
+    // The collection comes last, because the name of a folder may contain slashes.
+    public static string Of(UndoPart part) => $"{part.Change}/{part.Kind}/{part.Item?.Value}/{part.Collection.Kind}/{part.Collection.Name}";
+
+    /// <exception cref="BadHttpRequestException">It is none.</exception>
+    public static UndoPart ReadPart(string? text) => text?.Split('/', 5) is [var change, var kind, var item, var collectionKind, var collection]
+        && Enum.TryParse<ChangeKind>(change, out var what) && Enum.TryParse<ItemKind>(kind, out var of)
+        && Enum.TryParse<CollectionKind>(collectionKind, out var home)
+            ? new UndoPart(new CollectionId(home, collection), of, what, item.Length == 0 ? null : new ItemName(item))
+            : throw new BadHttpRequestException("This names no row of a preview.");
+
     /// <exception cref="BadHttpRequestException">It is none.</exception>
     public static ChangeSpan ReadSpan(string? text) =>
         text?.Split('-', 3) is [var first, var last, var author] && ReadEntry(first) is { } from && ReadEntry(last) is { } to && from <= to

@@ -6,9 +6,12 @@ using OrleansPim.Pages;
 namespace OrleansPim.Gateway.People.History;
 
 /// <summary>Takes changes back, and says what came of it.</summary>
-internal sealed class UndoEndpoints(LockGuard locks) : IPeopleArea
+internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPeopleArea
 {
     public const string BringBack = "/history/bring-back", OnPurpose = "/history/on-purpose";
+
+    // The fields that name an undo; a preview repeats them.
+    private static readonly string[] UndoFields = ["changes", Undo.RunsField, "choice", "change", "only", "anyway"];
 
     public void Map(PeopleRoutes routes)
     {
@@ -44,54 +47,80 @@ internal sealed class UndoEndpoints(LockGuard locks) : IPeopleArea
         return isOnPurpose ? visit.Done(BackOf(visit), visit.Words["history.wipe.noted"], undo, visit.Words["history.wipe.noted.text"]) : new SeeOther(BackOf(visit));
     }
 
-    private Task<IResult> UndoAsync(Visit visit)
+    private async Task<IResult> UndoAsync(Visit visit)
     {
         var isChoice = visit.Field("choice").Length > 0;
-        if (visit.Form["changes"].Count == 0 || (isChoice && visit.Form["change"].Count == 0))
-            return Task.FromResult(visit.Tell(BackOf(visit), new Notice(visit.Words["history.none-ticked"], null, null) { Kind = "wrong" }));
-        return RunAsync(visit, new UndoRequest
+        if (visit.Form["changes"].Count == 0 || (isChoice && visit.Form["change"].Count == 0)
+            || (visit.Form[UndoPreview.ListedField].Count > 0 && visit.Form[UndoPreview.TickedField].Count == 0))
         {
-            Order = visit.Request,
-            Spans = SpansOf(visit),
-            Only = isChoice ? [.. visit.Form["change"].Select(SpanText.ReadChange)] : null,
-            OnlyRemovals = visit.Field("only") == "deleted",
-            Overwrites = visit.Field("anyway").Length > 0,
-        });
-    }
-
-    private Task<IResult> BringBackAsync(Visit visit) => DeletionsOf(visit) is not [var first, ..] deletions
-        ? Task.FromResult(visit.NotFound())
-        : RunAsync(visit, new UndoRequest
-        {
-            Order = visit.Request,
-            Spans = [new ChangeSpan(deletions.Min(deletion => deletion.Before) + 1, visit.Info.Sequence, first.Device)],
-            OnlyRemovals = true,
-            Until = deletions.Max(deletion => deletion.At) + MassDeletion.Window,
-        });
-
-    private async Task<IResult> RunAsync(Visit visit, UndoRequest request)
-    {
-        locks.CheckTree(visit.Subscriber.Id, collection: null);
-        var result = await visit.Subscriber.History.UndoAsync(request with { By = visit.Author }, visit.Cancellation).ConfigureAwait(false);
-        var words = visit.Words;
-        var kept = result.Kept > 0 ? words.Count("history.kept", result.Kept) : null;
-
-        // What was added and is gone again has no page any more.
-        var back = result.Counts.Any(count => count.Change == ChangeKind.Removed) && !BackOf(visit).StartsWith("/history", StringComparison.Ordinal) ? AreaOf(BackOf(visit)) : BackOf(visit);
-        if (result.Span is { } span)
-        {
-            var sentences = ChangeWords.Sentences(words, "undid", result.Counts);
-            return visit.Done(back, sentences[0], Undo.Of(visit.Author, span.First, span.Last), string.Join(' ', sentences.Skip(1).Select(sentence => $"{sentence}.").Append(kept).Append(words["history.phones-follow"]).OfType<string>()));
+            return visit.Tell(BackOf(visit), new Notice(visit.Words["history.none-ticked"], null, null) { Kind = "wrong" });
         }
 
-        if (kept is null)
-            return visit.Done(back, words["history.nothing-to-do"], undo: null);
+        var request = new UndoRequest
+        {
+            Order = visit.Request,
+            By = visit.Author,
+            Spans = SpansOf(visit),
+            Only = isChoice ? [.. visit.Form["change"].Select(SpanText.ReadChange)] : null,
+            Except = UndoPreview.ReadUnticked(visit),
+            OnlyRemovals = visit.Field("only") == "deleted",
+            Overwrites = visit.Field("anyway").Length > 0,
+        };
+        locks.CheckTree(visit.Subscriber.Id, collection: null);
+        if (await AskFirstAsync(visit, request).ConfigureAwait(false) is { } preview)
+            return preview;
+        var result = await visit.Subscriber.History.UndoAsync(request, visit.Cancellation).ConfigureAwait(false);
 
         // One change is what the person has looked at; for more, going back shows first what it would do.
-        var anyway = request is { Overwrites: false, Until: null, Only: null or [_], Spans: [var only] } && result.Kept == 1
-            ? new Undo(Undo.OfHistory, AnywayFields(visit, only)) { Label = words["history.anyway"] }
-            : null;
-        return visit.Tell(back, new Notice(words["history.not-undone"], kept, anyway) { Kind = "wrong" });
+        if (result is not { Span: null, Kept: 1 } || request is not { Overwrites: false, Except: [], Only: null or [_], Spans: [var only] })
+            return Answer(visit, result, anyway: null);
+        return (request.OnlyRemovals ? null : await fields.TryAsync(visit, request, BackOf(visit)).ConfigureAwait(false))
+            ?? Answer(visit, result, new Undo(Undo.OfHistory, AnywayFields(visit, only)) { Label = visit.Words["history.anyway"] });
+    }
+
+    /// <returns>The preview, if the undo removes more than a few items and the user has not seen it; otherwise <see langword="null"/>.</returns>
+    private static async Task<IResult?> AskFirstAsync(Visit visit, UndoRequest request)
+    {
+        var isSeen = visit.Field(UndoPreview.SeenField).Length > 0;
+        if (request is { Except: [] } && (isSeen || request.OnlyRemovals))
+            return null;
+        var result = await visit.Subscriber.History.PreviewUndoAsync(request with { WithContents = true }, visit.Cancellation).ConfigureAwait(false);
+        if (request is not { Except: [] } && result.Samples is null)
+            throw new UnavailableException("The subscriber's silo runs an older release, which would also undo what was unticked.");
+        if (isSeen || UndoPreview.RemovalsOf(result) <= UndoPreview.FewRemovals)
+            return null;
+        List<(string, string)> named = [.. UndoFields.SelectMany(name => visit.Form[name].Select(value => (name, value ?? string.Empty)))];
+        var rows = await UndoPreview.ListAsync(visit, result).ConfigureAwait(false);
+        return visit.Show<UndoPreviewPage>(new UndoPreview(visit.Words["history.remove.title"], named, result, rows) { Back = BackOf(visit) });
+    }
+
+    private async Task<IResult> BringBackAsync(Visit visit)
+    {
+        if (DeletionsOf(visit) is not [_, ..] deletions)
+            return visit.NotFound();
+        locks.CheckTree(visit.Subscriber.Id, collection: null);
+        var result = await visit.Subscriber.History.UndoMassDeletionAsync(deletions, visit.Request, visit.Author, visit.Cancellation).ConfigureAwait(false);
+        return Answer(visit, result, anyway: null);
+    }
+
+    private static IResult Answer(Visit visit, UndoResult result, Undo? anyway)
+    {
+        var (words, back) = (visit.Words, BackOf(visit));
+        var kept = result.Kept > 0 ? words.Count("history.kept", result.Kept) : null;
+        if (result.Span is not { } span)
+        {
+            return kept is null
+                ? visit.Done(back, words["history.nothing-to-do"], undo: null)
+                : visit.Tell(back, new Notice(words["history.not-undone"], kept, anyway) { Kind = "wrong" });
+        }
+
+        // An item that was removed or moved has no page at its address any more.
+        if (result.Counts.Any(count => count.Change is ChangeKind.Removed or ChangeKind.Moved) && !back.StartsWith("/history", StringComparison.Ordinal))
+            back = AreaOf(back);
+        var sentences = ChangeWords.Sentences(words, "undid", result.Counts);
+        string?[] more =
+            [ChangeWords.Paused(visit, "history.paused", result), .. sentences.Skip(1).Select(one => $"{one}."), kept, words["history.phones-follow"]];
+        return visit.Done(back, sentences[0], Undo.Of(visit.Author, span.First, span.Last), string.Join(' ', more.OfType<string>()));
     }
 
     private static Dictionary<string, string> AnywayFields(Visit visit, ChangeSpan span) =>

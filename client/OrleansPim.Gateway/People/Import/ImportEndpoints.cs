@@ -47,7 +47,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
                 return Refuse(visit, "import.not-understood");
             var name = ItemTitle.Shorten(sent.Name);
             if (form.Field("do") == "import")
-                return Tell(visit, await ImportAsync(visit, file, ChoicesOf(visit, form.Field), visit.Cancellation).ConfigureAwait(false));
+                return Tell(visit, await ImportAsync(visit, name, file, ChoicesOf(visit, form.Field), visit.Cancellation).ConfigureAwait(false));
             if (file.Length > KeptFile.MaximumLength || visit.Info.Bytes + file.Length > options.Value.SubscriberQuota)
                 return await ShowAsync(visit, name, null, file, form.Field).ConfigureAwait(false);
             var kept = new KeptFile(name, await visit.Subscriber.WriteContentAsync(file, visit.Cancellation).ConfigureAwait(false));
@@ -74,7 +74,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
             if (await kept.ReadAsync(visit.Subscriber, cancellationToken).ConfigureAwait(false) is not { } file)
                 return Refusal(visit, "import.file-gone");
             await using (file.ConfigureAwait(false))
-                return await ImportAsync(visit, file, ChoicesOf(visit, visit.Field), cancellationToken).ConfigureAwait(false);
+                return await ImportAsync(visit, kept.Name, file, ChoicesOf(visit, visit.Field), cancellationToken).ConfigureAwait(false);
         }).ConfigureAwait(false));
     }
 
@@ -86,9 +86,9 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         return visit.Show<PreviewPage>(new PreviewView(name, kept, choices, report, result.Skipped));
     }
 
-    private async Task<Notice> ImportAsync(Visit visit, FileStream file, ImportChoices choices, CancellationToken cancellationToken)
+    private async Task<Notice> ImportAsync(Visit visit, string name, FileStream file, ImportChoices choices, CancellationToken cancellationToken)
     {
-        var call = new JsonCall(visit.Http, visit.Subscriber, visit.Author) { Cancellation = cancellationToken };
+        var call = new JsonCall(visit.Http, visit.Subscriber.InBatch(name), visit.Author) { Cancellation = cancellationToken };
         var (words, report) = (visit.Words, new ImportReport(call));
         var result = await import.ImportAsync(call, file, choices, report).ConfigureAwait(false);
         var named = report.Refused.Named.Take(MaximumNamed).Select(refusal => ItemTitle.Shorten(visit.TitleOf(refusal.Title), ItemTitle.MaximumLength / 2)).ToList();

@@ -66,13 +66,16 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <summary>Commits changes together, or none of them.</summary>
     /// <returns>Committed, or refused because something is not as it was expected.</returns>
     /// <exception cref="DavException">It is locked, not allowed, or there is no room.</exception>
-    public async Task<ChangeResult> CommitAsync(Visit visit, RequestId request, IReadOnlyList<Change> changes)
+    public async Task<ChangeResult> CommitAsync(Visit visit, RequestId request, IReadOnlyList<Change> changes, RequestId? form = null)
     {
         locks.Check(visit.Subscriber.Id, changes);
         var subscriber = visit.SubscriberOf(changes[0].Collection);
         visit.ChangedElsewhere = subscriber.Source is null ? visit.ChangedElsewhere : changes[0].Collection;
-        var result = await subscriber.ChangeAsync(
-            new ChangeRequest { RequestId = request, Device = visit.Author, Changes = changes, Quota = options.Value.SubscriberQuota }, visit.Cancellation).ConfigureAwait(false);
+
+        // All commits of one form are one row of the history.
+        var batch = new ChangeBatch(form ?? IntentionOf(visit), FileName: null);
+        var change = new ChangeRequest { RequestId = request, Device = visit.Author, Changes = changes, Quota = options.Value.SubscriberQuota, Batch = batch };
+        var result = await subscriber.ChangeAsync(change, visit.Cancellation).ConfigureAwait(false);
         return result.Refusal is { Reason: RefusalReason.LimitReached or RefusalReason.QuotaExceeded or RefusalReason.NotAllowed or RefusalReason.ComponentNotAccepted } refusal
             ? throw Refusals.Translate(refusal, visit.Subscriber.Id, changes[refusal.Index].Collection)
             : result;

@@ -63,7 +63,7 @@ internal sealed partial class DeletionMessenger(
             return;
         var profile = info.Profile ?? throw new UnavailableException("The subscriber's silo is of a release that cannot note down who tells of a mass deletion.");
         var claimed = await subscriber.Access.ClaimDeletionsAsync(errand.Claim, [.. deletions.Select(deletion => deletion.Before)], cancellationToken).ConfigureAwait(false);
-        deletions.RemoveAll(deletion => !claimed.Contains(deletion.Before));
+        deletions = await FindMissingAsync(subscriber, deletions.Where(deletion => claimed.Contains(deletion.Before)), cancellationToken).ConfigureAwait(false);
         if (deletions.Count == 0)
             return;
         var zone = await ReaderZone.FindAsync(subscriber, info, cancellationToken).ConfigureAwait(false) ?? DateTimeZone.Utc;
@@ -75,6 +75,20 @@ internal sealed partial class DeletionMessenger(
             LogGivenUp("There is no mail, and calendar and tasks were both wiped.");
         else if ((await subscriber.ChangeAsync(Author, [entry], cancellationToken).ConfigureAwait(false)).Refusal is { Reason: not RefusalReason.PreconditionFailed } refusal)
             LogGivenUp($"The calendar refused the entry: {refusal.Reason}.");
+    }
+
+    /// <summary>The deletions with the count and time of what is missing now, as the portal shows them.</summary>
+    private static async Task<List<MassDeletion>> FindMissingAsync(
+        SubscriberClient subscriber, IEnumerable<MassDeletion> deletions, CancellationToken cancellationToken)
+    {
+        var missing = new List<MassDeletion>();
+        foreach (var deletion in deletions)
+        {
+            if (await subscriber.History.PreviewMassDeletionAsync([deletion], cancellationToken).ConfigureAwait(false) is { Items: > 0 } offer)
+                missing.Add(deletion with { Items = offer.Items, At = offer.At });
+        }
+
+        return missing;
     }
 
     // Once only: a server that did not answer may have taken it.

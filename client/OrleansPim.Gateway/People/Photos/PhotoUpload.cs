@@ -77,7 +77,7 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
         var tag = ItemImport.TagOf(put);
         for (var number = 2; number < MaximumNames && ItemName.IsValid(put.Name.Value); number++)
         {
-            var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(form, $"{put.Name}/{tag}"), [put]).ConfigureAwait(false);
+            var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(form, $"{put.Name}/{tag}"), [put], form).ConfigureAwait(false);
             if (result.Refusal is not { } refusal)
                 return result.Sequence;
             if (refusal.Reason == RefusalReason.CollectionMissing)

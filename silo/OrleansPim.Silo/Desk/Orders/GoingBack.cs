@@ -1,5 +1,7 @@
+using System.Globalization;
 using NodaTime;
 using NodaTime.Text;
+using OrleansPim.Client;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
@@ -20,12 +22,20 @@ internal static class GoingBack
         desk.MapGet("/{id}/before/{entry}", ShowChangeAsync);
         Map("/{id}/bring-back", AccountOrderKinds.Restore, onlyRemovals: true);
         Map("/{id}/undo", AccountOrderKinds.Undo, onlyRemovals: false);
+        desk.MapOrder(
+            "/{id}/undelete",
+            AccountOrders.Restore with { Words = request => $"bring back what the mass deletions after {string.Join(", ", ReadDeletions(request))} took" },
+            PrepareUndeleteAsync);
 
         void Map(string pattern, string kind, bool onlyRemovals) => desk.MapOrder(
             pattern,
             AccountOrders.Restore with { Kind = kind, Words = request => Reversal.Read(request, onlyRemovals).Describe() },
             press => PrepareAsync(press, Reversal.Read(press.Visit.Http.Request, onlyRemovals)));
     }
+
+    /// <summary>The address of the order that undoes a mass deletion.</summary>
+    public static string OrderOf(string customer, MassDeletionOffer offer) =>
+        $"{customer}/undelete?deletions={string.Join(',', offer.Deletions.Select(deletion => deletion.Before).Distinct())}";
 
     /// <summary>Tells what would be done, and does nothing.</summary>
     public static Task<UndoResult> PreviewAsync(this DeskVisit visit, Reversal reversal) =>
@@ -57,7 +67,7 @@ internal static class GoingBack
         var (customer, span) = (await visit.ReadCustomerAsync(), Reversal.ReadSpan(entry, visit.Http.Request));
         var page = await visit.Subscriber.History.ReadAsync(new HistoryRequest { Before = span.Last + 1, Author = span.Author, Limit = 1, WithContents = false }, visit.Stop);
         if (page.Events is not [var change] || span.Last > customer.Info.Sequence)
-            throw new InvalidException(InvalidReason.Limit, "There is no such change.");
+            throw new InvalidException(InvalidReason.NotFound, "There is no such change.");
         var isSince = visit.Query("reach") == "since";
         return await ShowAsync(visit, customer, new Preview(isSince) { Change = change }, isSince ? new ChangeSpan(span.First, customer.Info.Sequence, null) : span);
     }
@@ -66,27 +76,50 @@ internal static class GoingBack
     {
         var reversal = new Reversal(span, Reversal.ReadCollection(visit.Http.Request), visit.Query("what") != "all");
         var result = span.First <= span.Last && customer.Info.DeletedAt is null ? await visit.PreviewAsync(reversal) : null;
-        return Show(visit, customer, preview with { Reversal = reversal, Counts = result?.Counts ?? [], Kept = result?.Kept ?? 0 });
+        preview = preview with { Reversal = reversal, Counts = result?.Counts ?? [], Kept = result?.Kept ?? 0, Paused = result?.Paused ?? [] };
+        return Show(visit, customer, preview);
     }
 
     private static PageResult Show(DeskVisit visit, Customer customer, Preview preview) =>
         visit.Show<PreviewPage>(customer, preview, preview.Error is null ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest);
 
-    private static async Task<Plan> PrepareAsync(Press press, Reversal reversal)
+    private static async Task<Plan> PrepareAsync(Press press, Reversal reversal) => (await press.Visit.PreviewAsync(reversal)).Counts.Count == 0
+        ? press.Refuse(Trouble.Conflict("nothing"))
+        : new Plan(async () => Tell(press, await press.Visit.Subscriber.History.UndoAsync(reversal.ToRequest(press.Id), press.Visit.Stop)));
+
+    private static async Task<Plan> PrepareUndeleteAsync(Press press)
     {
-        if ((await press.Visit.PreviewAsync(reversal)).Counts.Count == 0)
-            return press.Refuse(Trouble.Conflict("nothing"));
-        return new Plan(async () =>
-        {
-            var (words, result) = (press.Words, await press.Visit.Subscriber.History.UndoAsync(reversal.ToRequest(press.Id), press.Visit.Stop));
-            if (result.Span is not { } span)
-                return press.Visit.Show(Trouble.Conflict("nothing"));
-            var title = result.Counts.All(count => count.Change == ChangeKind.Added)
-                ? words.Count("desk.back.done", result.Counts.Items().Total(), words.Things(result.Counts))
-                : words["desk.back.undone", words.Changes(result.Counts)];
-            var text = result.Kept > 0 ? $"{words.Count("desk.back.kept", result.Kept)} {words["desk.back.follows"]}" : words["desk.back.follows"];
-            return press.Tell(new Done(title, text) { Undo = new Reversal(span, null, OnlyRemovals: false).OrderOf(press.Customer.Path) });
-        });
+        var (history, named) = (press.Visit.Subscriber.History, ReadDeletions(press.Visit.Http.Request));
+        List<MassDeletion> deletions = [.. press.Customer.Info.MassDeletions.Where(deletion => named.Contains(deletion.Before))];
+        return deletions.Count == 0 || (await history.PreviewMassDeletionAsync(deletions, press.Visit.Stop)).Items == 0
+            ? press.Refuse(Trouble.Conflict("nothing"))
+            : new Plan(async () => Tell(press, await history.UndoMassDeletionAsync(deletions, press.Id, DeviceId.Administration, press.Visit.Stop)));
+    }
+
+    /// <exception cref="InvalidException">The query names no mass deletions.</exception>
+    private static List<long> ReadDeletions(HttpRequest request) =>
+    [
+        .. request.Query["deletions"].ToString().Split(',').Select(text => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var before)
+            ? before
+            : throw new InvalidException(InvalidReason.Argument, "Each mass deletion is named by the number of the entry before it.")),
+    ];
+
+    private static IResult Tell(Press press, UndoResult result)
+    {
+        if (result.Span is not { } span)
+            return press.Visit.Show(Trouble.Conflict("nothing"));
+        var words = press.Words;
+        var title = result.Counts.All(count => count.Change == ChangeKind.Added)
+            ? words.Count("desk.back.done", result.Counts.Items().Total(), words.Things(result.Counts))
+            : words["desk.back.undone", words.Changes(result.Counts)];
+        string?[] sentences =
+        [
+            result.Kept > 0 ? words.Count("desk.back.kept", result.Kept) : null,
+            result.Paused is { Count: > 0 } paused ? words["desk.back.paused", words.List([.. paused.Select(Reversal.NameOf)])] : null,
+            words["desk.back.follows"],
+        ];
+        var undo = new Reversal(span, null, OnlyRemovals: false).OrderOf(press.Customer.Path);
+        return press.Tell(new Done(title, string.Join(' ', sentences.OfType<string>())) { Undo = undo });
     }
 }
 
@@ -109,4 +142,7 @@ internal sealed record Preview(bool IsSince)
 
     /// <summary>How many items were changed again later, and stay.</summary>
     public int Kept { get; init; }
+
+    /// <summary>Collections whose shares would be paused.</summary>
+    public IReadOnlyList<CollectionId> Paused { get; init; } = [];
 }

@@ -50,7 +50,7 @@ public sealed class RestoreTests(GatewayHost host)
 
     [Theory]
     [InlineData(30, 20)]
-    [InlineData(100, 25)]
+    [InlineData(20, 20)]
     public async Task Fewer_deletions_are_nobodys_concern(int items, int deletions)
     {
         var phone = await host.NewPhoneAsync();

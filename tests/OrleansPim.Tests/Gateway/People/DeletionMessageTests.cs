@@ -43,6 +43,21 @@ public sealed class DeletionMessageTests(AccountHost host)
     }
 
     [Fact]
+    public async Task Mail_counts_only_what_is_missing_now()
+    {
+        var phone = await NewPhoneAsync(new SubscriberProfile { Email = "again@example.org" }, CollectionId.Contacts, Many);
+        var subscriber = host.Of(phone);
+        Change[] all = [.. Enumerable.Range(0, Many).Select(number => new DeleteItem { Collection = CollectionId.Contacts, Name = new ItemName($"{number}") })];
+        await subscriber.ChangeAsync(new DeviceId("phone"), all, Stop);
+        var deletions = (await subscriber.GetInfoAsync(ReadConsistency.Bounded, Stop)).MassDeletions;
+        await subscriber.History.UndoMassDeletionAsync(deletions, new RequestIdSource().Next(), DeviceId.Administration, Stop);
+
+        await WipeAsync(phone, CollectionId.Contacts);
+
+        Assert.Equal("“phone” deleted 25 contacts", (await host.Mail.ReadAsync()).Subject);
+    }
+
+    [Fact]
     public async Task Owner_hears_by_name_of_somebody_who_wipes_what_is_shared()
     {
         var owner = await NewPhoneAsync(new SubscriberProfile { Email = "owner@example.org" }, CollectionId.Contacts, Many);

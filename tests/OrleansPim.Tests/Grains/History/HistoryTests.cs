@@ -3,9 +3,11 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.History;
+using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
@@ -83,6 +85,77 @@ public sealed class HistoryTests
             Assert.Equal([.. Enumerable.Repeat("phone Changed 1", Edits), "laptop Added 600"], events.Select(Tell));
             Assert.Distinct(events.Select(one => one.Span));
         }
+    });
+
+    [Fact]
+    public Task Event_that_continues_beyond_the_page_is_cut_whether_or_not_it_is_cached() => RunAsync(async () =>
+    {
+        await ChangeAsync(Phone, Card("a"));
+        var second = await ChangeAsync(Phone, Card("b"));
+        await ChangeAsync(Phone, Card("c"));
+        var request = new HistoryRequest { Before = second.Last + 1, Limit = 1 };
+
+        Assert.Equal(["phone Added 2"], (await ReadAsync(request)).Events.Select(Tell));
+        Assert.Equal(["phone Added 3"], (await ReadAsync(new HistoryRequest())).Events.Select(Tell));
+        Assert.Equal(["phone Added 2"], (await ReadAsync(request)).Events.Select(Tell));
+    });
+
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Move_that_also_edits_is_one_change_and_its_undo_leaves_the_item_once(bool isEditedSince) => RunAsync(async () =>
+    {
+        await ChangeAsync(Laptop, new CreateCollection { Collection = Work }, Card("a"));
+        var move = await ChangeAsync(Phone, Card("a", "Ann"), MoveToWork("a"));
+        Assert.Equal("phone Moved 1", Tell((await ReadAsync(new HistoryRequest())).Events[0]));
+        Assert.Empty((await ReadAsync(new HistoryRequest { OnlyRemovals = true })).Events);
+        if (isEditedSince)
+            await ChangeAsync(Laptop, Card("a", "Anna") with { Collection = Work });
+
+        var result = await _undoing.RunAsync(Undo(move), CancellationToken.None);
+
+        Assert.Equal(isEditedSince ? [] : [ChangeKind.Moved], result.Counts.Select(count => count.Change));
+        Assert.Equal(isEditedSince ? [] : ["a FN:a"], await ListAsync());
+        Assert.Equal(isEditedSince ? ["a FN:Anna"] : [], await ListAsync(Work));
+    });
+
+    [Theory, InlineData("undo"), InlineData("undo of both"), InlineData("restore")]
+    public Task Items_of_a_former_collection_pause_the_share_of_its_successor(string way) => RunAsync(async () =>
+    {
+        var cards = Enumerable.Range(0, 25).Select(number => Card($"{number}") with { Collection = Work }).ToList();
+        await ChangeAsync(Phone, [new CreateCollection { Collection = Work }, .. cards]);
+        var first = await ChangeAsync(Phone, new DeleteCollection { Collection = Work });
+        await ChangeAsync(Phone, new CreateCollection { Collection = Work }, Card("shared") with { Collection = Work });
+        var (request, give) = (new RequestId(_cluster.Ids.NextId()), new GiveShare(Work, SubscriberId.Parse("bob"), ShareAccess.Read));
+        await _world.Changes.RunAsync(
+            request, Phone, (state, time) => ShareDecider.Decide(state, _world.Ledger.Id, request, give, new ShareId(request.Value), time),
+            CancellationToken.None);
+        var both = way == "undo of both" ? first with { Last = (await ChangeAsync(Phone, new DeleteCollection { Collection = Work })).Last } : first;
+
+        var restore = new RestoreRequest { Sequence = first.First - 1, Collection = Work, OnlyMissing = true };
+        if (way == "restore")
+            await _world.HistoryRestore.RunAsync(restore, CancellationToken.None);
+        else
+            Assert.Equal([Work], (await _undoing.RunAsync(Undo(both) with { OnlyRemovals = true }, CancellationToken.None)).Paused);
+
+        Assert.Equal(26, (await ListAsync(Work)).Length);
+        Assert.Equal(ShareStanding.Paused, StoredShares.Describe(await StateAsync()).Grants.Single().Standing);
+    });
+
+    [Theory, InlineData(20, 0, 0), InlineData(21, 0, 1), InlineData(10, 10, 0), InlineData(11, 10, 2), InlineData(21, 1, 1)]
+    public Task More_than_twenty_deletions_are_offered_whatever_their_share(int contacts, int others, int offered) => RunAsync(async () =>
+    {
+        await ChangeAsync(Laptop, new CreateCollection { Collection = Work });
+        foreach (var book in (CollectionId[])[CollectionId.Contacts, Work])
+            await ChangeAsync(Laptop, [.. Enumerable.Range(0, 100).Select(number => Card($"{number}") with { Collection = book })]);
+
+        await ChangeAsync(Phone, [
+            .. Enumerable.Range(0, contacts).Select(number => Delete($"{number}")),
+            .. Enumerable.Range(0, others).Select(number => Delete($"{number}") with { Collection = Work })]);
+
+        var (state, now) = (await StateAsync(), _cluster.Time.GetUtcNow());
+        var deletions = StateReads.Describe(state, _world.Ledger.Id, 0).MassDeletions;
+        Assert.Equal(offered, MassDeletion.Open(deletions, now).SingleOrDefault()?.Count ?? 0);
+        Assert.Empty(MassDeletion.Open(deletions, now + MassDeletion.OfferPeriod));
+        Assert.Empty(state.Deletions.Marked);
     });
 
     [Fact]
@@ -250,7 +323,8 @@ public sealed class HistoryTests
 
     [Theory, InlineData(0, 1), InlineData(3, 2), InlineData(long.MinValue, long.MaxValue)]
     public Task Span_that_is_none_is_refused(long first, long last) =>
-        RunAsync(() => Assert.ThrowsAsync<InvalidException>(() => _undoing.RunAsync(Undo(new ChangeSpan(first, last, null)), CancellationToken.None)));
+        RunAsync(async () => Assert.Equal(InvalidReason.Argument, (await Assert.ThrowsAsync<InvalidException>(
+            () => _undoing.RunAsync(Undo(new ChangeSpan(first, last, null)), CancellationToken.None))).Reason));
 
     private static PutItem Card(string name, string? title = null) => StateWorld.NewContact(name, body: $"FN:{title ?? name}");
 

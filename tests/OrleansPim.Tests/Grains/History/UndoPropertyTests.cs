@@ -50,7 +50,7 @@ public sealed class UndoPropertyTests
             RestorePropertyTests.AssertSane(world.State, isWhole: false);
             if (!overwrites)
                 Assert.Empty(Items(before).Except(Items(world.State)).Except(left));
-            Assert.Equal(Items(world.State).Except(Items(before)).Count(), plan.Counts.Where(count => count.Kind != ItemKind.Collection && count.Change != ChangeKind.Removed).Sum(count => count.Count));
+            Assert.Equal(Items(world.State).Except(Items(before)).Count(), plan.Changes.Count(change => change.After?.Item is not null));
             Undo(world, overwrites: false, new ChangeSpan(before.Sequence + 1, world.State.Sequence + 1, Author: null));
             Assert.Equal(Items(before), Items(world.State));
         }

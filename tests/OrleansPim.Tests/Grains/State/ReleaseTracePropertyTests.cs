@@ -1,8 +1,8 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
 
 namespace OrleansPim.Tests.Grains.State;
 
@@ -92,7 +92,7 @@ public sealed class ReleaseTracePropertyTests
 
         world.Release = Good;
         var past = trace.ToPast(state);
-        var scope = new RestoreScope(null, Overwrites: true, Removes: false) { LastSeen = state.Sequence, Repairable = trace.DamagedCollections };
+        var scope = ReleaseHistory.ScopeOf(trace, state.Sequence);
         var entries = 0;
         foreach (var (entry, step) in world.Restore(past, scope))
         {

@@ -34,6 +34,9 @@ internal sealed class StateWorld
     /// <summary>Which release writes the next entries.</summary>
     public string Release { get; set; } = "1.0";
 
+    /// <summary>Which device writes the next entries.</summary>
+    public DeviceId Author { get; set; } = Device;
+
     public SubscriberState State { get; private set; } = SubscriberState.Empty;
 
     public IReadOnlyList<Entry> Entries => _entries;
@@ -106,7 +109,7 @@ internal sealed class StateWorld
     {
         if (decision.Content is not { } content)
             return decision.Answer(0);
-        var entry = Entry.Create(new EntryDraft(Now, Device.Value, requestId.Value, content), _chain.Sequence + 1, _chain.Hash, Release);
+        var entry = Entry.Create(new EntryDraft(Now, Author.Value, requestId.Value, content), _chain.Sequence + 1, _chain.Hash, Release);
 
         // From the stored bytes, as a replay would.
         entry = Entry.Read(ByteString.CopyFrom(entry.Bytes.Span));

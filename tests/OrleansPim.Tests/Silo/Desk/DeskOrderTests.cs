@@ -210,6 +210,20 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
     }
 
     [Fact]
+    public async Task Offer_shows_one_number_which_is_what_is_missing_now()
+    {
+        var customer = await desk.NewCustomerAsync("wiped-twice");
+        await customer.AddContactsAsync(25);
+        await customer.DeleteContactsAsync(25);
+        using var browser = await desk.SignInAsync();
+        await browser.PressAsync(await browser.GetAsync(customer.Page), "Bring 25 contacts back", Why);
+
+        await customer.DeleteContactsAsync(22);
+
+        Assert.Matches("deleted 22 contacts .*still missing: 22\\. .*Contacts 3 25 .*Bring 22 contacts back", (await browser.GetAsync(customer.Page)).Text);
+    }
+
+    [Fact]
     public async Task One_collection_is_brought_back_as_it_was_previewed()
     {
         var customer = await desk.NewCustomerAsync("one-collection");

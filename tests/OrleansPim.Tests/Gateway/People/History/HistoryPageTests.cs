@@ -53,7 +53,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
 
         var both = await Task.WhenAll(browser.PressAsync(history, "Bring 46"), browser.PressAsync(history, "Bring 46"));
         await phone.PutCardAsync("new.vcf", Card("new", "New"));
-        var undone = await browser.PressAsync(await browser.GetAsync(both[1].Address), "Undo");
+        var undone = await browser.PressAsync(await browser.PressAsync(await browser.GetAsync(both[1].Address), "Undo"), "Remove 46");
 
         Assert.All(both, page => Assert.StartsWith("46 contacts are back", page.Notice, StringComparison.Ordinal));
         Assert.DoesNotContain("contacts", both[0].Address, StringComparison.Ordinal);
@@ -131,7 +131,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
     }
 
     [Fact]
-    public async Task Going_back_over_more_than_can_be_listed_tells_the_sum()
+    public async Task Going_back_over_many_edits_of_one_item_lists_it_once()
     {
         var phone = await host.NewPhoneAsync();
         for (var number = 0; number < 105; number++)
@@ -141,7 +141,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
         var look = await browser.GetAsync("/history/before/3");
         await browser.PressAsync(look, "Go back");
 
-        Assert.Contains("1 contact becomes as it was", look.Text, StringComparison.Ordinal);
+        Assert.Matches("Samira becomes as it was [^:]*: 0, in the place of 104 Contacts Go back", look.Text);
         Assert.Contains("CELL:0\r", (await phone.GetAsync(phone.Contacts + "s.vcf")).Text, StringComparison.Ordinal);
         Assert.Contains("Samira was changed", (await browser.FollowAsync(await browser.GetAsync("/history"), "Earlier changes")).Text, StringComparison.Ordinal);
     }

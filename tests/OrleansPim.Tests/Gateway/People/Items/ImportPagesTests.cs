@@ -68,7 +68,7 @@ public sealed class ImportPagesTests(GatewayHost host)
         while (!import.IsCompleted)
             await owner.Browser.PressAsync(tab, "Add", ("title", $"Task {++added}"));
         var page = await import;
-        await owner.Browser.PressAsync(page, "Undo");
+        await owner.Browser.PressAsync(await owner.Browser.PressAsync(page, "Undo"), "Remove 40");
 
         Assert.Equal(("40 are added Undo", added), (page.Notice, (await owner.ReadAllAsync(owner.Phone.Tasks)).Count));
         Assert.Equal([owner.Phone.Photos], (await owner.Phone.PropfindAsync(owner.Phone.Photos, 1, "<getetag/>")).Hrefs);

@@ -1,0 +1,177 @@
+using OrleansPim.Contracts.History;
+using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using static OrleansPim.Grains.History.StoredVersion;
+
+namespace OrleansPim.Grains.History;
+
+/// <summary>Follows the chosen changes, and plans to take them back. Pure.</summary>
+/// <remarks>
+/// For each place it notes what was there before the chosen changes and what they left. A place goes back only if it still holds what they left, so nothing
+/// that was not chosen is ever taken away, unless the request says so. Not thread-safe.
+/// </remarks>
+internal sealed class UndoTrace(UndoRequest request)
+{
+    private readonly HashSet<ChangeId>? _only = request.Only?.ToHashSet();
+    private readonly Dictionary<RestoreDifference, (StoredVersion? Before, StoredVersion? After, DateTimeOffset At)> _notes = [];
+
+    // As they were when something was taken out of them, with the folders above: they may be gone by now.
+    private readonly Dictionary<CollectionId, StoredCollection> _homes = [];
+
+    // The noted past of what the chosen changes left in a place. Of what they moved it is another place's; what they made has none.
+    private readonly Dictionary<RestoreDifference, StoredVersion> _origins = [];
+
+    // The pasts of what somebody else changed between two chosen changes.
+    private readonly HashSet<StoredVersion> _overtaken = new(ReferenceEqualityComparer.Instance);
+
+    private IEnumerable<KeyValuePair<RestoreDifference, StoredVersion>> Moved => _origins.Where(origin => origin.Key != origin.Value.Place);
+
+    public void Follow(EntryChanges entry)
+    {
+        if (entry.Entry.Time > request.Until || !request.Spans.Any(span => span.Contains(entry.Entry.Sequence, entry.Author)))
+            return;
+        foreach (var change in entry.List().Where(change => IsChosen(change) && (request.Deletions?.Any(one => IsPartOf(one, entry, change)) ?? true)))
+        {
+            var isMove = change.Kind == ChangeKind.Moved;
+            if (change.Before is { Place: var from })
+            {
+                Note(from, change.Before, isMove ? null : change.After, change.At);
+                foreach (var home in FolderTree.Above(from.Collection).Append(from.Collection).Select(entry.Before.FindCollection).OfType<CollectionState>())
+                    _homes[home.Id] = home.Stored;
+            }
+
+            if (change.After is { } after && (isMove || change.Before is null))
+                Note(after.Place, null, after, change.At);
+            if (change.Kind is ChangeKind.Moved or ChangeKind.Removed && _origins.Remove(change.Before!.Place, out var origin) && isMove)
+                _origins[change.After!.Place] = origin;
+        }
+    }
+
+    /// <summary>Plans against a state; whatever is committed after it stays.</summary>
+    public UndoPlan Plan(SubscriberState now)
+    {
+        var open = _notes.Where(note => !AreSame(At(now, note.Key), note.Value.Before)).ToList();
+        var steps = open.Where(note => request.Overwrites || AreSame(At(now, note.Key), note.Value.After))
+            .ToDictionary(note => note.Key, note => note.Value.Before);
+        LeaveOutRivals(now, steps);
+        var left = open.Select(note => note.Key).Where(place => place.Item is not null && !steps.ContainsKey(place)).ToHashSet();
+
+        // What stays where it was moved is one item, not one more for the place that it left empty.
+        var kept = left.Count - Moved.Count(move => left.Contains(move.Key) && left.Contains(move.Value.Place) && At(now, move.Value.Place) is null);
+        if (request.Except is { Count: > 0 } deselected)
+            LeaveOutDeselected(now, steps, [.. deselected]);
+        LeaveOutCollectionsInUse(now, steps);
+        var filled = steps.Where(step => step.Value is not null).Select(step => step.Key.Collection);
+        foreach (var home in filled.SelectMany(id => FolderTree.Above(id).Append(id)).Distinct().ToList())
+        {
+            if (now.FindCollection(home) is null && _homes.TryGetValue(home, out var stored))
+                steps.TryAdd(new RestoreDifference(home, Item: null), new StoredVersion(stored, null));
+        }
+
+        var since = steps.Keys.Where(place => place.Item is not null).Min(place => (DateTimeOffset?)_notes[place].At);
+        return new UndoPlan(now, steps) { Kept = kept, Since = since };
+    }
+
+    private static bool AreSame(StoredVersion? one, StoredVersion? other) => one is { Item: null } && other is not null
+        ? PropertyList.ToDictionary(one.Collection.Properties).ToHashSet().SetEquals(PropertyList.ToDictionary(other.Collection.Properties))
+        : (one is null) == (other is null) && StoredVersion.AreSame(one?.Item, other?.Item);
+
+    /// <summary>
+    /// A UID is one item's in a collection: what is there under another name stays, and of two pasts that had it, the newer one comes back. What was moved
+    /// and cannot go back stays where it is, and what was changed or removed where it was moved to does not come back where it was.
+    /// </summary>
+    private void LeaveOutRivals(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps)
+    {
+        var rivals = steps.Where(step => step.Value?.Item is { Uid.Length: > 0 }).GroupBy(step => (step.Key.Collection, step.Value!.Item!.Uid)).ToList();
+        foreach (var older in rivals.SelectMany(same => same.OrderByDescending(step => step.Value!.Item!.Sequence).Skip(1)))
+            steps.Remove(older.Key);
+
+        var destinations = new Dictionary<StoredVersion, RestoreDifference>(
+            Moved.Select(move => KeyValuePair.Create(move.Value, move.Key)), ReferenceEqualityComparer.Instance);
+
+        // One that stays keeps its own UID from another one in turn.
+        while (steps.Where(step => IsTaken(step) || HasNoWayBack(step.Key) || HasGoneOn(step.Value)).Select(step => step.Key).ToList() is { Count: > 0 } taken)
+            taken.ForEach(place => steps.Remove(place));
+
+        bool HasNoWayBack(RestoreDifference place) =>
+            _origins.TryGetValue(place, out var origin) && !AreSame(steps.TryGetValue(origin.Place, out var past) ? past : At(now, origin.Place), origin);
+
+        bool HasGoneOn(StoredVersion? past) => !request.Overwrites && past is not null
+            && (_overtaken.Contains(past) || (destinations.TryGetValue(past, out var place) && !steps.ContainsKey(place) && !NeedsNoStep(place)));
+
+        // What was moved there is like what it took the place of.
+        bool NeedsNoStep(RestoreDifference place) => AreSame(At(now, place), _notes[place].After) && AreSame(At(now, place), _notes[place].Before);
+
+        bool IsTaken(KeyValuePair<RestoreDifference, StoredVersion?> step) => step.Value?.Item is { Uid.Length: > 0 } item
+            && now.FindCollection(step.Key.Collection)?.Items.FindByUid(item.Uid) is { } holder && !steps.ContainsKey(step.Key with { Item = holder });
+    }
+
+    /// <summary>A collection that was made goes only if nothing stays in it, and nothing comes back into it.</summary>
+    private static void LeaveOutCollectionsInUse(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps)
+    {
+        var made = steps.Where(step => step is { Key.Item: null, Value: null }).Select(step => step.Key).ToList();
+        var filled = steps.Where(step => step.Value is not null).Select(step => step.Key.Collection).ToHashSet();
+        made.Where(place => filled.Any(id => FolderTree.Contains(place.Collection, id)) || !FolderTree.Of(now, place.Collection).All(Goes))
+            .ToList().ForEach(place => steps.Remove(place));
+
+        bool Goes(CollectionState collection) => collection.Items.Items.Select(item => (string?)item.Name).Prepend(null)
+            .All(name => steps.TryGetValue(new RestoreDifference(collection.Id, name), out var before) && before is null);
+    }
+
+    /// <summary>Drops the steps that the user deselected, and every step that would remove an item which one of those was to put elsewhere.</summary>
+    private void LeaveOutDeselected(SubscriberState now, Dictionary<RestoreDifference, StoredVersion?> steps, HashSet<UndoPart> deselected)
+    {
+        var all = steps.ToList();
+        foreach (var change in UndoPlan.ChangesOf(now, steps))
+        {
+            var (collection, name) = change.Newest.Place;
+            var part = new UndoPart(collection, change.Newest.Kind, change.Kind, name is null ? null : new ItemName(name));
+            if (!deselected.Contains(part) && !deselected.Contains(part with { Item = null }))
+                continue;
+            steps.Remove(change.Newest.Place);
+            steps.Remove((change.Before ?? change.Newest).Place);
+        }
+
+        for (var count = -1; count != steps.Count;)
+        {
+            count = steps.Count;
+            LeaveOutRivals(now, steps);
+            var stranded = all.Where(step => !steps.ContainsKey(step.Key)).SelectMany(step => KeysOf(step.Value).Except(KeysOf(At(now, step.Key)))).ToHashSet();
+            foreach (var step in all.Where(step => KeysOf(At(now, step.Key)).Except(KeysOf(step.Value)).Any(stranded.Contains)))
+                steps.Remove(step.Key);
+        }
+
+        // An item is recognized by its body, and by its UID if it has one.
+        static object[] KeysOf(StoredVersion? version) =>
+            version?.Item is not { } item ? [] : item.Uid.Length > 0 ? [ItemTag.Of(item), item.Uid] : [ItemTag.Of(item)];
+    }
+
+    private static bool IsPartOf(MassDeletion deletion, EntryChanges entry, StoredChange change)
+    {
+        if (entry.Author != deletion.Device || entry.Entry.Sequence <= deletion.Before || entry.Entry.Time > deletion.At + MassDeletion.Window)
+            return false;
+
+        // The folders below a folder count only when they were deleted with it.
+        var (top, collection) = (deletion.Collection, (change.Before ?? change.Newest).Place.Collection);
+        return collection == top || (FolderTree.Contains(top, collection)
+            && entry.Before.FindCollection(top)?.Stored.CreatedSequence != entry.After.FindCollection(top)?.Stored.CreatedSequence);
+    }
+
+    private bool IsChosen(StoredChange change) => (_only?.Contains(change.Id) ?? true) && (!request.OnlyRemovals || change.Kind == ChangeKind.Removed)
+        && (request.Collection is not { } only || ((StoredVersion?[])[change.Before, change.After])
+            .Any(version => version is not null && FolderTree.Contains(only, version.Place.Collection)));
+
+    // The oldest past counts as long as each chosen change went on from the one before.
+    private void Note(RestoreDifference place, StoredVersion? before, StoredVersion? after, DateTimeOffset at)
+    {
+        var goesOn = _notes.TryGetValue(place, out var noted) && (request.Overwrites || AreSame(noted.After, before));
+        _notes[place] = (goesOn ? noted.Before : before, after, at);
+        if (goesOn)
+            return;
+        if (_origins.Remove(place, out var origin))
+            _overtaken.Add(origin);
+        if (before is { Item: not null })
+            _origins[place] = before;
+    }
+}
