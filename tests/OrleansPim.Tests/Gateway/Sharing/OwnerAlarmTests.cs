@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.People;
 
 namespace OrleansPim.Tests.Gateway.Sharing;
 
@@ -66,6 +67,23 @@ public sealed class OwnerAlarmTests(GatewayHost host)
         Assert.Equal((200, first.Text), (first.Code, again.Text));
         Assert.Equal(Samples.Event("a", more: note + Alarm + Earlier), (await family.Owner.GetAsync(family.Own + "a.ics")).Text);
         Assert.Equal(Samples.Event("f", more: note + Earlier), (await family.Owner.GetAsync(family.Own + "f.ics")).Text);
+    }
+
+    [Fact]
+    public async Task Form_says_that_alarms_stay_and_a_double_click_has_one_effect()
+    {
+        var family = await Family.NewAsync(host);
+        await family.PutAsync("a", $"DESCRIPTION:{new string('x', 9_000)}\r\n{Alarm}");
+        using var browser = await host.SignInAsync(family.Other);
+        var (form, before) = (await browser.GetAsync($"/agenda/shared-{family.Id}/a.ics/edit"), await family.SequenceAsync());
+
+        for (var click = 0; click < 2; click++)
+            Assert.Contains("is saved", (await browser.PressAsync(form, "Save", ("title", "Lunch"), ("remind", ""))).Notice, StringComparison.Ordinal);
+
+        var stored = (await family.Owner.GetAsync(family.Own + "a.ics")).Text;
+        Assert.Contains("Only the owner of this calendar can remove one", form.Text, StringComparison.Ordinal);
+        Assert.All(["SUMMARY:Lunch", Alarm], text => Assert.Contains(text, stored, StringComparison.Ordinal));
+        Assert.Equal(before + 1, await family.SequenceAsync());
     }
 
     [Fact]
