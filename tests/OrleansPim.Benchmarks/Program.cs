@@ -7,6 +7,7 @@ using OrleansPim.Benchmarks.Growth;
 using OrleansPim.Benchmarks.Layers;
 using OrleansPim.Benchmarks.Memory;
 using OrleansPim.Benchmarks.Pages;
+using OrleansPim.Benchmarks.Phones;
 using OrleansPim.Benchmarks.Push;
 using OrleansPim.Benchmarks.Rebuild;
 using OrleansPim.Benchmarks.Recover;
@@ -29,6 +30,7 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["census"] = CensusBenchmark.RunAsync,
     ["memory"] = MemoryBenchmark.RunAsync,
     ["dav"] = DavBenchmark.RunAsync,
+    ["phones"] = stop => PhonesBenchmark.RunAsync(new PhonesOptions(), stop),
     ["push"] = stop => PushBenchmark.RunAsync(PushBenchmark.Seconds, stop),
     ["subscriber"] = SubscriberBenchmark.RunAsync,
     ["pages"] = PagesBenchmark.RunAsync,
@@ -74,6 +76,19 @@ if (args is ["scale", "--subscribers", .. var sizes])
 if (args is ["push", "--seconds", var seconds])
 {
     await PushBenchmark.RunAsync(int.Parse(seconds, System.Globalization.CultureInfo.InvariantCulture), CancellationToken.None);
+    return 0;
+}
+
+// That of phones has options of its own.
+if (args is ["phones", ['-', ..], ..])
+{
+    if (PhonesOptions.Parse(args[1..]) is not { } options)
+    {
+        AnsiConsole.WriteLine(PhonesOptions.Usage);
+        return 2;
+    }
+
+    await PhonesBenchmark.RunAsync(options, CancellationToken.None);
     return 0;
 }
 

@@ -38,6 +38,9 @@ internal sealed class BenchmarkNode : IAsyncDisposable
     /// <summary>Calls on subscribers, over TCP.</summary>
     public PimClient Client { get; }
 
+    /// <summary>Where its silo listens for clients; <see cref="ConnectAsync"/> connects to it.</summary>
+    public int SiloGatewayPort => _ports[3];
+
     /// <summary>The node itself.</summary>
     public MeasuredProcess Process { get; private set; }
 

@@ -24,9 +24,13 @@ internal sealed class MeasuredProcess : IAsyncDisposable
     }
 
     /// <summary>Bytes that it has written so far to files and sockets; 0 where the system does not tell.</summary>
-    public long WrittenBytes => File.Exists($"/proc/{_process.Id}/io")
-        ? long.Parse(File.ReadLines($"/proc/{_process.Id}/io").Single(line => line.StartsWith("wchar:", StringComparison.Ordinal)).AsSpan(6), CultureInfo.InvariantCulture)
-        : 0;
+    public long WrittenBytes => ReadIoCounter("wchar:");
+
+    /// <summary>Bytes that it has read so far from files; 0 where the system does not tell.</summary>
+    public long ReadBytes => ReadIoCounter("rchar:");
+
+    /// <summary>Whether it has ended.</summary>
+    public bool HasExited => _process.HasExited;
 
     /// <summary>The most memory that was resident since the last <see cref="ForgetPeak"/>, in bytes; 0 where the system does not tell.</summary>
     public long PeakBytes => File.Exists($"/proc/{_process.Id}/status")
@@ -116,4 +120,10 @@ internal sealed class MeasuredProcess : IAsyncDisposable
         await _process.WaitForExitAsync(CancellationToken.None);
         _process.Dispose();
     }
+
+    private long ReadIoCounter(string name) => File.Exists($"/proc/{_process.Id}/io")
+        ? long.Parse(
+            File.ReadLines($"/proc/{_process.Id}/io").Single(line => line.StartsWith(name, StringComparison.Ordinal)).AsSpan(name.Length),
+            CultureInfo.InvariantCulture)
+        : 0;
 }

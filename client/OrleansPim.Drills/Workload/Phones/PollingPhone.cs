@@ -1,0 +1,150 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Sockets;
+using System.Text;
+using System.Xml.Linq;
+using OrleansPim.Client.Administration;
+
+namespace OrleansPim.Drills.Workload.Phones;
+
+/// <summary>A phone that sends what CardDAV and CalDAV apps send. Its methods throw <see cref="PhoneException"/>, and never retry.</summary>
+/// <param name="http">Has the gateway as its base address; many phones may share it.</param>
+/// <param name="account">The subscriber and the password.</param>
+/// <param name="time">Times the requests.</param>
+internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, TimeProvider time)
+{
+    private const int MultigetLength = 100;
+    private const string Xml = "application/xml";
+    private const string Tags =
+        """<propfind xmlns="DAV:" xmlns:s="http://calendarserver.org/ns/"><prop><resourcetype/><s:getctag/><sync-token/></prop></propfind>""";
+
+    private static readonly XNamespace Dav = "DAV:";
+
+    private readonly AuthenticationHeaderValue _credentials = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{account.Id}:{account.Password}")));
+    private readonly Collection _contacts = new($"/dav/addressbooks/{account.Id}/", "contacts/", "carddav", "addressbook-multiget", "address-data");
+    private readonly Collection _calendar = new($"/dav/calendars/{account.Id}/", "calendar/", "caldav", "calendar-multiget", "calendar-data");
+    private SubscriberShape _shape = new();
+    private string _firstEvent = "";
+
+    /// <summary>The subscriber.</summary>
+    public string Subscriber => account.Id;
+
+    /// <summary>Fills a new subscriber, and synchronizes.</summary>
+    public async Task FillAsync(SubscriberShape shape, CancellationToken cancellationToken)
+    {
+        _shape = shape;
+        var import = $"/api/v1/subscribers/{account.Id}/import";
+        await SendAsync("POST", import, string.Concat(Uids(shape.Contacts).Select(SampleItems.Contact)), "text/vcard", cancellationToken).ConfigureAwait(false);
+        await SendAsync("POST", import, SampleItems.Calendar(Uids(shape.Events)), "text/calendar", cancellationToken).ConfigureAwait(false);
+        var uids = Uids(1 + (shape.Changes / 10));
+        for (var change = 0; change < shape.Changes; change++)
+        {
+            var uid = uids[SampleItems.Below(uids.Length)];
+            await (SampleItems.Below(100) < 30
+                ? SendAsync("PUT", $"{_contacts.Path}{uid}.vcf", SampleItems.Contact(uid), "text/vcard", cancellationToken)
+                : SendAsync("PUT", $"{_calendar.Path}{uid}.ics", SampleItems.Calendar([uid]), "text/calendar", cancellationToken)).ConfigureAwait(false);
+        }
+
+        await SyncAsync(_contacts, "", cancellationToken).ConfigureAwait(false);
+        _firstEvent = (await SyncAsync(_calendar, "", cancellationToken).ConfigureAwait(false))[0];
+    }
+
+    /// <summary>Asks whether anything is new: PROPFIND on both homes, and a sync of both collections.</summary>
+    public async Task PollAsync(CancellationToken cancellationToken)
+    {
+        await SendAsync("PROPFIND", _contacts.Home, Tags, Xml, cancellationToken).ConfigureAwait(false);
+        await SendAsync("PROPFIND", _calendar.Home, Tags, Xml, cancellationToken).ConfigureAwait(false);
+        await SyncAsync(_contacts, _contacts.Token, cancellationToken).ConfigureAwait(false);
+        await SyncAsync(_calendar, _calendar.Token, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Changes one contact.</summary>
+    public Task PutAsync(CancellationToken cancellationToken) =>
+        SendAsync("PUT", $"{_contacts.Path}changed.vcf", SampleItems.Contact("changed"), "text/vcard", cancellationToken);
+
+    /// <summary>Downloads one event, for which the silo has to load the calendar.</summary>
+    public Task GetAsync(CancellationToken cancellationToken) => SendAsync("GET", _firstEvent, body: null, Xml, cancellationToken);
+
+    /// <summary>Downloads everything, as a new phone does, and checks that no imported item is missing.</summary>
+    public async Task FullSyncAsync(CancellationToken cancellationToken)
+    {
+        await DownloadAsync(_contacts, _shape.Contacts, cancellationToken).ConfigureAwait(false);
+        await DownloadAsync(_calendar, _shape.Events, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static string[] Uids(int count) => [.. Enumerable.Range(0, count).Select(_ => SampleItems.NewUid())];
+
+    private async Task DownloadAsync(Collection collection, int expected, CancellationToken cancellationToken)
+    {
+        XNamespace space = $"urn:ietf:params:xml:ns:{collection.Protocol}";
+        var bodies = 0;
+        foreach (var batch in (await SyncAsync(collection, "", cancellationToken).ConfigureAwait(false)).Chunk(MultigetLength))
+        {
+            var request = new XElement(
+                space + collection.Report,
+                new XElement(Dav + "prop", new XElement(Dav + "getetag"), new XElement(space + collection.Data)),
+                batch.Select(href => new XElement(Dav + "href", href)));
+            var answer = await ReportAsync(collection, request, cancellationToken).ConfigureAwait(false);
+            bodies += answer.Descendants(space + collection.Data).Count(data => data.Value.Length > 0);
+        }
+
+        if (bodies < expected)
+            throw new PhoneException($"{collection.Path} returned {bodies} items instead of at least {expected}.");
+    }
+
+    private async Task<List<string>> SyncAsync(Collection collection, string token, CancellationToken cancellationToken)
+    {
+        var changed = new List<string>();
+        for (var hasMore = true; hasMore;)
+        {
+            var request = new XElement(
+                Dav + "sync-collection",
+                new XElement(Dav + "sync-token", token),
+                new XElement(Dav + "sync-level", 1),
+                new XElement(Dav + "prop", new XElement(Dav + "getetag")));
+            var answer = await ReportAsync(collection, request, cancellationToken).ConfigureAwait(false);
+            token = answer.Element(Dav + "sync-token")?.Value ?? throw new PhoneException("A sync returned no token.");
+            changed.AddRange(answer.Descendants(Dav + "href").Select(href => href.Value).Where(href => !href.EndsWith('/')));
+            hasMore = answer.Descendants(Dav + "status").Any(status => status.Value.Contains(" 507 ", StringComparison.Ordinal));
+        }
+
+        collection.Token = token;
+        return changed;
+    }
+
+    private async Task<XElement> ReportAsync(Collection collection, XElement request, CancellationToken cancellationToken) => XElement.Parse(
+        await SendAsync("REPORT", collection.Path, request.ToString(SaveOptions.DisableFormatting), Xml, cancellationToken).ConfigureAwait(false));
+
+    private async Task<string> SendAsync(string method, string path, string? body, string type, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(path, UriKind.Relative));
+        request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, type);
+        request.Headers.Authorization = _credentials;
+        if (method == "PROPFIND")
+            request.Headers.Add("Depth", "1");
+        var start = time.GetTimestamp();
+        try
+        {
+            using var answer = await http.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            if (answer.IsSuccessStatusCode)
+                return await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+            throw new PhoneException($"{method} was answered with {(int)answer.StatusCode}.")
+            {
+                RetryAfter = answer.StatusCode == HttpStatusCode.ServiceUnavailable ? answer.Headers.RetryAfter?.Delta : null,
+                Latency = time.GetElapsedTime(start),
+            };
+        }
+        catch (Exception exception) when (exception is HttpRequestException or SocketException or IOException
+            || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            throw new PhoneException($"{method} got no answer: {exception.Message}") { Latency = time.GetElapsedTime(start) };
+        }
+    }
+
+    private sealed record Collection(string Home, string Name, string Protocol, string Report, string Data)
+    {
+        public string Path => Home + Name;
+
+        public string Token { get; set; } = "";
+    }
+}
