@@ -69,7 +69,7 @@ internal static class DrillCommands
             _ = options.Settings(parsed, null, environment);
             var grounds = new DrillGrounds(
                 () => targets.OpenAsync(parsed, context, folder, cancellationToken),
-                () => targets.StartNodeAsync(parsed, environment, folder, cancellationToken));
+                (name, settings) => targets.StartNodeAsync(parsed, environment, Path.Combine(folder, name), settings, cancellationToken));
             await using (grounds.ConfigureAwait(false))
             {
                 var first = await grounds.OpenAsync(drills[0]).ConfigureAwait(false);

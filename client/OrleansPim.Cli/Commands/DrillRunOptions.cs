@@ -34,7 +34,8 @@ internal sealed class DrillRunOptions
         // What drills pile up stays. Those that rebuild a store come before it, and then the one that has everything compared twice. The one that seals the
         // regions comes last, since an older release may not be able to serve them afterwards.
         (null, true, null) => [.. DrillCatalog.All.OrderBy(drill =>
-            drill.Injection.NeedsVault ? 4 : drill.Criteria.BeginsNewLife ? 0 : drill.Injection.Fault == "forgery" ? 3 : drill.Injection.Blobs is not null ? 1 : 2)],
+            drill.Injection.NeedsVault || drill.Injection.NeedsSmallNode ? 4
+            : drill.Criteria.BeginsNewLife ? 0 : drill.Injection.Fault == "forgery" ? 3 : drill.Injection.Blobs is not null ? 1 : 2)],
         ({ } name, false, null) => [Find(name)],
         (null, false, { } file) => [Read(Path.GetFullPath(file, environment.Folder))],
         _ => throw new CliException(ExitCode.Usage, "Name one drill, or say --all, or name a file with --file."),

@@ -30,11 +30,14 @@ internal sealed class DrillTargetOptions
 
     /// <summary>Starts a node for drills that destroy all that there is.</summary>
     /// <exception cref="CliException">It could not be started.</exception>
-    public Task<DrillGround> StartNodeAsync(ParseResult parsed, CliEnvironment environment, string folder, CancellationToken cancellationToken) => DrillGround.StartNodeAsync(
-        NodeProgramPath.Find(parsed.GetValue(_program), environment),
-        Path.Combine(folder, $"node-{environment.Time.GetUtcNow():yyyyMMdd-HHmmss}"),
-        environment,
-        cancellationToken);
+    public Task<DrillGround> StartNodeAsync(
+        ParseResult parsed, CliEnvironment environment, string path, IEnumerable<(string Name, string Value)> settings, CancellationToken cancellationToken) =>
+        DrillGround.StartNodeAsync(
+            NodeProgramPath.Find(parsed.GetValue(_program), environment),
+            $"{path}-{environment.Time.GetUtcNow():yyyyMMdd-HHmmss}",
+            settings,
+            environment,
+            cancellationToken);
 
     /// <summary>Finds it, or starts it.</summary>
     /// <exception cref="CliException">There is none, it could not be started, or an address is none.</exception>

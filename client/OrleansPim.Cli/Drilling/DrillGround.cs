@@ -86,9 +86,10 @@ internal sealed class DrillGround : IAsyncDisposable
 
     /// <summary>A node with a vault that is started for the drills and ends with them.</summary>
     /// <exception cref="CliException">It could not be started.</exception>
-    public static async Task<DrillGround> StartNodeAsync(string program, string folder, CliEnvironment environment, CancellationToken cancellationToken)
+    public static async Task<DrillGround> StartNodeAsync(
+        string program, string folder, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken)
     {
-        var node = await StartedNode.StartAsync(program, folder, environment, cancellationToken).ConfigureAwait(false);
+        var node = await StartedNode.StartAsync(program, folder, settings, environment, cancellationToken).ConfigureAwait(false);
         var ground = OfAddresses([node.Administration], node.Token, [node.Gateway], [], "default");
         ground._started.Add(node);
         ground.Target = ground.Target with { Node = node };

@@ -20,7 +20,7 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
     private readonly (string Name, string Value)[] _settings;
     private ChildProcess? _process;
 
-    private StartedNode(string program, string folder, CliEnvironment environment)
+    private StartedNode(string program, string folder, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment)
     {
         (_program, _folder, _environment) = (program, folder, environment);
         _settings =
@@ -40,6 +40,7 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
             ("Pim__Admin__AccountsPerHour", "5"),
             ("Pim__Demo__Subscriber", string.Empty),
             .. StartedCluster.Broken,
+            .. settings,
         ];
     }
 
@@ -63,12 +64,14 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
     /// <summary>Starts it and waits until it is ready.</summary>
     /// <param name="program">The node's program.</param>
     /// <param name="folder">Where its data and its vault lie.</param>
+    /// <param name="settings">Additional environment variables.</param>
     /// <param name="environment">The console.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="CliException">It is not ready in time; its last lines are in the message.</exception>
-    public static async Task<StartedNode> StartAsync(string program, string folder, CliEnvironment environment, CancellationToken cancellationToken)
+    public static async Task<StartedNode> StartAsync(
+        string program, string folder, IEnumerable<(string Name, string Value)> settings, CliEnvironment environment, CancellationToken cancellationToken)
     {
-        var node = new StartedNode(program, folder, environment);
+        var node = new StartedNode(program, folder, settings, environment);
         try
         {
             await node.StartAsync(cancellationToken).ConfigureAwait(false);

@@ -6,10 +6,11 @@ namespace OrleansPim.Drills.Catalog;
 /// <param name="Regions">In how many regions at once.</param>
 /// <param name="Pulses">How many times.</param>
 /// <param name="PauseSeconds">Between two times.</param>
-/// <param name="LatencyMilliseconds">For latency, what is added.</param>
+/// <param name="LatencyMilliseconds">For latency and overload, what is added.</param>
 /// <param name="Blobs">For corruption and release, how many contacts are there to be damaged.</param>
 /// <param name="AgeSeconds">For rollback, how old the copy is.</param>
 /// <param name="OffsetsSeconds">For clock, how far it is set wrong each time.</param>
+/// <param name="Subscribers">For heap and overload, the size of the crowd.</param>
 internal sealed record DrillInjection(
     string Fault,
     int Seconds,
@@ -19,7 +20,8 @@ internal sealed record DrillInjection(
     int? LatencyMilliseconds = null,
     int? Blobs = null,
     int? AgeSeconds = null,
-    IReadOnlyList<int>? OffsetsSeconds = null)
+    IReadOnlyList<int>? OffsetsSeconds = null,
+    int? Subscribers = null)
 {
     /// <summary>Whether it ends by itself as soon as the cluster has repaired what was broken.</summary>
     public bool EndsWithRepair => Fault is "wipe" or "rollback" || DamagesBlobs;
@@ -28,10 +30,21 @@ internal sealed record DrillInjection(
     public bool DamagesBlobs => Fault is "corruption" or "forgery";
 
     /// <summary>Whether regions are broken; otherwise silos, or their processes.</summary>
-    public bool IsOfRegions => Fault is not ("kill" or "hang" or "clock" or "rival" or "upgrade" or "release" or "rubbish" or "insider");
+    public bool IsOfRegions => Fault is not ("kill" or "hang" or "clock" or "rival" or "upgrade" or "release" or "rubbish" or "insider") && !NeedsSmallNode;
 
     /// <summary>Whether it needs a node of its own that keeps a vault.</summary>
     public bool NeedsVault => Fault is "total" or "forged" or "rubbish" or "insider";
+
+    /// <summary>Whether it needs a node of its own with little memory.</summary>
+    public bool NeedsSmallNode => Fault is "heap" or "overload";
+
+    /// <summary>The environment variables that make such a node small; none for other drills.</summary>
+    public IReadOnlyList<(string Name, string Value)> NodeSettings() => Fault switch
+    {
+        "heap" => [("DOTNET_GCHeapHardLimit", "0x8000000")],
+        "overload" => [("Pim__Silo__MemoryBudgetBytes", "4194304"), ("Pim__Silo__OpenCapacity", "2")],
+        _ => [],
+    };
 
     /// <summary>Whether it needs the processes of a cluster.</summary>
     public bool NeedsProcesses => Fault is "kill" or "hang" or "rival" or "upgrade";

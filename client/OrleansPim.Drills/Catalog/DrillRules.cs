@@ -6,9 +6,13 @@ internal static class DrillRules
     private const int MaximumName = 40;
     private const int MaximumSeconds = 1_800;
     private const int MaximumPulses = 20;
+    private const int MaximumCrowd = 1_000;
 
     private static readonly string[] Faults =
-        ["latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival", "upgrade", "release", "total", "forged", "rubbish", "insider"];
+    [
+        "latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival",
+        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload",
+    ];
 
     /// <summary>Finds what is wrong with a drill.</summary>
     /// <returns>What, in a sentence; <see langword="null"/> if nothing is.</returns>
@@ -29,6 +33,8 @@ internal static class DrillRules
             return "A clock needs as many offsets as there are pulses.";
         if (injection.Fault is "release" or "rubbish" or "insider" && injection.Blobs is not > 0)
             return "A bad release and an insider need blobs to damage.";
+        if (injection.NeedsSmallNode && injection is not { Subscribers: > 0 and <= MaximumCrowd, Pulses: 1 })
+            return $"A crowd has 1 to {MaximumCrowd} subscribers, and comes once.";
         return drill.Criteria is { EqualWithinSeconds: > 0, RecoveredWithinSeconds: > 0 } ? null : "The criteria need times above 0.";
     }
 }

@@ -25,6 +25,13 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
     {
         if (Injection.NeedsVault)
             return ChooseVault(report);
+        if (Injection.NeedsSmallNode)
+        {
+            return target.Node is null
+                ? throw new DrillRefusedException($"{drill.Name} needs a node of its own with little memory: pim drill run starts one.")
+                : (_, _, _) => new CrowdInjection(Injection, [.. report.Regions.Select(region => region.Name)], target, time);
+        }
+
         var regions = ChooseRegions(victim.Region, report);
         var silo = ChooseSilo(victim.Silo);
         if (!Injection.NeedsProcesses)

@@ -97,6 +97,18 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
     }
 
+    [Theory, InlineData("small-heap", 120, 40), InlineData("overload", 5, 16)]
+    public async Task Node_survives_more_subscribers_than_it_has_room_for(string drill, int seconds, int subscribers)
+    {
+        using var folder = new TemporaryFolder();
+
+        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, drill, seconds, subscribers), "--json");
+
+        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, $"{drill}-*.json"))));
+        Assert.Equal(DrillOutcome.Passed, report.Outcome);
+        Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "the crowd gets no error except 503 with Retry-After" });
+    }
+
     [Fact]
     public async Task What_a_bad_release_wrote_is_listed_and_reverted_under_load()
     {

@@ -13,14 +13,17 @@ internal static class ShortDrill
     /// <param name="folder">Where.</param>
     /// <param name="name">Which drill.</param>
     /// <param name="seconds">How long the fault lasts.</param>
+    /// <param name="subscribers">A smaller crowd, for drills that have one.</param>
     /// <returns>The file.</returns>
-    public static string Write(TemporaryFolder folder, string name, int seconds)
+    public static string Write(TemporaryFolder folder, string name, int seconds, int? subscribers = null)
     {
         var drill = JsonNode.Parse(DrillCatalog.Text(name))!.AsObject();
         var (steady, criteria) = (drill["steadyState"]!.AsObject(), drill["criteria"]!.AsObject());
         steady["seconds"] = 2;
         steady["minimumAcknowledgedPerSecond"] = 1;
         drill["injection"]!["seconds"] = seconds;
+        if (subscribers is not null)
+            drill["injection"]!["subscribers"] = subscribers;
         Widen(drill["abort"]!.AsObject(), "withoutAcknowledgementSeconds");
         foreach (var limit in criteria.Select(criterion => criterion.Key).Where(IsOfTime).ToList())
             Widen(criteria, limit);

@@ -7,7 +7,11 @@ namespace OrleansPim.Tests.Drills;
 /// <summary>Goal: a drill's file says all of it and nothing that is not understood. Method: read them all, and wrong ones.</summary>
 public sealed class DrillCatalogTests
 {
-    private static readonly string[] Kinds = ["latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival", "upgrade", "release", "total", "forged", "rubbish", "insider"];
+    private static readonly string[] Kinds =
+    [
+        "latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival",
+        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload",
+    ];
 
     [Fact]
     public void Every_file_is_a_drill_of_its_name_that_travels_with_the_program()
