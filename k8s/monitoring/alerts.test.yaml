@@ -1004,3 +1004,104 @@ tests:
             exp_annotations:
               summary: "No gateway answers, so no phone is served."
               runbook: runbooks/PimNoGateway.md
+
+  - name: PimOverloaded fires
+    interval: 1m
+    input_series:
+      - {series: 'pim_overload_refusals_total{instance="a",priority="read"}', values: 0+60x15}
+    alert_rule_test:
+      - alertname: PimOverloaded
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: Silo a is overloaded and answers phones with 503.
+              runbook: runbooks/PimOverloaded.md
+  - name: PimOverloaded is silent for a burst and for background work
+    interval: 1m
+    input_series:
+      - {series: 'pim_overload_refusals_total{instance="a",priority="read"}', values: 0 0 500x13}
+      - {series: 'pim_overload_refusals_total{instance="a",priority="background"}', values: 0+600x15}
+    alert_rule_test:
+      - {alertname: PimOverloaded, eval_time: 15m, exp_alerts: []}
+
+  - name: PimOpenQueueLong fires
+    interval: 1m
+    input_series:
+      - {series: 'pim_open_queue_length{instance="a"}', values: 50x15}
+    alert_rule_test:
+      - alertname: PimOpenQueueLong
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: Subscribers wait to be loaded on silo a.
+              runbook: runbooks/PimOpenQueueLong.md
+  - name: PimOpenQueueLong is silent for a burst
+    interval: 1m
+    input_series:
+      - {series: 'pim_open_queue_length{instance="a"}', values: 0 900 0x13}
+    alert_rule_test:
+      - {alertname: PimOpenQueueLong, eval_time: 15m, exp_alerts: []}
+
+  - name: PimMemoryOverBudget fires
+    interval: 1m
+    input_series:
+      - {series: 'pim_memory_charged_bytes{instance="a"}', values: 120x15}
+      - {series: 'pim_memory_budget_bytes{instance="a"}', values: 100x15}
+    alert_rule_test:
+      - alertname: PimMemoryOverBudget
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: Silo a cannot get back within its memory budget.
+              runbook: runbooks/PimMemoryOverBudget.md
+  - name: PimMemoryOverBudget is silent for a full budget
+    interval: 1m
+    input_series:
+      - {series: 'pim_memory_charged_bytes{instance="a"}', values: 100x15}
+      - {series: 'pim_memory_budget_bytes{instance="a"}', values: 100x15}
+    alert_rule_test:
+      - {alertname: PimMemoryOverBudget, eval_time: 15m, exp_alerts: []}
+
+  - name: PimEvictingEarly fires
+    interval: 1m
+    input_series:
+      - {series: 'orleans_catalog_activations{instance="a",grain_type="subscriber"}', values: 100x20}
+      - {series: 'pim_evictions_total{instance="a"}', values: 0+3000x20}
+    alert_rule_test:
+      - alertname: PimEvictingEarly
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: Silo a evicts subscribers within ten seconds of loading them.
+              runbook: runbooks/PimEvictingEarly.md
+  - name: PimEvictingEarly is silent for ordinary evictions
+    interval: 1m
+    input_series:
+      - {series: 'orleans_catalog_activations{instance="a",grain_type="subscriber"}', values: 10000x20}
+      - {series: 'pim_evictions_total{instance="a"}', values: 0+3000x20}
+    alert_rule_test:
+      - {alertname: PimEvictingEarly, eval_time: 20m, exp_alerts: []}
+
+  - name: PimBackgroundTrafficHigh fires
+    interval: 5m
+    input_series:
+      - {series: 'pim_replica_bytes_total{region="beta",op="read",cause="scrub"}', values: 0+9000000000x44}
+    alert_rule_test:
+      - alertname: PimBackgroundTrafficHigh
+        eval_time: 3h35m
+        exp_alerts:
+          - exp_labels: {severity: ticket, region: beta}
+            exp_annotations:
+              summary: Background jobs have moved over 20 MB a second to or from region beta for three hours.
+              runbook: runbooks/PimBackgroundTrafficHigh.md
+  - name: PimBackgroundTrafficHigh is silent for the traffic of phones
+    interval: 5m
+    input_series:
+      - {series: 'pim_replica_bytes_total{region="beta",op="read",cause="phone"}', values: 0+9000000000x44}
+      - {series: 'pim_replica_bytes_total{region="beta",op="read",cause="scrub"}', values: 0+300000000x44}
+    alert_rule_test:
+      - {alertname: PimBackgroundTrafficHigh, eval_time: 3h35m, exp_alerts: []}

@@ -16,6 +16,7 @@ configMapGenerator:
       - dashboards/overview.json
       - dashboards/regions.json
       - dashboards/room.json
+      - dashboards/capacity.json
       - dashboards/safety.json
       - dashboards/gateway.json
     options:

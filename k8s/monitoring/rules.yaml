@@ -452,3 +452,55 @@ spec:
           annotations:
             summary: No silo reports anything.
             runbook: runbooks/PimNotScraped.md
+
+    - name: orleanspim-capacity
+      rules:
+        # Background work is refused first, and runs again later.
+        - alert: PimOverloaded
+          expr: sum by (instance) (rate(pim_overload_refusals_total{priority!="background"}[5m])) > 0.1
+          for: 10m
+          labels:
+            severity: ticket
+          annotations:
+            summary: Silo {{ $labels.instance }} is overloaded and answers phones with 503.
+            runbook: runbooks/PimOverloaded.md
+
+        - alert: PimOpenQueueLong
+          expr: avg_over_time(pim_open_queue_length[5m]) > 20
+          for: 10m
+          labels:
+            severity: ticket
+          annotations:
+            summary: Subscribers wait to be loaded on silo {{ $labels.instance }}.
+            runbook: runbooks/PimOpenQueueLong.md
+
+        # A full budget is normal. Exceeding it means that evictions free nothing.
+        - alert: PimMemoryOverBudget
+          expr: pim_memory_charged_bytes > 1.1 * pim_memory_budget_bytes
+          for: 10m
+          labels:
+            severity: ticket
+          annotations:
+            summary: Silo {{ $labels.instance }} cannot get back within its memory budget.
+            runbook: runbooks/PimMemoryOverBudget.md
+
+        # Subscribers in memory, divided by evictions a second, is how long each one stays.
+        - alert: PimEvictingEarly
+          expr: |
+            sum by (instance) (orleans_catalog_activations{grain_type="subscriber"}) / sum by (instance) (rate(pim_evictions_total[5m])) < 10
+          for: 15m
+          labels:
+            severity: ticket
+          annotations:
+            summary: Silo {{ $labels.instance }} evicts subscribers within ten seconds of loading them.
+            runbook: runbooks/PimEvictingEarly.md
+
+        # At two cents a GB between regions, this rate costs about 1,000 dollars a month.
+        - alert: PimBackgroundTrafficHigh
+          expr: sum by (region) (rate(pim_replica_bytes_total{cause!="phone"}[30m])) > 20e6
+          for: 3h
+          labels:
+            severity: ticket
+          annotations:
+            summary: Background jobs have moved over 20 MB a second to or from region {{ $labels.region }} for three hours.
+            runbook: runbooks/PimBackgroundTrafficHigh.md

@@ -46,9 +46,11 @@ public sealed partial class AlertRules
             .Select(match => match.Groups[1].Value.Replace('.', '_'))
             .ToHashSet();
 
-        var used = Figure().Matches(Rules).Select(match => UnitOrTotal().Replace(match.Value, string.Empty)).Distinct();
+        var used = Figure().Matches(Rules).Select(match => match.Value).Distinct();
 
-        Assert.All(used, figure => Assert.Contains(figure, measured));
+        // The exporter appends an instrument's unit, unless the name already ends with it.
+        Assert.All(used, figure => Assert.True(
+            measured.Contains(UnitOrTotal().Replace(figure, string.Empty)) || measured.Any(name => figure == $"{name}_total"), $"Nothing measures {figure}."));
     }
 
     [GeneratedRegex(@"- alert: (\w+)")]
