@@ -43,9 +43,12 @@ internal sealed partial class SubscriberGrain
         if (!await _ledger.TryUnloadAsync(() => _calls > _wait.Waiting, FlushTimeout))
             return false;
         _history.Forget();
-        if (_calls > 0 || GrainContext is null)
+        if (_calls > 0)
             return false;
-        DeactivateOnIdle();
+
+        // A simulation has no runtime.
+        if (GrainContext is not null)
+            DeactivateOnIdle();
         return true;
     }
 

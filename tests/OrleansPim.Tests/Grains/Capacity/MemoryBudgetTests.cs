@@ -12,7 +12,6 @@ namespace OrleansPim.Tests.Grains.Capacity;
 /// <summary>Goal: a silo stays within its budget, and evicts nothing that is in use. Method: more real grains than fit.</summary>
 public sealed class MemoryBudgetTests
 {
-    // Without Orleans an evicted activation does not end, so its 24 KiB stay charged.
     private const long Budget = 900_000;
     private static readonly CancellationToken Never = CancellationToken.None;
 
