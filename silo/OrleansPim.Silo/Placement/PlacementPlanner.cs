@@ -32,7 +32,7 @@ internal sealed partial class PlacementPlanner(
     {
         try
         {
-            var answer = grains.GetGrain<IManagementGrain>(0).GetRuntimeStatistics([silo]);
+            var answer = grains.GetGrain<IManagementGrain>(0).GetRuntimeStatistics([silo], cancellationToken);
             answer.Ignore();
             return (await answer.WaitAsync(Interval, time, cancellationToken))[0].ActivationCount;
         }
