@@ -56,6 +56,15 @@ public sealed record SyncRequest
     [Id(7)]
     public TimeSpan Wait { get; init; }
 
-    /// <summary>Asks for what comes after a page. Whoever keeps this has a sync token.</summary>
-    public SyncRequest After(SyncPage page) => this with { Since = page.Sequence, Epoch = page.Epoch, AtLeast = page.LedgerSequence };
+    /// <summary>The request that follows a page; keep it as the sync token. It never skips a change.</summary>
+    /// <remarks>
+    /// After <see cref="SyncTokenState.TooOld"/> it starts from the beginning, which reports no deletions: discard the local copy first.
+    /// After <see cref="SyncTokenState.Ahead"/> it is this request again: keep the local copy, and retry later.
+    /// </remarks>
+    public SyncRequest After(SyncPage page) => page.Token switch
+    {
+        SyncTokenState.Valid => this with { Since = page.Sequence, Epoch = page.Epoch, AtLeast = page.LedgerSequence, IsUnproven = false },
+        SyncTokenState.TooOld => this with { Since = 0, Epoch = null, AtLeast = 0, IsUnproven = false },
+        _ => this,
+    };
 }
