@@ -76,6 +76,15 @@ internal sealed class MemorySubscriber(SubscriberGrain grain, ConcurrentQueue<Ne
     public Task<IReadOnlyList<long>> ClaimDeletionsAsync(RequestId requestId, IReadOnlyList<long> deletions, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.ClaimDeletionsAsync(requestId, deletions, cancellationToken));
 
+    public Task<LinkResult> ReissueLinkAsync(TimeSpan lifetime, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ReissueLinkAsync(lifetime, cancellationToken));
+
+    public Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ClaimRollbackAsync(requestId, cancellationToken));
+
+    public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.DismissRollbackAsync(epoch, by, cancellationToken));
+
     public Task<AccountDeletion> DeleteAccountAsync(CancellationToken cancellationToken) => CommitAsync(grain => grain.DeleteAccountAsync(cancellationToken));
 
     public Task ReturnAccountAsync(CancellationToken cancellationToken) => CommitAsync(async grain =>

@@ -54,5 +54,17 @@ public sealed class SubscriberAccess
     public Task<IReadOnlyList<long>> ClaimDeletionsAsync(RequestId requestId, IReadOnlyList<long> deletions, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ClaimDeletionsAsync(requestId, deletions, token), isChange: true, cancellationToken);
 
+    /// <inheritdoc cref="ISubscriberGrain.ReissueLinkAsync"/>
+    public Task<LinkResult> ReissueLinkAsync(TimeSpan lifetime, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ReissueLinkAsync(lifetime, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.ClaimRollbackAsync"/>
+    public Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ClaimRollbackAsync(requestId, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.DismissRollbackAsync"/>
+    public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.DismissRollbackAsync(epoch, by, token), isChange: true, cancellationToken);
+
     private TracedCalls Calls([CallerMemberName] string method = "") => new(_policy, method);
 }

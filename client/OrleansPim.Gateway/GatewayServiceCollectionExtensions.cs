@@ -59,6 +59,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<RequestInstruments>();
         services.TryAddSingleton<RecentDeletions>();
+        services.TryAddSingleton<PendingRollbacks>();
         services.TryAddSingleton<FailureAnswer>();
         services.TryAddSingleton<WellKnownEndpoint>();
         services.TryAddSingleton<DavEndpoint>();

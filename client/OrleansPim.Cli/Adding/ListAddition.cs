@@ -4,7 +4,7 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Adding;
 
-/// <summary>One run that adds the subscribers of a list. Doing it again goes on where it broke off.</summary>
+/// <summary>One run that adds the subscribers of a list, or reissues their links. Doing it again goes on where it broke off.</summary>
 /// <param name="list">Who.</param>
 /// <param name="secrets">Gets what they get in with, and knows who is done.</param>
 /// <param name="send">Has the node add one part.</param>

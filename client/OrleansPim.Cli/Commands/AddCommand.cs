@@ -11,7 +11,9 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim subscriber add</c>: one subscriber, or those of a list.</summary>
 internal sealed class AddCommand(CliEnvironment environment)
 {
-    private const int DefaultDays = 30;
+    /// <summary>How long the links of a list work by default.</summary>
+    public const int DefaultDays = 30;
+
     private const int ShownCount = 5;
 
     private readonly Argument<string> _id = new("id") { Description = "The new subscriber's id.", Arity = ArgumentArity.ZeroOrOne };
@@ -86,7 +88,8 @@ internal sealed class AddCommand(CliEnvironment environment)
         return report;
     }
 
-    private static (Uri? Pages, int? Days) ReadLinks(string url, int days)
+    /// <summary>Checks <c>--pages-url</c> and <c>--days</c>.</summary>
+    public static (Uri? Pages, int? Days) ReadLinks(string url, int days)
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var pages) || pages is not { Scheme: "https" or "http", Query: "", Fragment: "" })
             throw new CliException(ExitCode.Usage, "--pages-url is where people reach the gateway, such as https://pim.example.org.");

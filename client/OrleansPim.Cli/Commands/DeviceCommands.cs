@@ -58,6 +58,7 @@ internal static class DeviceCommands
         static void Print(Printer printer, DeviceChanged revoked)
         {
             printer.Line($"Device {revoked.Device} of subscriber {revoked.Id} is revoked.");
+            printer.Line("So are its recovery codes and one-time links and, if staff made its password, the devices and secret links that it added.");
             printer.Hint($"To undo it: pim device return {revoked.Id} {revoked.Device}");
         }
     }

@@ -69,18 +69,26 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
     // The device that comes of a link gets its label from whoever opens it.
     internal static string? FindMaker(IEnumerable<Making> orders, DeviceFigures device, bool isFirst)
     {
-        var words = isFirst ? AddsSubscriber : AddsDevice + device.Device;
-        var ordered = orders.Where(order => order.What == words && Distance(order) < Nearness).MinBy(Distance);
-        var shown = orders.Where(order => order.What.StartsWith(ShowsLink, StringComparison.Ordinal) && order.At < device.CreatedAt + Nearness && Distance(order) < LinkLifetime);
-        return (ordered ?? (device.ByStaff ? shown.MinBy(Distance) : null))?.By;
+        // A derived password belongs to the maker of its origin, which may have had another label.
+        var made = device.StaffOriginAt ?? device.CreatedAt;
+        var ordered = orders.Where(order => MakesIt(order.What) && Distance(order) < Nearness).MinBy(Distance);
+        var shown = orders.Where(order =>
+            order.What.StartsWith(ShowsLink, StringComparison.Ordinal) && order.At < made + Nearness && Distance(order) < LinkLifetime);
+        var link = device.ByStaff ? shown.MinBy(Distance) : null;
+        return (device.StaffOriginAt is null ? ordered ?? link : new[] { ordered, link }.OfType<Making>().MinBy(Distance))?.By;
 
-        TimeSpan Distance(Making order) => (order.At - device.CreatedAt).Duration();
+        TimeSpan Distance(Making order) => (order.At - made).Duration();
+
+        bool MakesIt(string what) => device.StaffOriginAt is null
+            ? what == (isFirst ? AddsSubscriber : AddsDevice + device.Device)
+            : what.StartsWith(AddsDevice, StringComparison.Ordinal);
     }
 
     // A mailed link gives a password of staff only where staff typed the address, and the trail does not say which change of the profile that was.
-    private static bool MayHaveRedirected(IEnumerable<Making> orders, DeviceFigures device, string name) => device.ByStaff && orders
-        .Where(link => link.What.StartsWith(MailsLink, StringComparison.Ordinal) && link.At < device.CreatedAt + Nearness && device.CreatedAt < link.At + LinkLifetime)
-        .Any(link => orders.Any(order => order.What == ChangesProfile && order.By == name && order.At < link.At + Nearness));
+    private static bool MayHaveRedirected(IEnumerable<Making> orders, DeviceFigures device, string name) => device.ByStaff
+        && (device.StaffOriginAt ?? device.CreatedAt) is var made
+        && orders.Where(link => link.What.StartsWith(MailsLink, StringComparison.Ordinal) && link.At < made + Nearness && made < link.At + LinkLifetime)
+            .Any(link => orders.Any(order => order.What == ChangesProfile && order.By == name && order.At < link.At + Nearness));
 
     private static async Task<List<OrderFigures>> ReadOrdersAsync(AdministrationClient client, CancellationToken cancellationToken)
     {

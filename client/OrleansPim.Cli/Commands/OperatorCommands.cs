@@ -99,7 +99,7 @@ internal static class OperatorCommands
                 var ending = known.Devices.Where(one => parsed.GetValue(revoke) && (!one.IsFirst || parsed.GetValue(first))).ToList();
                 foreach (var one in ending)
                 {
-                    await client.RevokeDeviceAsync(one.Id, one.Device, cancellationToken).ConfigureAwait(false);
+                    await RevokeDeviceAsync(client, one, cancellationToken).ConfigureAwait(false);
                     context.NewPrinter().Hint($"Revoked. To undo it: pim device return {one.Id} {one.Device}");
                 }
 
@@ -108,6 +108,18 @@ internal static class OperatorCommands
             OperatorTables.PrintPasswords,
             static known => known.Unknown.Count == 0 ? ExitCode.Ok : ExitCode.Unavailable);
         return command;
+    }
+
+    private static async Task RevokeDeviceAsync(AdministrationClient client, KnownPassword password, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await client.RevokeDeviceAsync(password.Id, password.Device, cancellationToken).ConfigureAwait(false);
+        }
+        catch (AdministrationException exception) when (exception.Error == AdministrationError.NotFound)
+        {
+            // It was revoked with the device through which it had been added.
+        }
     }
 
     private static Command NewNodeToken(CommandContext context)

@@ -11,6 +11,7 @@ internal static class SubscriberCommands
     {
         var command = new Command("subscriber", "Adds, finds, shows, lists and restores subscribers.");
         command.Subcommands.Add(new AddCommand(context.Environment).Create(context));
+        command.Subcommands.Add(new ReissueLinksCommand(context.Environment).Create(context));
         command.Subcommands.Add(Show(context));
         command.Subcommands.Add(List(context));
         command.Subcommands.Add(FindCommand.Create(context));

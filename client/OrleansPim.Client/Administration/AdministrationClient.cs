@@ -35,10 +35,6 @@ public sealed partial class AdministrationClient
             device is null ? Subscriber(id) : $"{Subscriber(id)}?device={Uri.EscapeDataString(device)}",
             cancellationToken);
 
-    /// <summary>Adds a part of a list, which the order calls <paramref name="list"/>. Who existed before has neither a report nor a failure.</summary>
-    public Task<IReadOnlyList<SubscriberOutcome<FirstSecret>>> AddSubscribersAsync(string list, NewSubscribers part, CancellationToken cancellationToken) =>
-        SendAsync<IReadOnlyList<SubscriberOutcome<FirstSecret>>>(HttpMethod.Post, $"admin/subscribers?list={Uri.EscapeDataString(list)}", part, cancellationToken);
-
     /// <summary>One subscriber in figures.</summary>
     public Task<SubscriberFigures> GetSubscriberAsync(string id, CancellationToken cancellationToken) =>
         SendAsync<SubscriberFigures>(HttpMethod.Get, Subscriber(id), cancellationToken);

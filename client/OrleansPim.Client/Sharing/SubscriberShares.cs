@@ -127,7 +127,7 @@ public sealed class SubscriberShares
                 LinkProperties.Describe(link, answer, language),
                 grant.HasReminders || !grant.IsFiltered),
             { Standing: ShareStanding.Ended or ShareStanding.Gone } => null,
-            _ => new ReceivedShare(link, LinkProperties.Describe(link, null, language), null),
+            _ => new ReceivedShare(link, LinkProperties.Describe(link, null, language), null) { IsPaused = answer?.Standing == ShareStanding.Paused },
         };
     }
 

@@ -13,7 +13,8 @@ namespace OrleansPim.Gateway.Rfc7617BasicAuthentication;
 
 /// <summary>Finds out who makes a request.</summary>
 internal sealed partial class BasicAuthenticator(
-    PimClient client, AuthenticationCache cache, DenialThrottle throttle, IOptions<GatewayOptions> options, ILogger<BasicAuthenticator> logger)
+    PimClient client, AuthenticationCache cache, DenialThrottle throttle, PendingRollbacks rollbacks, IOptions<GatewayOptions> options,
+    ILogger<BasicAuthenticator> logger)
 {
     private const string ChallengeText = "Basic realm=\"OrleansPim\", charset=\"UTF-8\"";
 
@@ -66,6 +67,8 @@ internal sealed partial class BasicAuthenticator(
             LogDeniedSubscriber(subscriber);
             return Refuse(http, "an unknown name or a wrong password");
         }
+        if (result.IsRollbackMessageDue)
+            rollbacks.Add(subscriber);
         var authenticated = new AuthenticatedDevice(subscriber, device);
         cache.Add(fingerprint, authenticated);
         return authenticated;

@@ -23,4 +23,8 @@ public sealed record AccessInfo
     /// <summary>How many recovery codes are left.</summary>
     [Id(4)]
     public required int RecoveryCodes { get; init; }
+
+    /// <summary>The device that made the recovery codes, with which they are revoked; <see langword="null"/> if there are none, or it is unknown.</summary>
+    [Id(45)]
+    public DeviceId? RecoveryCodesBy { get; init; }
 }

@@ -7,4 +7,8 @@ public sealed record AuthenticationResult([property: Id(0)] DeviceId? Device)
 {
     /// <summary>No such subscriber, no such device or a wrong password: a caller cannot tell them apart.</summary>
     public static AuthenticationResult Denied { get; } = new((DeviceId?)null);
+
+    /// <summary>Whether the subscriber still has to be notified of a rollback: see <see cref="ISubscriberGrain.ClaimRollbackAsync"/>.</summary>
+    [Id(45)]
+    public bool IsRollbackMessageDue { get; init; }
 }

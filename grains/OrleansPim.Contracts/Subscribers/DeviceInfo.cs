@@ -30,6 +30,13 @@ public sealed record DeviceInfo(
     [Id(7)]
     public DeviceId? AddedBy { get; init; }
 
+    /// <summary>
+    /// If <see cref="IsByStaff"/>: when staff made the password from which this one is derived, by adding, renewing or letting in again.
+    /// <see langword="null"/> if that is <see cref="CreatedAt"/>.
+    /// </summary>
+    [Id(45)]
+    public DateTimeOffset? StaffOriginAt { get; init; }
+
     /// <summary>Whether it may delete the account, and open ways to own it: recovery codes, the account's own password, the address to which links are sent.</summary>
     public bool OwnsAccount => Kind != DeviceKind.Phone && !IsByStaff;
 }

@@ -83,7 +83,7 @@ public interface ISubscriberGrain : IGrainWithStringKey
     [Alias("AddDevice")]
     Task<AddDeviceResult> AddDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken);
 
-    /// <summary>Revokes a device's app password.</summary>
+    /// <summary>Revokes a device's app password, and the <see cref="RevokedAccess"/> that was derived from it.</summary>
     /// <returns><see langword="false"/> if there is no such device.</returns>
     [Alias("RevokeDevice")]
     Task<bool> RevokeDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken);
@@ -91,7 +91,8 @@ public interface ISubscriberGrain : IGrainWithStringKey
     /// <summary>Lets a device that was revoked in again, with the password that it has.</summary>
     /// <returns>
     /// <see langword="null"/> if it is let in; <see cref="RefusalReason.ItemMissing"/> if none of that label was revoked, as far as the history reaches;
-    /// <see cref="RefusalReason.PreconditionFailed"/> if there is one of that label; <see cref="RefusalReason.LimitReached"/>.
+    /// <see cref="RefusalReason.PreconditionFailed"/> if there is one of that label; <see cref="RefusalReason.LimitReached"/>;
+    /// <see cref="RefusalReason.NotAllowed"/> if the account is deleted, or this was its own password and has been replaced.
     /// </returns>
     [Alias("ReturnDevice")]
     Task<RefusalReason?> ReturnDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken);
@@ -104,6 +105,12 @@ public interface ISubscriberGrain : IGrainWithStringKey
     /// <exception cref="InvalidException">Its name or lifetime is outside the limits.</exception>
     [Alias("MakeLink")]
     Task<LinkResult> MakeLinkAsync(LinkRequest request, CancellationToken cancellationToken);
+
+    /// <summary>Makes a further link to the account's own password, for an account that was created with a link and has never had a device.</summary>
+    /// <returns>The link; or <see cref="RefusalReason.NotAllowed"/> for any other account.</returns>
+    /// <exception cref="InvalidException">The lifetime is outside the limits.</exception>
+    [Alias("ReissueLink")]
+    Task<LinkResult> ReissueLinkAsync(TimeSpan lifetime, CancellationToken cancellationToken);
 
     /// <summary>Looks at a link without using it up.</summary>
     /// <returns>The link; <see langword="null"/> if it does not work, for whatever reason.</returns>
@@ -127,6 +134,7 @@ public interface ISubscriberGrain : IGrainWithStringKey
     /// <param name="attempt">Random, and as secret as the codes: the same attempt gets the same codes again. It is not stored.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>The codes, as they are printed; none unless the device <see cref="DeviceInfo.OwnsAccount"/>.</returns>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.RequestId"/>: the codes of this attempt have been replaced or revoked.</exception>
     [Alias("MakeRecoveryCodes")]
     Task<IReadOnlyList<string>> MakeRecoveryCodesAsync(DeviceId by, RequestId attempt, CancellationToken cancellationToken);
 
@@ -147,6 +155,16 @@ public interface ISubscriberGrain : IGrainWithStringKey
     /// <returns>Those of the last day for which no other request has done so.</returns>
     [Alias("ClaimDeletions")]
     Task<IReadOnlyList<long>> ClaimDeletionsAsync(RequestId requestId, IReadOnlyList<long> deletions, CancellationToken cancellationToken);
+
+    /// <summary>Undertakes to notify the subscriber of <see cref="SubscriberInfo.Rollback"/>.</summary>
+    /// <returns>Whether this request is the one that sends the message.</returns>
+    [Alias("ClaimRollback")]
+    Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken);
+
+    /// <summary>Removes the notice of the rollback that began <paramref name="epoch"/>. A later rollback keeps its notice.</summary>
+    /// <returns><see langword="false"/> unless the device <see cref="DeviceInfo.OwnsAccount"/>.</returns>
+    [Alias("DismissRollback")]
+    Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken);
 
     /// <summary>Deletes the account: no device is let in any more, and what is there is removed.</summary>
     /// <returns>Until when it can be brought back. After that a collection of garbage deletes everything for good; the id stays taken.</returns>

@@ -77,4 +77,8 @@ public sealed record SubscriberInfo
     /// <summary>The devices that hear of changes at once; <see langword="null"/> only from a silo of a release that knows no push.</summary>
     [Id(50)]
     public IReadOnlyList<DeviceId>? PushDevices { get; init; }
+
+    /// <summary>A recent rollback that the subscriber has not dismissed; <see langword="null"/> if there is none.</summary>
+    [Id(45)]
+    public AccountRollback? Rollback { get; init; }
 }

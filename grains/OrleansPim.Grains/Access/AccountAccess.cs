@@ -25,7 +25,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             SignedOut = SignOutDecider.List(state),
             FailedSignIns = Failures.List(state),
             Links = [.. LinkDecider.Open(state, Now).Select(LinkDecider.ToInfo)],
-            RecoveryCodes = state.Access().RecoveryCodes.Count,
+            RecoveryCodes = RecoveryCodes.Left(state),
+            RecoveryCodesBy = RecoveryCodes.Left(state) > 0 ? RecoveryCodes.MakerOf(state) : null,
         };
     }
 
@@ -35,6 +36,14 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
         LinkDecider.Check(request);
         var link = NewLink(subscriber, request.Lifetime);
         return RunAsync(NewRequest(), request.By, (state, time) => LinkDecider.Decide(state, request, link, time), cancellationToken);
+    }
+
+    /// <inheritdoc cref="ISubscriberGrain.ReissueLinkAsync"/>
+    public Task<LinkResult> ReissueLinkAsync(TimeSpan lifetime, CancellationToken cancellationToken)
+    {
+        LinkDecider.Check(lifetime);
+        var link = NewLink(subscriber, lifetime);
+        return RunAsync(NewRequest(), DeviceId.Administration, (state, time) => LinkDecider.DecideReissue(state, link, time), cancellationToken);
     }
 
     /// <summary>A link that nothing knows yet.</summary>
@@ -68,7 +77,7 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     public Task<IReadOnlyList<string>> MakeRecoveryCodesAsync(DeviceId by, RequestId attempt, CancellationToken cancellationToken)
     {
         ChangeRules.Check(attempt, by);
-        return RunAsync(NewRequest(), by, (state, _) => RecoveryCodes.Decide(state, by, attempt), cancellationToken);
+        return RunAsync(RecoveryCodes.RequestOf(attempt), by, (state, _) => RecoveryCodes.Decide(state, by, attempt), cancellationToken);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.SignOutAsync"/>
@@ -88,6 +97,14 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     /// <inheritdoc cref="ISubscriberGrain.ClaimDeletionsAsync"/>
     public Task<IReadOnlyList<long>> ClaimAsync(RequestId requestId, IReadOnlyList<long> deletions, CancellationToken cancellationToken) =>
         RunAsync(requestId, DeviceId.Administration, (state, time) => ClaimDecider.Decide(state, requestId, deletions, time), cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.ClaimRollbackAsync"/>
+    public Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken) =>
+        RunAsync(requestId, DeviceId.Administration, (state, time) => RollbackNotice.DecideClaim(state, requestId, time), cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.DismissRollbackAsync"/>
+    public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
+        RunAsync(NewRequest(), by, (state, _) => RollbackNotice.DecideDismissal(state, epoch, by), cancellationToken);
 
     private Task<TResult> RunAsync<TResult>(
         RequestId requestId, DeviceId by, Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide, CancellationToken cancellationToken)

@@ -63,6 +63,13 @@ internal static class LinkDecider
         return Decision<ProvisionResult>.Commit(content, _ => new ProvisionResult { Created = true, HasProfile = subscriber.Profile is not null, Link = link });
     }
 
+    /// <summary>Makes a further link to the own password of an account that nobody has ever signed in to.</summary>
+    /// <remarks>An operator sees this link. Revoking all devices of an account that is in use must not make it eligible.</remarks>
+    public static Decision<LinkResult> DecideReissue(SubscriberState state, OneTimeLink link, DateTimeOffset time) =>
+        state.Devices.Count == 0 && state.Stored.Access is { HasOwnPassword: false, SignedOut.Count: 0 }
+            ? Decide(state, new LinkRequest(LinkPurpose.Account, DeviceId.Administration), link, time)
+            : Decision<LinkResult>.Nothing(new LinkResult(null, RefusalReason.NotAllowed));
+
     /// <summary>Ends all links, and maybe the recovery codes.</summary>
     public static Decision<bool> DecideWithdrawal(SubscriberState state, bool withRecoveryCodes)
     {

@@ -23,7 +23,7 @@ internal static class RedemptionDecider
         if (AppPassword.Find(state.Devices.Values, password.Text) is { } made && time - StateViews.ToTime(made.CreatedUnixMs) < RepeatWindow)
             return Decision<AddDeviceResult>.Nothing(Given(made, password));
         if (LinkDecider.Find(state, secret, time) is { } link)
-            return link.OwnsAccount() ? GiveAccount(state, password, _ => { }) : GivePhone(state, link, password);
+            return link.OwnsAccount() ? GiveAccount(state, password, _ => { }) : GivePhone(state, link, password, time);
         return state.Stored.Deletion is null && RecoveryCodes.Find(state, secret) is { } code
             ? GiveAccount(state, password, access => access.RecoveryCodes.Remove(code))
             : Refuse(RefusalReason.ItemMissing);
@@ -32,15 +32,21 @@ internal static class RedemptionDecider
     // Also beyond the limit on devices, which whoever has a phone can reach. Other links to the account end: one password was wanted.
     private static Decision<AddDeviceResult> GiveAccount(SubscriberState state, AppPassword password, Action<StoredAccess> useUp)
     {
-        var label = state.Devices.Values.FirstOrDefault(device => device.Kind == (int)DeviceKind.Account)?.Id ?? FreeLabel(state, "account");
+        var replaced = state.Devices.Values.Where(device => device.Kind == (int)DeviceKind.Account).Select(device => device.Id).ToList();
+        var label = replaced.FirstOrDefault() ?? FreeLabel(state, "account");
         var added = DeviceDecider.Add(new DeviceId(label), password);
         added.DeviceAdded.Device.Kind = (int)DeviceKind.Account;
-        return AccessEntry.Commit(state, Given(added.DeviceAdded.Device, password), Change, added);
+        var others = replaced.Skip(1).Select(id => new Mutation { DeviceRevoked = new DeviceRevoked { Id = id } });
+        return AccessEntry.Commit(state, Given(added.DeviceAdded.Device, password), Change, [added, .. others]);
 
         void Change(StoredAccess access)
         {
             useUp(access);
             access.HasOwnPassword = true;
+
+            // Replacing the own password is what the codes are for, so the rest of them stay.
+            if (replaced.Contains(access.RecoveryMaker))
+                access.RecoveryMaker = label;
             foreach (var link in access.Links.Where(link => link.Purpose == (int)LinkPurpose.Account).ToList())
                 access.Links.Remove(link);
             foreach (var former in access.SignedOut.Where(former => former.Device.Kind == (int)DeviceKind.Account).ToList())
@@ -48,16 +54,23 @@ internal static class RedemptionDecider
         }
     }
 
-    private static Decision<AddDeviceResult> GivePhone(SubscriberState state, StoredLink link, AppPassword password)
+    private static Decision<AddDeviceResult> GivePhone(SubscriberState state, StoredLink link, AppPassword password, DateTimeOffset time)
     {
         var replaces = state.FindDevice(new DeviceId(link.Replaces)) is { OwnsAccount: false };
         if (!replaces && state.Devices.Count >= SubscriberLimits.Devices)
             return Refuse(RefusalReason.LimitReached);
         var label = replaces ? link.Replaces : FreeLabel(state, Label(link.Name) ?? (link.Purpose == (int)LinkPurpose.Account ? "browser" : "phone"));
-        var added = DeviceDecider.Add(new DeviceId(label), password, link.IsSeenByStaff);
+        var maker = state.Devices.GetValueOrDefault(link.By);
+        var added = DeviceDecider.Add(new DeviceId(label), password, link.IsSeenByStaff || maker is { IsByStaff: true });
         var device = added.DeviceAdded.Device;
-        (device.Kind, device.Name, device.AddedBy) = ((int)DeviceKind.Phone, link.Name, link.By);
-        return AccessEntry.Commit(state, Given(device, password), access => access.Links.Remove(link), added);
+        (device.Kind, device.Name, device.StaffOriginUnixMs) = ((int)DeviceKind.Phone, link.Name, maker?.StaffOrigin() ?? 0);
+
+        // A device that renews its own password still descends from the one that added it.
+        device.AddedBy = maker?.Id == label ? maker.AddedBy : link.By;
+        var changes = replaces ? new Revocation(state, state.Devices[label], new DeviceId(link.By), time).Renew(UseUp) : [AccessEntry.Change(state, UseUp)];
+        return AccessEntry.Commit(Given(device, password), [.. changes, added]);
+
+        void UseUp(StoredAccess access) => access.Links.Remove(link);
     }
 
     // "Ann's phone" is anns-phone, for operators and logs.

@@ -20,7 +20,7 @@ internal static class SignOutDecider
             return Decision<RefusalReason?>.Nothing(RefusalReason.ItemMissing);
         if (state.FindDevice(by) is null || found.Kind == DeviceKind.Account)
             return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
-        return AccessEntry.Commit<RefusalReason?>(state, null, Remember(state, device, by, time), new Mutation { DeviceRevoked = new DeviceRevoked { Id = device.Value } });
+        return AccessEntry.Commit<RefusalReason?>(null, new Revocation(state, state.Devices[device.Value], by, time).SignOut());
     }
 
     /// <summary>Lets a device in again, with the password that it has.</summary>
@@ -33,7 +33,7 @@ internal static class SignOutDecider
             return Decision<RefusalReason?>.Nothing(RefusalReason.PreconditionFailed);
         if (state.Access().SignedOut.FirstOrDefault(one => one.Device.Id == device.Value) is not { } former)
             return Decision<RefusalReason?>.Nothing(RefusalReason.ItemMissing);
-        if (state.FindDevice(by) is not { } asker || !Describe(state, former).MayBeLetInBy(asker))
+        if (state.FindDevice(by) is not { } asker || !Describe(state, former).MayBeLetInBy(asker) || DeviceDecider.IsReplaced(state, former.Device))
             return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
         return state.Devices.Count >= SubscriberLimits.Devices
             ? Decision<RefusalReason?>.Nothing(RefusalReason.LimitReached)
@@ -41,23 +41,28 @@ internal static class SignOutDecider
     }
 
     /// <summary>Revokes a device for an operator or a program, which may end any of them.</summary>
-    public static Decision<bool> DecideRevocation(SubscriberState state, RequestId requestId, DeviceId device, DateTimeOffset time) => DeviceDecider.DecideRevocation(
-        state, requestId, device, state.Devices.ContainsKey(device.Value) ? AccessEntry.Change(state, Remember(state, device, DeviceId.Administration, time)) : null);
+    public static Decision<bool> DecideRevocation(SubscriberState state, RequestId requestId, DeviceId device, DateTimeOffset time)
+    {
+        if (state.Requests.Find(requestId) is { } done)
+            return Decision<bool>.Nothing(RequestKinds.Expect(done.Result, RequestKind.RevokeDevice).Revoked);
+
+        // That there was none is remembered as well: an earlier attempt that reaches its silo later would revoke a device that was added since.
+        var found = state.Devices.GetValueOrDefault(device.Value);
+        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = found is not null } };
+        if (found is not null)
+            content.Mutations.AddRange(new Revocation(state, found, DeviceId.Administration, time).SignOut());
+        return Decision<bool>.Commit(content, _ => found is not null);
+    }
 
     /// <summary>Those that are remembered and have not come back, newest first.</summary>
     public static IReadOnlyList<SignedOutDevice> List(SubscriberState state) =>
         [.. state.Access().SignedOut.Where(one => !state.Devices.ContainsKey(one.Device.Id)).Select(one => Describe(state, one))];
 
-    private static Action<StoredAccess> Remember(SubscriberState state, DeviceId device, DeviceId by, DateTimeOffset time) => access =>
-    {
-        var others = access.SignedOut.Where(one => one.Device.Id != device.Value).Take(Remembered - 1).ToList();
-        access.SignedOut.Clear();
-        access.SignedOut.Add(new StoredSignOut { Device = state.Devices[device.Value], AtUnixMs = time.ToUnixTimeMilliseconds(), By = by.Value });
-        access.SignedOut.AddRange(others);
-    };
-
     private static SignedOutDevice Describe(SubscriberState state, StoredSignOut former) =>
-        new(state.Describe(former.Device), StateViews.ToTime(former.AtUnixMs), new DeviceId(former.By));
+        new(state.Describe(former.Device), StateViews.ToTime(former.AtUnixMs), new DeviceId(former.By))
+        {
+            Revoked = new RevokedAccess(former.RevokedCodes, former.RevokedLinks, former.RevokedCalendarLinks, former.RevokedDevices),
+        };
 
     private static bool IsDone(SubscriberState state, RequestId requestId) =>
         state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.Access) is not null;

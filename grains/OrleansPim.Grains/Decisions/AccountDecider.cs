@@ -11,7 +11,7 @@ internal static class AccountDecider
     public static SubscriberState Bare { get; } = CollectionDecider.CreateDefaults()
         .Aggregate(SubscriberState.Empty, (state, mutation) => state.With(new CollectionState(mutation.CollectionCreated.Collection, ItemIndex.Empty)));
 
-    /// <summary>Deletes it: lets no device in any more, forgets the profile, shares, secret links and feeds, and remembers when that was.</summary>
+    /// <summary>Deletes it: lets no device in any more, forgets the profile, shares, all links and feeds, and remembers when that was.</summary>
     public static Decision<DateTimeOffset> DecideDeletion(SubscriberState state, DateTimeOffset time)
     {
         if (state.Stored.Deletion is { } done)
@@ -23,6 +23,7 @@ internal static class AccountDecider
         subscriber.PushEndpoints.Clear();
         subscriber.CalendarLinks.Clear();
         subscriber.Feeds.Clear();
+        subscriber.Access?.Links.Clear();
         subscriber.Deletion = new StoredAccountDeletion { AtUnixMs = time.ToUnixTimeMilliseconds(), BeforeSequence = state.Sequence };
         var content = new EntryContent();
         content.Mutations.Add(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } });
@@ -30,7 +31,16 @@ internal static class AccountDecider
         return Decision<DateTimeOffset>.Commit(content, _ => time);
     }
 
-    /// <summary>Brings it back, with the devices, the profile, the shares and the feeds that it had, and without secret links.</summary>
+    /// <summary>The first step of a return: adds the devices that it had. None can sign in before <see cref="DecideReturn"/>.</summary>
+    /// <remarks>An entry of its own, because the largest record leaves no room for them.</remarks>
+    public static Decision<bool> DecideDeviceReturn(SubscriberState state, SubscriberState past)
+    {
+        var content = new EntryContent();
+        content.Mutations.AddRange(past.Devices.Values.Where(device => !state.Devices.ContainsKey(device.Id)).Select(DeviceDecider.Return));
+        return state.Stored.Deletion is null || content.Mutations.Count == 0 ? Decision<bool>.Nothing(true) : Decision<bool>.Commit(content, _ => true);
+    }
+
+    /// <summary>Brings it back, with the profile, the shares and the feeds that it had, and without secret or one-time links.</summary>
     public static Decision<bool> DecideReturn(SubscriberState state, SubscriberState past)
     {
         if (state.Stored.Deletion is null)
@@ -43,10 +53,10 @@ internal static class AccountDecider
         subscriber.ShareLinks.AddRange(past.Stored.ShareLinks.Except(state.Stored.ShareLinks));
         subscriber.Feeds.AddRange(past.Stored.Feeds.Except(state.Stored.Feeds));
         subscriber.CalendarLinks.Clear();
+        subscriber.Access?.Links.Clear();
         subscriber.Deletion = null;
         var content = new EntryContent();
         content.Mutations.Add(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } });
-        content.Mutations.AddRange(past.Devices.Values.Where(device => !state.Devices.ContainsKey(device.Id)).Select(DeviceDecider.Return));
         return Decision<bool>.Commit(content, _ => true);
     }
 }

@@ -68,22 +68,6 @@ internal static class DeviceDecider
         return Decision<AddDeviceResult>.Commit(content, _ => result);
     }
 
-    /// <summary>Revokes a device, and commits a note of that with it.</summary>
-    public static Decision<bool> DecideRevocation(SubscriberState state, RequestId requestId, DeviceId device, Mutation? note = null)
-    {
-        if (state.Requests.Find(requestId) is { } done)
-            return Decision<bool>.Nothing(RequestKinds.Expect(done.Result, RequestKind.RevokeDevice).Revoked);
-
-        // That there was none is remembered as well: an earlier attempt that reaches its silo later would revoke a device that was added since.
-        var isThere = state.Devices.ContainsKey(device.Value);
-        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = isThere } };
-        if (isThere)
-            content.Mutations.Add(new Mutation { DeviceRevoked = new DeviceRevoked { Id = device.Value } });
-        if (note is not null)
-            content.Mutations.Add(note);
-        return Decision<bool>.Commit(content, _ => isThere);
-    }
-
     /// <summary>Lets a device that was revoked in again, with the password that it has.</summary>
     /// <param name="state">The state.</param>
     /// <param name="requestId">The caller's name for it.</param>
@@ -100,6 +84,8 @@ internal static class DeviceDecider
             return Decision<RefusalReason?>.Nothing(RefusalReason.PreconditionFailed);
         if (revoked is null)
             return Decision<RefusalReason?>.Nothing(RefusalReason.ItemMissing);
+        if (IsReplaced(state, revoked))
+            return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
         if (state.Devices.Count >= SubscriberLimits.Devices)
             return Decision<RefusalReason?>.Nothing(RefusalReason.LimitReached);
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.AddDevice } };
@@ -107,10 +93,23 @@ internal static class DeviceDecider
         return Decision<RefusalReason?>.Commit(content, _ => null);
     }
 
+    /// <summary>Whether a revoked device is an own password that may have had a successor, which removes it from the signed-out devices.</summary>
+    public static bool IsReplaced(SubscriberState state, StoredDevice revoked) => revoked.Kind == (int)DeviceKind.Account
+        && (state.Devices.Values.Any(device => device.Kind == revoked.Kind) || state.Access().SignedOut.All(former => former.Device.Salt != revoked.Salt));
+
     /// <summary>A device as it was.</summary>
     public static Mutation Return(StoredDevice revoked) => new()
     {
-        DeviceAdded = new DeviceAdded { Device = new StoredDevice(revoked) { CreatedUnixMs = 0, LastChangedUnixMs = 0, Returns = revoked.Returns + 1 } },
+        DeviceAdded = new DeviceAdded
+        {
+            Device = new StoredDevice(revoked)
+            {
+                CreatedUnixMs = 0,
+                LastChangedUnixMs = 0,
+                Returns = revoked.Returns + 1,
+                StaffOriginUnixMs = revoked.StaffOrigin() ?? 0,
+            },
+        },
     };
 
     /// <summary>A device with a new password, in place of any of its label.</summary>

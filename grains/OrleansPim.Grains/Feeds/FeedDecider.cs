@@ -10,7 +10,7 @@ namespace OrleansPim.Grains.Feeds;
 internal static class FeedDecider
 {
     /// <summary>The most bytes of all links and feeds: the subscriber's whole record must fit into one entry. Times and readings add some hundred.</summary>
-    private const int MaximumBytes = 5_600;
+    public const int MaximumBytes = 5_600;
 
     /// <summary>Checks a change.</summary>
     /// <exception cref="InvalidException">It breaks a rule.</exception>

@@ -16,4 +16,8 @@ internal static class AccessViews
     /// <summary>A device with the rights that it has now: once the account has a password of its own, all others are phones.</summary>
     public static DeviceInfo Describe(this SubscriberState state, StoredDevice device) =>
         device.ToInfo() is var info && info.Kind == DeviceKind.First && state.Access().HasOwnPassword ? info with { Kind = DeviceKind.Phone } : info;
+
+    /// <summary>When staff made the password from which a device's is derived, in Unix milliseconds; <see langword="null"/> if staff made none.</summary>
+    public static long? StaffOrigin(this StoredDevice device) =>
+        !device.IsByStaff ? null : device.StaffOriginUnixMs > 0 ? device.StaffOriginUnixMs : device.CreatedUnixMs;
 }

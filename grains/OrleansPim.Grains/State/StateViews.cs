@@ -52,6 +52,7 @@ internal static class StateViews
         new(new DeviceId(device.Id), ToTime(device.CreatedUnixMs), device.LastChangedUnixMs == 0 ? null : ToTime(device.LastChangedUnixMs))
         {
             IsByStaff = device.IsByStaff,
+            StaffOriginAt = device.StaffOriginUnixMs > 0 ? ToTime(device.StaffOriginUnixMs) : null,
             Name = device.Name.Length > 0 ? device.Name : null,
             Kind = Enum.IsDefined((DeviceKind)device.Kind) ? (DeviceKind)device.Kind : DeviceKind.Phone,
             Stamp = BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(device.Salt.Span)) ^ (device.CreatedUnixMs + device.Returns),

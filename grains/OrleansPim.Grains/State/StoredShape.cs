@@ -25,13 +25,16 @@ internal static class StoredShape
     public static StoredSubscriber Check(StoredSubscriber? subscriber) =>
         subscriber is { Epoch.Length: 0 or IdLength, Sequence: >= 0 } && IsTime(subscriber.CreatedUnixMs) && IsTime(subscriber.BornUnixMs)
             && IsRight(subscriber.Access)
+            && (subscriber.Rollback is not { } rollback || (IsTime(rollback.AtUnixMs) && IsTime(rollback.SinceUnixMs)))
         && subscriber.Grants.All(IsRight) && subscriber.ShareLinks.All(IsRight)
             && subscriber.CalendarLinks.All(link => IsTime(link.MadeUnixMs) && IsTime(link.UsedUnixMs)) && subscriber.Feeds.All(IsRight)
             && subscriber.Deletion is null or { BeforeSequence: >= 0 }
             && subscriber.FormerLives.All(former => former is { Epoch.Length: IdLength, Sequence: >= 0 }) ? subscriber : throw Refuse("subscriber");
 
     public static StoredDevice Check(StoredDevice? device) =>
-        device is { Id.Length: > 0 } && IsTime(device.CreatedUnixMs) && IsTime(device.LastChangedUnixMs) ? device : throw Refuse("device");
+        device is { Id.Length: > 0 } && IsTime(device.CreatedUnixMs) && IsTime(device.LastChangedUnixMs) && IsTime(device.StaffOriginUnixMs)
+            ? device
+            : throw Refuse("device");
 
     public static StoredDeletionWindow Check(StoredDeletionWindow? window)
     {

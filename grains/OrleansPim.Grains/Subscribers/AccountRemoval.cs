@@ -36,6 +36,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
             throw new InvalidException(InvalidReason.HistoryLost, $"The account was deleted more than {Grace.TotalDays:0} days ago, and what it had is gone for good.");
         var past = await HistoryGap.ExplainAsync(ledger, () => ledger.ReplayAsync(deletion.BeforeSequence, cancellationToken), cancellationToken);
         await historyRestore.RunAsync(new RestoreRequest { Sequence = deletion.BeforeSequence }, cancellationToken);
+        await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => AccountDecider.DecideDeviceReturn(state, past), cancellationToken);
         await changes.RunAsync(
             NewRequest(), DeviceId.Administration, (state, _) => AccountDecider.DecideReturn(state, past), cancellationToken);
         await _profile.FollowAsync(cancellationToken);

@@ -88,7 +88,7 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
     private async Task<SubscriberHold> ContinueAsync(Hold hold, CancellationToken cancellationToken)
     {
         var ledger = await Ledger<SubscriberState>.OpenAsync(subscriber.Settings, LedgerId, cancellationToken) ?? throw NothingLeft();
-        await CommitAsync(ledger, (state, epoch) => LossDecider.Decide(state, hold.Sequence, hold.Epoch, epoch, subscriber.Settings.Regions.Recovery), cancellationToken);
+        await CommitAsync(ledger, hold.Sequence, hold.Epoch, lastCommon: null, cancellationToken);
         if (hold.IsProven)
             SubscriberLog.LossAccepted(subscriber.Settings.Logger, LedgerId, hold.Sequence ?? 0, hold.Witnessed);
         return hold.ToContract();
@@ -99,18 +99,20 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         var (ledger, left) = await UnderstandAsync(
             () => LedgerSalvage.OpenAsync(subscriber.Settings, LedgerId, NewNewborn(), history, cancellationToken)) ?? throw NothingLeft();
         var accepted = Describe(hold, left);
-        await CommitAsync(ledger, (state, epoch) => LossDecider.Decide(state, left.State.Sequence, hold.Epoch, epoch, subscriber.Settings.Regions.Recovery, left.LastCommon), cancellationToken);
+        await CommitAsync(ledger, left.State.Sequence, hold.Epoch, left.LastCommon, cancellationToken);
         SubscriberLog.LossAccepted(subscriber.Settings.Logger, LedgerId, left.LastCommon, left.State.Sequence);
         return accepted;
     }
 
-    private async Task CommitAsync(
-        Ledger<SubscriberState> ledger, Func<SubscriberState, Guid, Decision<bool>> decide, CancellationToken cancellationToken)
+    private async Task CommitAsync(Ledger<SubscriberState> ledger, long? left, Guid? witnessed, long? lastCommon, CancellationToken cancellationToken)
     {
         var ids = subscriber.Settings.Ids;
         try
         {
-            await changes.RunAsync(ledger, new RequestId(ids.NextId()), DeviceId.Administration, (state, _) => decide(state, ids.NextId()), cancellationToken);
+            await changes.RunAsync(
+                ledger, new RequestId(ids.NextId()), DeviceId.Administration,
+                (state, time) => LossDecider.Decide(state, left, witnessed, ids.NextId(), subscriber.Settings.Regions.Recovery, time, lastCommon),
+                cancellationToken);
         }
         catch
         {

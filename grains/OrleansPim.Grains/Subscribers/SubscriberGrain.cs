@@ -93,7 +93,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     {
         if (await _ledger.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
             return AuthenticationResult.Denied;
-        var device = AppPassword.Find(state.Devices.Values, password);
+        var device = state.Stored.Deletion is null ? AppPassword.Find(state.Devices.Values, password) : null;
         if (device is null)
         {
             _access.Failures.Note(state, password);
@@ -105,7 +105,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         _lastUse.Note(device);
         _relief.Begin(state);
         _history.Tidy();
-        return new AuthenticationResult(id);
+        return new AuthenticationResult(id) { IsRollbackMessageDue = RollbackNotice.IsMessageDue(state, _ledger.Settings.Time.GetUtcNow()) };
     }
 
     /// <inheritdoc/>
@@ -121,6 +121,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
             Restore = _restores.UnderWay,
             PushDevices = StoredPush.Devices(state, _ledger.Settings.Time.GetUtcNow()),
             Feeds = LinkReaders.Describe(state),
+            Rollback = RollbackNotice.Find(state, _ledger.Settings.Time.GetUtcNow()),
         };
     }
 
@@ -182,37 +183,6 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         return await _changes.RunAsync(
             requestId, DeviceId.Administration, (state, _) => DeviceDecider.DecideReturn(state, requestId, device, revoked), cancellationToken);
     }
-
-    /// <inheritdoc/>
-    public Task<AccessInfo> GetAccessAsync(CancellationToken cancellationToken) => _access.GetAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public Task<LinkResult> MakeLinkAsync(LinkRequest request, CancellationToken cancellationToken) => _access.MakeLinkAsync(request, cancellationToken);
-
-    /// <inheritdoc/>
-    public Task<LinkInfo?> FindLinkAsync(string secret, CancellationToken cancellationToken) => _access.FindLinkAsync(secret, cancellationToken);
-
-    /// <inheritdoc/>
-    public Task<AddDeviceResult> RedeemAsync(string secret, RequestId attempt, CancellationToken cancellationToken) => _access.RedeemAsync(secret, attempt, cancellationToken);
-
-    /// <inheritdoc/>
-    public Task WithdrawLinksAsync(bool withRecoveryCodes, CancellationToken cancellationToken) => _access.WithdrawAsync(withRecoveryCodes, cancellationToken);
-
-    /// <inheritdoc/>
-    public Task<IReadOnlyList<string>> MakeRecoveryCodesAsync(DeviceId by, RequestId attempt, CancellationToken cancellationToken) =>
-        _access.MakeRecoveryCodesAsync(by, attempt, cancellationToken);
-
-    /// <inheritdoc/>
-    public Task<RefusalReason?> SignOutAsync(RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken) =>
-        _access.SignOutAsync(requestId, device, by, cancellationToken);
-
-    /// <inheritdoc/>
-    public Task<RefusalReason?> LetInAsync(RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken) =>
-        _access.LetInAsync(requestId, device, by, cancellationToken);
-
-    /// <inheritdoc/>
-    public Task<IReadOnlyList<long>> ClaimDeletionsAsync(RequestId requestId, IReadOnlyList<long> deletions, CancellationToken cancellationToken) =>
-        _access.ClaimAsync(requestId, deletions, cancellationToken);
 
     /// <inheritdoc/>
     public Task<AccountDeletion> DeleteAccountAsync(CancellationToken cancellationToken) => _removal.DeleteAsync(cancellationToken);

@@ -41,9 +41,12 @@ internal sealed class DeploymentWriteBack
     {
         (_settings, _attempt, _index, _vault) = (settings, attempt, index, vault);
         _records = new FirstRecords(settings.Regions, new ProposerId(attempt.Id));
-        _restorer = new SubscriberWriteBack(settings, new PackReader(vault), attempt);
+        _restorer = new SubscriberWriteBack(settings, new PackReader(vault), attempt) { Report = effects => Report?.Invoke(effects) };
         _histories = [.. index.Subscribers.Values.Where(history => history.Pieces.Count + history.Detached.Count > 0)];
     }
+
+    /// <summary>Receives the shares, links and accounts of one subscriber that the restore closes. Called concurrently.</summary>
+    public Action<IReadOnlyList<AccessEffect>>? Report { get; init; }
 
     /// <summary>How many there are.</summary>
     public int Total => _histories.Count;

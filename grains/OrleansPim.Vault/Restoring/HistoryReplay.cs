@@ -41,6 +41,9 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     /// <summary>The newest entry before the first that is lost, or that could not be applied.</summary>
     public long LastCommon { get; private set; } = long.MaxValue;
 
+    /// <summary>The time of the newest entry before any loss; <see langword="null"/> if the first entry is lost.</summary>
+    public DateTimeOffset? LastCommonTime { get; private set; }
+
     /// <summary>Reads it run by run, and adds up each run before it is returned.</summary>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="CorruptReplicasException">A newer release wrote it.</exception>
@@ -78,7 +81,7 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
 
             (State, Chain) = (state, new EntryChain(piece.Last, hash));
             Beginning = new LedgerMemory<SubscriberState>(State, Chain);
-            Past = State;
+            (Past, LastCommonTime) = (State, time);
             return;
         }
     }
@@ -141,6 +144,8 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
             State = (ReferenceEquals(State, SubscriberState.Empty) ? newborn : State) with { Sequence = entry.Sequence };
         }
 
+        if (_lost.Count == 0)
+            LastCommonTime = entry.Time;
         if (moment.Includes(entry.Sequence, entry.Time))
             Past = State;
     }

@@ -23,6 +23,9 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
 {
     private static readonly TimeSpan LaggardPatience = TimeSpan.FromSeconds(30);
 
+    /// <summary>Receives what the new epoch closes, before the head is written: an interrupted restore may report it twice, but never misses it.</summary>
+    public Action<IReadOnlyList<AccessEffect>>? Report { get; init; }
+
     /// <summary>Whether the subscriber has a ledger.</summary>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
     public async Task<bool> IsThereAsync(LedgerId id, CancellationToken cancellationToken)
@@ -65,6 +68,8 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
             _ => await writer.CompleteAsync(replay.State, cancellationToken),
         };
         var epoch = BeginEpoch(id, replay, head.Chain);
+        if (AccessEffect.Find(id.Value, replay.State, attempt.StartedAt) is { Count: > 0 } effects)
+            Report?.Invoke(effects);
         await blobs.Blobs.Background.WhenIdleAsync(LaggardPatience, settings.Time);
         return (head.With([epoch], settings.WriterRelease), Describe(replay.Lost, missing));
     }
@@ -79,7 +84,8 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
     private Entry BeginEpoch(LedgerId id, HistoryReplay replay, EntryChain after)
     {
         var (state, common) = (replay.State, Math.Min(replay.LastCommon, replay.State.Sequence));
-        var decision = LossDecider.Decide(state, state.Sequence, witnessed: null, attempt.IdFor("epoch", id), settings.Regions.Recovery, common);
+        var decision = LossDecider.Decide(
+            state, state.Sequence, witnessed: null, attempt.IdFor("epoch", id), settings.Regions.Recovery, attempt.StartedAt, common, replay.LastCommonTime);
         var draft = new EntryDraft(attempt.StartedAt, DeviceId.Administration.Value, attempt.IdFor("entry", id), decision.Content!.Value);
         return Entry.Create(draft, after.Sequence + 1, after.Hash, settings.WriterRelease);
     }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Access;
@@ -12,14 +13,31 @@ using OrleansPim.Silo.Trust.Orders;
 
 namespace OrleansPim.Silo.Administration;
 
-/// <summary>Adds the subscribers of a list, part by part, for operators.</summary>
+/// <summary>Adds the subscribers of a list, part by part, and reissues their links, for operators.</summary>
 /// <remarks>All parts name the same list, and so are one order. The key is in the body, which the trail does not keep.</remarks>
 internal static class NewSubscribersEndpoint
 {
     private static readonly RoundPace Pace = new(SubscriberListEndpoints.MaximumParallel, SubscriberListEndpoints.Patience);
 
-    public static void MapNewSubscribers(this IEndpointRouteBuilder routes) =>
+    public static void MapNewSubscribers(this IEndpointRouteBuilder routes)
+    {
         routes.MapPost("/subscribers", AddAsync).Needs(OperatorRole.Operator, new OrderText("add the subscribers of the list {list}") { IsRoutine = true });
+        routes.MapPost("/reissue-links", ReissueAsync)
+            .Needs(OperatorRole.Operator, new OrderText("make a new link for the account, if it has never had a device") { IsTold = true, HurtsMany = true });
+    }
+
+    private static Task<Ok<SubscriberOutcome<FirstSecret>[]>> ReissueAsync(
+        [FromBody] string[] ids, int days, SubscriberRound round, PimClient client, CancellationToken cancellationToken)
+    {
+        if (days < 1 || days > LinkRequest.MaximumLifetime.Days)
+            throw new InvalidException(InvalidReason.Limit, $"A link works for 1 to {LinkRequest.MaximumLifetime.Days} days.");
+        return SubscriberListEndpoints.TreatAsync(ids, round, ReissueOneAsync, SubscriberListEndpoints.MaximumParallel, cancellationToken);
+
+        async Task<FirstSecret?> ReissueOneAsync(string id, CancellationToken stop) =>
+            (await client.Subscriber(SubscriberId.Parse(id)).Access.ReissueLinkAsync(TimeSpan.FromDays(days), stop)).Link is { } link
+                ? new FirstSecret(Password: null, link.Path, link.Until)
+                : null;
+    }
 
     private static async Task<Ok<SubscriberOutcome<FirstSecret>[]>> AddAsync(
         string list, NewSubscribers part, SubscriberRound round, PimClient client, CancellationToken cancellationToken)

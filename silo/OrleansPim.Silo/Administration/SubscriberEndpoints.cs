@@ -107,9 +107,15 @@ internal static class SubscriberEndpoints
     {
         var subscriber = SubscriberId.Parse(id);
         var label = Device(device);
-        return await client.Subscriber(subscriber).ReturnDeviceAsync(label, cancellationToken) switch
+        var refusal = await client.Subscriber(subscriber).ReturnDeviceAsync(label, cancellationToken);
+        var isReplaced = refusal == Contracts.Changes.RefusalReason.NotAllowed
+            && await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken) is { DeletedAt: null };
+        return refusal switch
         {
             null => TypedResults.NoContent(),
+            _ when isReplaced => TypedResults.Problem(
+                $"Device {label} was the own password of subscriber {subscriber}, and was replaced or revoked too long ago. Send a link for a new one.",
+                statusCode: StatusCodes.Status409Conflict),
             Contracts.Changes.RefusalReason.ItemMissing => TypedResults.Problem(
                 $"No device {label} of subscriber {subscriber} was revoked, as far as the history reaches. Add it anew.", statusCode: StatusCodes.Status404NotFound),
             Contracts.Changes.RefusalReason.PreconditionFailed => TypedResults.Problem(
@@ -145,13 +151,16 @@ internal static class SubscriberEndpoints
         info.Bytes,
         info.Segments,
         [.. info.Collections.Select(Figures)],
-        [.. info.Devices.Select(device => new DeviceFigures(device.Id.Value, device.CreatedAt, device.LastUsedAt) { ByStaff = device.IsByStaff })],
+        [.. info.Devices.Select(Figures)],
         [.. info.MassDeletions.Select(Figures)])
     {
         DeletedAt = info.DeletedAt,
         Profile = info.Profile,
         Restore = info.Restore is { } restore ? new RestoreFigures(restore.Since, restore.Done, restore.Total) : null,
     };
+
+    private static DeviceFigures Figures(DeviceInfo device) =>
+        new(device.Id.Value, device.CreatedAt, device.LastUsedAt) { ByStaff = device.IsByStaff, StaffOriginAt = device.StaffOriginAt };
 
     private static MassDeletionFigures Figures(MassDeletion deletion) => new(
         deletion.Device.Value, NameOf(deletion.Collection.Kind), deletion.Collection.Name, deletion.At, deletion.Items, deletion.OutOf, deletion.Before);

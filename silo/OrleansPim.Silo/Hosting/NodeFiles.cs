@@ -3,7 +3,11 @@ namespace OrleansPim.Silo.Hosting;
 /// <summary>Names the files that a node keeps in its data folder beside the regions.</summary>
 internal static class NodeFiles
 {
-    private static readonly HashSet<string> Names = ["admin.token", "admin.url", "sync-token.key", "record.key", "witness", "regions.seen", "node.json", "orders.seen", "orders.waiting", "recovery.keys", "vault.seen", "growth.json", "vault-growth.json"];
+    private static readonly HashSet<string> Names =
+    [
+        "admin.token", "admin.url", "sync-token.key", "record.key", "witness", "regions.seen", "node.json", "orders.seen", "orders.waiting", "recovery.keys",
+        "vault.seen", "growth.json", "vault-growth.json", "restore-access.tsv", "restore-locked-out.txt",
+    ];
 
     /// <summary>The administration's token.</summary>
     public static string AdministrationToken(NodeOptions options) => In(options, "admin.token");
@@ -34,6 +38,12 @@ internal static class NodeFiles
 
     /// <summary>Who lacks something after a restore of everybody, and what.</summary>
     public static string Incomplete(NodeOptions options) => In(options, "restore-incomplete.txt");
+
+    /// <summary>The shares, links and accounts that the last full restore closed.</summary>
+    public static string RestoredAccess(NodeOptions options) => In(options, "restore-access.tsv");
+
+    /// <summary>The accounts that had no device after the last full restore, one id on each line.</summary>
+    public static string LockedOut(NodeOptions options) => In(options, "restore-locked-out.txt");
 
     /// <summary>Which devices had seen more than was brought back.</summary>
     public static string AheadDevices(NodeOptions options) => In(options, "devices-ahead.jsonl");

@@ -50,11 +50,11 @@ internal sealed class RestoreAllReport(TextWriter console)
     public Task TellProgressAsync(int done, int total, TimeSpan elapsed) =>
         console.WriteLineAsync($"{Count(done)} of {Count(total)} subscribers are back, {Count((int)(done / elapsed.TotalSeconds))} a second.");
 
-    /// <summary>Says that it has ended, and what became of operators and their orders.</summary>
-    public async Task TellEndAsync(int done, IReadOnlyList<string> trust)
+    /// <summary>Says that it has ended, and what became of shares, links, operators and their orders.</summary>
+    public async Task TellEndAsync(int done, IReadOnlyList<string> details)
     {
         await console.WriteLineAsync($"{Count(done)} {(done == 1 ? "subscriber is" : "subscribers are")} back. Start the node as ever: phones go on with the passwords that they have.");
-        foreach (var line in trust)
+        foreach (var line in details)
             await console.WriteLineAsync(line);
     }
 

@@ -36,6 +36,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
     private static readonly TimeSpan NoteInterval = TimeSpan.FromSeconds(10);
 
     private readonly RestoreFolder _folder = new(settings.Node);
+    private readonly AccessReport _access = new(settings.Node);
     private IReadOnlyList<string> _trust = [];
 
     /// <summary>Does it, or goes on with one that broke off.</summary>
@@ -87,7 +88,9 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         }
 
         await report.TellForksAsync(index);
-        var writeBack = new DeploymentWriteBack(node.GetRequiredService<LedgerSettings>(), vault, index, attempt);
+        if (isNew)
+            _access.Clear();
+        var writeBack = new DeploymentWriteBack(node.GetRequiredService<LedgerSettings>(), vault, index, attempt) { Report = _access.Add };
         using (var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken))
         {
             // Silos run beside it: a region may lose its vote, or get one.
@@ -107,8 +110,9 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         node.GetRequiredService<NodeMemoryFile>().Write(
             new NodeMemory(NodeMemory.CurrentFormat, [.. settings.Node.Regions.Select(region => region.Name)], note.StartedAt));
         new SeenVault(settings.Node).Remember(vault.Place);
+        var access = _access.Finish();
         _folder.Release();
-        await report.TellEndAsync(writeBack.Done, _trust);
+        await report.TellEndAsync(writeBack.Done, [.. access, .. _trust]);
         if (RestoreAllReport.DescribeLacks(index, _folder.ReadLacks(), settings.Node) is { Length: > 0 } lacks)
             throw new StartRefusedException(NodeExitCode.Failed, lacks);
     }

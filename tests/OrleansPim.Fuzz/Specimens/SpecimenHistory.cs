@@ -2,6 +2,7 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
@@ -50,7 +51,7 @@ internal sealed class SpecimenHistory(IIdSource ids)
             new CreateCollection { Collection = Trip },
             new CreateCollection { Collection = Trip with { Name = "trip/day" } },
             new TransferCollection { Collection = Trip, Destination = Trip with { Name = "journey" } });
-        yield return (state, now) => Draft(now, id => DeviceDecider.DecideRevocation(state, id, new DeviceId("tablet")).Content);
+        yield return (state, now) => Draft(now, id => SignOutDecider.DecideRevocation(state, id, new DeviceId("tablet"), now).Content);
         yield return (state, now) => Draft(now, _ => ForgetTombstones());
         yield return Change(NewPhoto("b.jpg"));
     }

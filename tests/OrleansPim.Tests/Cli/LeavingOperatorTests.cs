@@ -1,6 +1,10 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Cli.Commands;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
@@ -40,6 +44,23 @@ public sealed class LeavingOperatorTests : IAsyncLifetime
         Assert.Contains("pim operator devices max --revoke", revoked.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("tablet", (await PimAsync("device list ann")).Output, StringComparison.Ordinal);
         Assert.Equal(207, (await ann.SyncAsync(ann.Contacts, "")).Code);
+    }
+
+    [Fact]
+    public async Task Devices_that_were_added_through_a_password_of_the_person_are_found_and_revoked_too()
+    {
+        using var added = JsonDocument.Parse((await PimAsync("operator add max --role operator --json")).Output);
+        await CommandLine.AddPhoneAsync(_node, "ann");
+        await PimAsync($"device add ann desk --token {added.RootElement.GetProperty("token").GetString()}");
+        var access = _node.Node.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann")).Access;
+        var (stop, desk) = (TestContext.Current.CancellationToken, new LinkRequest(LinkPurpose.Phone, new DeviceId("desk")));
+        foreach (var request in new[] { desk with { Name = "Tablet" }, desk with { Replaces = desk.By } })
+            await access.RedeemAsync((await access.MakeLinkAsync(request, stop)).Link!.Secret, new RequestIdSource().Next(), stop);
+
+        Assert.Equal(["ann desk", "ann tablet"], await KnownAsync(""));
+        Assert.Empty(await KnownAsync(" --revoke"));
+
+        Assert.Equal("phone", Assert.Single((await access.GetAsync(stop)).Devices).Id.Value);
     }
 
     [Theory, InlineData(true, 3, "max"), InlineData(false, 3, null), InlineData(true, 30, null), InlineData(true, -3, null)]

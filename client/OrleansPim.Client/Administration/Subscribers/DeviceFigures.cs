@@ -8,4 +8,7 @@ public sealed record DeviceFigures(string Device, DateTimeOffset CreatedAt, Date
 {
     /// <summary>Whether somebody of the service made its password for an existing account, and so may know it.</summary>
     public bool ByStaff { get; init; }
+
+    /// <summary>When staff made the password from which this one is derived; <see langword="null"/> if it is derived from none.</summary>
+    public DateTimeOffset? StaffOriginAt { get; init; }
 }

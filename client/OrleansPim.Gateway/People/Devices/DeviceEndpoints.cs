@@ -20,6 +20,16 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         routes.Get("/devices/add/{token}", ShowCodeAsync);
         routes.Post(SignOut, Need.Password, SignOutAsync);
         routes.Post(LetIn, Need.Password, LetInAsync);
+        routes.Post("/devices/checked", Need.Owner, DismissRollbackAsync);
+    }
+
+    private static async Task<IResult> DismissRollbackAsync(Visit visit)
+    {
+        if (!Guid.TryParse(visit.Field("epoch"), out var epoch))
+            throw new BadHttpRequestException("The form names no rollback.");
+        return await visit.Access().DismissRollbackAsync(epoch, visit.Device, visit.Cancellation).ConfigureAwait(false)
+            ? visit.Done(List, visit.Words["rollback.dismissed"], undo: null)
+            : Refuse(visit, RefusalReason.NotAllowed);
     }
 
     private static async Task<IResult> AddAsync(Visit visit)
@@ -52,9 +62,14 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
             : await visit.Access().SignOutAsync(requestIds.Next(), device, visit.Device, visit.Cancellation).ConfigureAwait(false);
 
         // Another tab may have been quicker.
-        return refusal is null or RefusalReason.ItemMissing && await FindNameAsync(visit, device).ConfigureAwait(false) is { } name
-            ? visit.Done(List, visit.Words["devices.signed-out", name], UndoBy(LetIn, device), visit.Words["devices.signed-out.text"])
-            : Refuse(visit, refusal);
+        if (refusal is not (null or RefusalReason.ItemMissing))
+            return Refuse(visit, refusal);
+        var access = await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false);
+        if (access.Find(device) is not { } found)
+            return Refuse(visit, refusal);
+        var revoked = access.SignedOut.FirstOrDefault(former => former.Device.Id == device)?.RevokedIn(visit.Words);
+        var text = $"{revoked} {visit.Words["devices.signed-out.text"]}".TrimStart();
+        return visit.Done(List, visit.Words["devices.signed-out", found.NameIn(visit.Words)], UndoBy(LetIn, device), text);
     }
 
     private async Task<IResult> LetInAsync(Visit visit)

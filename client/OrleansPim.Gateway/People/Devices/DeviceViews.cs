@@ -19,4 +19,18 @@ internal static class DeviceViews
 
     /// <summary>The name of a device, or its label if it is forgotten.</summary>
     public static string NameOf(this AccessInfo access, DeviceId id, Words words) => access.Find(id)?.NameIn(words) ?? id.Value;
+
+    /// <summary>A sentence about what was revoked with a device; <see langword="null"/> if nothing was.</summary>
+    public static string? RevokedIn(this SignedOutDevice former, Words words)
+    {
+        if (former.Revoked is not { } revoked)
+            return null;
+        (string Key, int Count)[] kinds =
+        [
+            ("devices.revoked.codes", revoked.RecoveryCodes), ("devices.revoked.links", revoked.Links),
+            ("devices.revoked.secret", revoked.CalendarLinks), ("devices.revoked.devices", revoked.Devices),
+        ];
+        var parts = kinds.Where(kind => kind.Count > 0).Select(kind => words.Count(kind.Key, kind.Count)).ToList();
+        return parts.Count == 0 ? null : words["devices.revoked", words.List(parts)];
+    }
 }

@@ -7,10 +7,11 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Gateway.People.Messages;
 
-/// <summary>Tells people that a device has deleted much, once it has paused: by mail, or else by an entry in their calendar.</summary>
-/// <remarks>A claim in the ledger makes it one message, however many gateways the deletions came through.</remarks>
+/// <summary>Notifies subscribers of a mass deletion, once the device has paused, or of a rollback: by mail, or else in their calendar.</summary>
+/// <remarks>A claim in the ledger makes it one message, however many gateways know of the event.</remarks>
 internal sealed partial class DeletionMessenger(
-    RecentDeletions recent, PimClient client, RequestIdSource requestIds, MailSender mail, IOptions<MailOptions> options, PageSupplies supplies, ILogger<DeletionMessenger> logger)
+    RecentDeletions recent, PendingRollbacks rollbacks, PimClient client, RequestIdSource requestIds, MailSender mail, IOptions<MailOptions> options,
+    PageSupplies supplies, ILogger<DeletionMessenger> logger)
     : BackgroundService
 {
     /// <summary>How often it is tried for a subscriber who cannot be served.</summary>
@@ -31,6 +32,9 @@ internal sealed partial class DeletionMessenger(
         {
             var now = supplies.Time.GetUtcNow();
             errands.AddRange(recent.TakeDue().Take(RecentDeletions.MaximumEntries - errands.Count).Select(due => new Errand(due.Subscriber, due.Device, requestIds.Next())));
+            var waiting = errands.Where(errand => errand.Device is null).Select(errand => errand.Subscriber);
+            var signedIn = rollbacks.Take().Except(waiting).Take(RecentDeletions.MaximumEntries - errands.Count).ToList();
+            errands.AddRange(signedIn.Select(subscriber => new Errand(subscriber, Device: null, requestIds.Next())));
             var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stoppingToken };
             await Parallel.ForEachAsync(errands.Where(errand => errand.Due <= now), parallel, TryAsync).ConfigureAwait(false);
             errands.RemoveAll(errand => errand.IsOver);
@@ -58,24 +62,40 @@ internal sealed partial class DeletionMessenger(
     {
         var subscriber = client.Subscriber(errand.Subscriber);
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
-        var deletions = info.MassDeletions.Where(deletion => deletion.Device == errand.Device && !deletion.IsSettled).ToList();
-        if (deletions.Count == 0)
-            return;
-        var profile = info.Profile ?? throw new UnavailableException("The subscriber's silo is of a release that cannot note down who tells of a mass deletion.");
-        var claimed = await subscriber.Access.ClaimDeletionsAsync(errand.Claim, [.. deletions.Select(deletion => deletion.Before)], cancellationToken).ConfigureAwait(false);
-        deletions = await FindMissingAsync(subscriber, deletions.Where(deletion => claimed.Contains(deletion.Before)), cancellationToken).ConfigureAwait(false);
-        if (deletions.Count == 0)
+        var compose = errand.Device is null
+            ? await ClaimRollbackAsync(errand, subscriber, info, cancellationToken).ConfigureAwait(false)
+            : await ClaimDeletionsAsync(errand, subscriber, info, cancellationToken).ConfigureAwait(false);
+        if (compose is null)
             return;
         var zone = await ReaderZone.FindAsync(subscriber, info, cancellationToken).ConfigureAwait(false) ?? DateTimeZone.Utc;
-        var words = supplies.Vocabulary.For(Language.Find(profile.Language) ?? Language.English, zone, supplies.Time.GetUtcNow());
-        var message = new DeletionMessage(words, info, deletions, options.Value.PagesUrl);
-        if (await MailAsync(errand, profile.Email, message, cancellationToken).ConfigureAwait(false))
+        var message = compose(supplies.Vocabulary.For(Language.Find(info.Profile?.Language) ?? Language.English, zone, supplies.Time.GetUtcNow()));
+        if (await MailAsync(errand, info.Profile?.Email, message, cancellationToken).ConfigureAwait(false))
             return;
         if (message.ToCalendarEntry() is not { } entry)
-            LogGivenUp("There is no mail, and calendar and tasks were both wiped.");
+            LogGivenUp("There is no mail, and both calendar and tasks may have been wiped.");
         else if ((await subscriber.ChangeAsync(Author, [entry], cancellationToken).ConfigureAwait(false)).Refusal is { Reason: not RefusalReason.PreconditionFailed } refusal)
             LogGivenUp($"The calendar refused the entry: {refusal.Reason}.");
     }
+
+    private async Task<Func<Words, OwnerMessage>?> ClaimDeletionsAsync(
+        Errand errand, SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken)
+    {
+        var deletions = info.MassDeletions.Where(deletion => deletion.Device == errand.Device && !deletion.IsSettled).ToList();
+        if (deletions.Count == 0)
+            return null;
+        if (info.Profile is null)
+            throw new UnavailableException("The subscriber's silo is of a release that cannot note down who tells of a mass deletion.");
+        var claimed = await subscriber.Access.ClaimDeletionsAsync(errand.Claim, [.. deletions.Select(deletion => deletion.Before)], cancellationToken)
+            .ConfigureAwait(false);
+        deletions = await FindMissingAsync(subscriber, deletions.Where(deletion => claimed.Contains(deletion.Before)), cancellationToken).ConfigureAwait(false);
+        return deletions.Count == 0 ? null : words => new DeletionMessage(words, info, deletions, options.Value.PagesUrl);
+    }
+
+    private async Task<Func<Words, OwnerMessage>?> ClaimRollbackAsync(
+        Errand errand, SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken) =>
+        info.Rollback is { } rollback && await subscriber.Access.ClaimRollbackAsync(errand.Claim, cancellationToken).ConfigureAwait(false)
+            ? words => new RollbackMessage(words, info, rollback, options.Value.PagesUrl)
+            : null;
 
     /// <summary>The deletions with the count and time of what is missing now, as the portal shows them.</summary>
     private static async Task<List<MassDeletion>> FindMissingAsync(
@@ -92,7 +112,7 @@ internal sealed partial class DeletionMessenger(
     }
 
     // Once only: a server that did not answer may have taken it.
-    private async Task<bool> MailAsync(Errand errand, string? address, DeletionMessage message, CancellationToken cancellationToken)
+    private async Task<bool> MailAsync(Errand errand, string? address, OwnerMessage message, CancellationToken cancellationToken)
     {
         if (address is null || !mail.IsConfigured || errand.HasTriedMail)
             return false;
@@ -109,14 +129,14 @@ internal sealed partial class DeletionMessenger(
         }
     }
 
-    [LoggerMessage(4041, LogLevel.Warning, "The mail about a mass deletion was not sent, so it goes into the calendar: {Reason}")]
+    [LoggerMessage(4041, LogLevel.Warning, "The mail about a mass deletion or a rollback was not sent, so it goes into the calendar: {Reason}")]
     private partial void LogNoMail(string reason);
 
-    [LoggerMessage(4042, LogLevel.Warning, "If a device has deleted much, only the pages tell its owner: {Reason}")]
+    [LoggerMessage(4042, LogLevel.Warning, "A mass deletion or a rollback is shown only in the portal: {Reason}")]
     private partial void LogGivenUp(string reason);
 
-    /// <summary>One look at what one device has deleted. Every attempt has the same claim, and so gets what an earlier one got.</summary>
-    private sealed record Errand(SubscriberId Subscriber, DeviceId Device, RequestId Claim)
+    /// <summary>One check of what a device has deleted or, without a device, of a rollback. Every attempt has the same claim.</summary>
+    private sealed record Errand(SubscriberId Subscriber, DeviceId? Device, RequestId Claim)
     {
         public DateTimeOffset Due { get; set; }
 

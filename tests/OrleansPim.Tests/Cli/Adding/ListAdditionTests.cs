@@ -91,6 +91,30 @@ public sealed class ListAdditionTests(RunningNode node) : IClassFixture<RunningN
     }
 
     [Fact]
+    public async Task Links_are_reissued_only_to_those_of_a_list_who_have_no_device_yet()
+    {
+        await WriteAsync("again.csv", "again-1\nagain-2\n");
+        await AddAsync("again.csv", "--links", "again.out", "--pages-url", "https://pim.example.org/");
+        Assert.NotNull(await RedeemAsync((await File.ReadAllLinesAsync(PathOf("again.out"), Stop))[1]));
+        await Subscriber("again-2").Access.WithdrawAsync(withRecoveryCodes: false, Stop);
+
+        var run = await CommandLine.RunAsync(
+            node, "subscriber", "reissue-links", "--from", PathOf("again.csv"), "--links", PathOf("again-2.out"), "--pages-url", "https://pim.example.org/");
+
+        Assert.True(run.ExitCode == 0, run.Error);
+        Assert.Contains("New links: 1; in use or deleted: 1; not done: 0;", run.Output, StringComparison.Ordinal);
+        Assert.NotNull(await RedeemAsync(Assert.Single((await File.ReadAllLinesAsync(PathOf("again-2.out"), Stop)).Skip(1))));
+        Assert.Equal(DeviceKind.Account, Assert.Single((await Subscriber("again-2").Access.GetAsync(Stop)).Devices).Kind);
+        Assert.Contains("make a new link for the account, if it has never had a device", await OrdersAsync());
+
+        async Task<string?> RedeemAsync(string line)
+        {
+            Assert.True(OneTimeLink.TryParse(line.Split(',')[1].Split('/')[^1], out var id, out var secret));
+            return (await Subscriber(id.Value).Access.RedeemAsync(secret, new RequestIdSource().Next(), Stop)).Credential?.Password;
+        }
+    }
+
+    [Fact]
     public async Task Collection_of_garbage_is_one_order_as_well()
     {
         await using var own = new RunningNode();

@@ -87,6 +87,19 @@ public sealed class DeletionMessageTests(AccountHost host)
     }
 
     [Fact]
+    public async Task Entry_is_hidden_from_readers_of_the_calendar_and_names_no_collection()
+    {
+        var phone = await NewPhoneAsync(SubscriberProfile.Empty, CollectionId.Contacts, Many);
+        var family = await new Family(host.Gateway, phone, await host.Gateway.NewPhoneAsync(), CollectionId.Calendar).ShareAsync("read");
+
+        await WipeAsync(phone, CollectionId.Contacts);
+
+        var (entry, _) = await WaitForAsync(phone, CollectionId.Calendar);
+        Assert.DoesNotContain("deleted 25", (await family.Other.GetAsync(family.Link + entry.Info.Name)).Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("Contacts", Encoding.UTF8.GetString(entry.Body!).Replace("\r\n ", "", StringComparison.Ordinal), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Calendar_that_was_wiped_stays_empty_and_the_message_is_a_task()
     {
         var phone = await NewPhoneAsync(SubscriberProfile.Empty, CollectionId.Calendar, Many);

@@ -106,6 +106,21 @@ public sealed class DevicePagesTests(AccountHost host, SharedChromium chromium) 
     }
 
     [Fact]
+    public async Task Signing_a_phone_out_says_that_its_recovery_codes_have_ended()
+    {
+        var first = await host.Gateway.NewPhoneAsync();
+        await host.Of(first).Access.MakeRecoveryCodesAsync(new DeviceId("phone"), new RequestIdSource().Next(), Stop);
+        using var owner = await host.Gateway.SignInAsync(await host.AddAsync(first, "Own", LinkPurpose.Account));
+        var devices = await owner.GetAsync("/devices");
+        Assert.Contains("It made your recovery codes.", devices.Text, StringComparison.Ordinal);
+        Assert.Contains("Made with “phone”", (await owner.GetAsync("/settings")).Text, StringComparison.Ordinal);
+
+        var page = await owner.PressAsync(devices, "Sign out: phone");
+
+        Assert.Contains("Ended with it: 10 recovery codes.", page.Notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Forms_that_are_sent_again_after_the_back_button_sign_out_and_let_in_again()
     {
         var first = await host.Gateway.NewPhoneAsync();

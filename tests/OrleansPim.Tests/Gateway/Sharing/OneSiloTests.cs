@@ -42,7 +42,10 @@ public sealed class OneSiloTests : NeverLosingTests
         Assert.Equal("paused", (await Family.SharesAsync(family.Owner, "given"))[0].GetProperty("standing").GetString());
         await family.GiveAsync("read-write");
         await family.PutAsync("new");
-        Assert.Equal([family.Link + "new.ics"], (await family.Other.SyncAsync(family.Link, token)).Hrefs);
+
+        // The message about the rollback may reach the calendar at any moment.
+        var hrefs = (await family.Other.SyncAsync(family.Link, token)).Hrefs;
+        Assert.Equal([family.Link + "new.ics"], hrefs.Where(href => !href.StartsWith($"{family.Link}restored-", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
 using OrleansPim.Tests.Grains.State;
@@ -72,5 +73,5 @@ public sealed class DeviceDeciderTests
         _world.Take(DeviceDecider.Decide(_world.State, request, new DeviceId(device), AppPassword.Generate(_world.Ids)), request);
 
     private bool Revoke(RequestId request) =>
-        _world.Take(DeviceDecider.DecideRevocation(_world.State, request, StateWorld.Device), request);
+        _world.Take(SignOutDecider.DecideRevocation(_world.State, request, StateWorld.Device, _world.Now), request);
 }

@@ -74,7 +74,11 @@ internal sealed class StateWorld
             DeviceDecider.Decide(world.State, new RequestId(world.Ids.NextId()), new DeviceId("tablet"), AppPassword.Generate(world.Ids)),
             new RequestId(world.Ids.NextId()));
         var revocation = new RequestId(world.Ids.NextId());
-        world.Take(DeviceDecider.DecideRevocation(world.State, revocation, new DeviceId("tablet")), revocation);
+
+        // Without the record of signed-out devices, as in the golden files.
+        var revoked = new EntryContent { Result = new RequestResult { Kind = RequestKind.RevokeDevice, Revoked = true } };
+        revoked.Mutations.Add(new Mutation { DeviceRevoked = new DeviceRevoked { Id = "tablet" } });
+        world.Take(Decision<bool>.Commit(revoked, _ => true), revocation);
         var forget = new EntryContent();
         forget.Mutations.Add(new Mutation { TombstonesForgotten = new TombstonesForgotten { Key = CollectionId.Calendar.ToKey(), ThroughSequence = 1 } });
         world.Take(forget);

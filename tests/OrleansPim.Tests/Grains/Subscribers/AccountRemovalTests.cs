@@ -2,6 +2,8 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Verification;
 using OrleansPim.TestKit;
@@ -52,6 +54,22 @@ public sealed class AccountRemovalTests
 
         Assert.True(await _world.OpensAsync(password));
         Assert.Equal(2, await _world.CountItemsAsync());
+    });
+
+    [Fact]
+    public Task Interrupted_return_lets_no_device_in_until_it_is_repeated() => GrainScheduler.RunAsync(async () =>
+    {
+        var password = await FillAsync();
+        var past = await _world.Ledger.ReadAsync(ReadConsistency.Linearizable, Stop);
+        await _removal.DeleteAsync(Stop);
+        await _world.Changes.RunAsync(
+            new RequestId(_world.Cluster.Ids.NextId()), DeviceId.Administration, (state, _) => AccountDecider.DecideDeviceReturn(state, past), Stop);
+        await using var grain = new SubscriberGrain(Ann, _world.Ledger.Settings, _world.Ledger.Instruments, new NoWitness(), _world.Silos);
+
+        Assert.Null((await grain.AuthenticateAsync(password, Stop)).Device);
+        await grain.ReturnAccountAsync(Stop);
+
+        Assert.Equal(SubscriberWorld.Device, (await grain.AuthenticateAsync(password, Stop)).Device);
     });
 
     [Fact]

@@ -60,6 +60,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "POST /admin/regions/{name}/quarantine: operator",
         "POST /admin/regions/{name}/rebuild: operator",
         "POST /admin/regions/{name}/replacement: operator",
+        "POST /admin/reissue-links: operator",
         "POST /admin/restore: operator",
         "POST /admin/revert: operator",
         "POST /admin/scrub: operator",

@@ -1,8 +1,15 @@
+using OrleansPim.Contracts.Feeds;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Sharing;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Feeds;
+using OrleansPim.Grains.Sharing;
 using OrleansPim.Replication;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Vault;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.Subscribers;
 using OrleansPim.Tests.Vault;
 using OrleansPim.Tests.Vault.Restoring;
 
@@ -98,6 +105,23 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Restore_reports_paused_shares_ended_links_and_locked_out_accounts()
+    {
+        using var vault = new VaultSample();
+        await GrainScheduler.RunAsync(() => ShareAndInviteAsync(new VaultedSubscriber(new SimulatedCluster(3, seed: 64), vault.Store)));
+
+        var (exitCode, error, output) = await RunAsync(Restore, $"--Pim:Vault:Path={vault.Root}");
+
+        Assert.True(exitCode == 0, error);
+        var lockedOut = Path.Combine(Data, "restore-locked-out.txt");
+        string[] summary =
+            ["Shares paused: 1 (ann).", "Secret calendar links ended: 1 (ann).", "Accounts locked out: 1 (bob).", $"reissue-links --from {lockedOut}"];
+        Assert.All(summary, line => Assert.Contains(line, output, StringComparison.Ordinal));
+        Assert.Equal(["bob"], await File.ReadAllLinesAsync(lockedOut, Stop));
+        Assert.Contains("PausedShare\tann\tCalendar calendar with bob", await File.ReadAllLinesAsync(Path.Combine(Data, "restore-access.tsv"), Stop));
+    }
+
+    [Fact]
     public async Task A_folder_with_somebody_s_files_is_refused_and_stays_as_it_is()
     {
         Directory.CreateDirectory(Data);
@@ -146,6 +170,21 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
         Assert.Equal(3, exitCode);
         Assert.Contains("is no vault", error, StringComparison.Ordinal);
         Assert.Empty(Snapshot());
+    }
+
+    private static async Task ShareAndInviteAsync(VaultedSubscriber ann)
+    {
+        var (cluster, device) = (ann.World.Cluster, SubscriberWorld.Device);
+        var (share, link) = (new RequestId(cluster.Ids.NextId()), new RequestId(cluster.Ids.NextId()));
+        await ann.World.ProvisionAsync();
+        var give = new GiveShare(CollectionId.Calendar, SubscriberId.Parse("bob"), ShareAccess.Read);
+        await ann.World.Changes.RunAsync(
+            share, device, (state, time) => ShareDecider.Decide(state, SubscriberId.Parse("ann"), share, give, new ShareId(share.Value), time), Stop);
+        var make = new MakeCalendarLink(new string('a', 64), CollectionId.Calendar, "club", ShowsDetails: true);
+        await ann.World.Changes.RunAsync(link, device, (state, time) => FeedDecider.Decide(state, link, device, make, time), Stop);
+        var request = new ProvisionRequest { RequestId = new RequestId(cluster.Ids.NextId()), Device = device, LinkLifetime = TimeSpan.FromDays(30) };
+        await new SubscriberWorld(cluster, id: "bob").Provisioning.RunAsync(request, Stop);
+        await ann.KeepAsync();
     }
 
     private Dictionary<string, long> Snapshot() => !Directory.Exists(Data) ? [] : Directory.EnumerateFiles(Data, "*", SearchOption.AllDirectories)

@@ -49,6 +49,19 @@ public sealed class DeploymentWriteBackTests : IDisposable
     });
 
     [Fact]
+    public Task Rollback_names_the_time_of_the_newest_change_in_the_vault() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        _ann.World.Cluster.Time.Advance(TimeSpan.FromDays(2));
+        await _ann.ChangeAsync("bob");
+        await _ann.KeepAsync();
+
+        var after = await (await _regions.RunAsync()).ReadAsync();
+
+        Assert.Equal(after.FindCollection(CollectionId.Contacts)!.Items.Find("bob")!.ModifiedUnixMs, after.Stored.Rollback.SinceUnixMs);
+    });
+
+    [Fact]
     public Task A_profile_comes_back() => GrainScheduler.RunAsync(async () =>
     {
         var profile = new SubscriberProfile { Name = "Ann Müller", TimeZone = "Europe/Berlin" };

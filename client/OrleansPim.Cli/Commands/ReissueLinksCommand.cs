@@ -1,0 +1,64 @@
+using System.CommandLine;
+using System.Globalization;
+using OrleansPim.Cli.Adding;
+using OrleansPim.Cli.Output;
+using OrleansPim.Client.Administration;
+
+namespace OrleansPim.Cli.Commands;
+
+/// <summary><c>pim subscriber reissue-links</c>: new links for the subscribers of a list whose first ones expired, or were ended by a full restore.</summary>
+internal sealed class ReissueLinksCommand(CliEnvironment environment)
+{
+    private readonly Option<string> _from = Required("--from", "FILE", "A list as for `subscriber add`, or the restore-locked-out.txt of a full restore.");
+    private readonly Option<string> _links = Required("--links", "FILE", "The new file that gets the links; only you can read it.");
+    private readonly Option<string> _pages = Required("--pages-url", "URL", "Where subscribers reach the gateway.");
+    private readonly Option<int?> _days = new("--days") { Description = $"How long the links work; {AddCommand.DefaultDays} by default.", HelpName = "N" };
+    private readonly Option<string> _idColumn = new("--id-column") { Description = "The name of the column that has the ids.", HelpName = "NAME" };
+    private readonly Option<string> _encoding = new("--encoding") { Description = "The list's character set, where it is guessed wrongly.", HelpName = "NAME" };
+
+    public Command Create(CommandContext context)
+    {
+        var command = new Command("reissue-links", "Makes a new one-time link for each subscriber of a list who has no device yet.")
+        {
+            _from, _links, _pages, _days, _idColumn, _encoding,
+        };
+        context.SetAction<ReissueReport>(
+            command, ListRun<FirstSecret>.Timeout, RunAsync, Print, static report => report.Left + report.WrongLines == 0 ? ExitCode.Ok : ExitCode.Failed);
+        return command;
+    }
+
+    private static Option<string> Required(string name, string value, string description) =>
+        new(name) { Description = description, HelpName = value, Required = true };
+
+    private async Task<ReissueReport> RunAsync(AdministrationClient client, ParseResult parsed, Printer? printer, CancellationToken cancellationToken)
+    {
+        var days = parsed.GetValue(_days) ?? AddCommand.DefaultDays;
+        var (pages, _) = AddCommand.ReadLinks(parsed.GetRequiredValue(_pages), days);
+        var text = ListText.Read(parsed.GetRequiredValue(_from), parsed.GetValue(_encoding), environment);
+        var list = new CheckedList(ListTable.Find(text.Text, parsed.GetValue(_idColumn)));
+        foreach (var mistake in list.Mistakes)
+            await environment.Error.WriteLineAsync(mistake).ConfigureAwait(false);
+        if (list.Count == 0)
+            throw new CliException(ExitCode.Usage, "The list names nobody. Nothing was done.");
+        using var secrets = SecretsFile.Open(Path.GetFullPath(parsed.GetRequiredValue(_links), environment.Folder), pages);
+        var run = new ListAddition(list, secrets, (part, stop) => client.ReissueLinksAsync([.. part.Select(one => one.Id)], days, stop));
+        Task<AdditionReport> SendAsync(Action<long, long, string> show) => run.RunAsync(show, environment.Time, cancellationToken);
+        var done = await (printer is null ? SendAsync((_, _, _) => { }) : printer.WatchAsync(text.Name, SendAsync)).ConfigureAwait(false);
+        if (done.IsDone)
+            secrets.Finish();
+        return new ReissueReport(done.Added + done.AddedBefore, done.Existed, done.Left, done.WrongLines, done.Failures);
+    }
+
+    private static void Print(Printer printer, ReissueReport report)
+    {
+        foreach (var failure in report.Failures)
+            printer.Line($"NOT DONE: {failure}");
+        printer.Line(string.Create(
+            CultureInfo.InvariantCulture,
+            $"New links: {report.Reissued:N0}; in use or deleted: {report.Skipped:N0}; not done: {report.Left:N0}; wrong lines: {report.WrongLines:N0}."));
+        if (report.Left + report.WrongLines > 0)
+            printer.Hint("Run the same command again to continue: the links in the file stay valid.");
+    }
+
+    private sealed record ReissueReport(int Reissued, int Skipped, int Left, int WrongLines, IReadOnlyList<string> Failures);
+}

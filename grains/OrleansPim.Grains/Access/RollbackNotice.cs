@@ -1,0 +1,51 @@
+using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Access;
+
+/// <summary>The notice that an account continues from an earlier state: when it is shown, and which gateway sends its message. Pure.</summary>
+internal static class RollbackNotice
+{
+    /// <summary>The notice for an epoch that begins now. It includes an earlier rollback whose notice is still shown.</summary>
+    /// <param name="state">What is left.</param>
+    /// <param name="since">Changes after this time may be lost.</param>
+    /// <param name="time">Now.</param>
+    public static StoredRollback Begin(SubscriberState state, DateTimeOffset since, DateTimeOffset time) => new()
+    {
+        AtUnixMs = time.ToUnixTimeMilliseconds(),
+        SinceUnixMs = (Find(state, time) is { } earlier && earlier.Since < since ? earlier.Since : since).ToUnixTimeMilliseconds(),
+    };
+
+    /// <summary>The notice that is shown at a time; <see langword="null"/> if there is none.</summary>
+    public static AccountRollback? Find(SubscriberState state, DateTimeOffset time) =>
+        state.Stored is { Rollback: { } stored, Deletion: null } && time - StateViews.ToTime(stored.AtUnixMs) < AccountRollback.NoticePeriod
+            ? new AccountRollback(StateViews.ToTime(stored.AtUnixMs), StateViews.ToTime(stored.SinceUnixMs))
+            : null;
+
+    /// <summary>Whether a message still has to be sent.</summary>
+    /// <remarks>Without an e-mail address it is a calendar entry, which only subscribers get who manage shares, links or devices themselves.</remarks>
+    public static bool IsMessageDue(SubscriberState state, DateTimeOffset time) => state.Stored.Rollback is { Claim.IsEmpty: true }
+        && Find(state, time) is not null
+        && (state.Stored is { Profile.Email.Length: > 0 } or { Grants.Count: > 0 } or { CalendarLinks.Count: > 0 } or { Access.RecoveryCodes.Count: > 0 }
+            || state.Devices.Values.Any(device => device.Kind != (int)DeviceKind.First));
+
+    /// <summary>Gives the message to the first request that asks, and to its retries.</summary>
+    public static Decision<bool> DecideClaim(SubscriberState state, RequestId requestId, DateTimeOffset time)
+    {
+        var id = FormerEpochs.ToBytes(requestId.Value);
+        return IsMessageDue(state, time)
+            ? AccessEntry.Commit(true, [AccessEntry.Replace(state, subscriber => subscriber.Rollback.Claim = id)])
+            : Decision<bool>.Nothing(state.Stored.Rollback?.Claim == id);
+    }
+
+    /// <summary>Removes the notice. Only an owner may: a phone may be the very device that the rollback has let in again.</summary>
+    public static Decision<bool> DecideDismissal(SubscriberState state, Guid epoch, DeviceId by)
+    {
+        if (state.FindDevice(by) is not { OwnsAccount: true })
+            return Decision<bool>.Nothing(false);
+        return state.Stored.Rollback is null || state.Epoch != epoch
+            ? Decision<bool>.Nothing(true)
+            : AccessEntry.Commit(true, [AccessEntry.Replace(state, subscriber => subscriber.Rollback = null)]);
+    }
+}

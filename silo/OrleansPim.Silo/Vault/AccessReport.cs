@@ -1,0 +1,59 @@
+using System.Globalization;
+using OrleansPim.Silo.Hosting;
+using OrleansPim.Vault.Restoring;
+
+namespace OrleansPim.Silo.Vault;
+
+/// <summary>The shares that a full restore paused, the links that it ended and the accounts that it locked out.</summary>
+/// <remarks>Kept as a file of tab-separated lines in the data folder, so that a resumed restore reports its earlier runs too. Thread-safe.</remarks>
+internal sealed class AccessReport(NodeOptions node)
+{
+    private const int MaximumNamed = 20;
+
+    private readonly string _path = NodeFiles.RestoredAccess(node);
+    private readonly Lock _writing = new();
+
+    /// <summary>Deletes the files of an earlier restore.</summary>
+    public void Clear()
+    {
+        File.Delete(_path);
+        File.Delete(NodeFiles.LockedOut(node));
+    }
+
+    /// <summary>Records those of one subscriber.</summary>
+    public void Add(IReadOnlyList<AccessEffect> effects)
+    {
+        lock (_writing)
+            File.AppendAllLines(_path, effects.Select(effect => $"{effect.Kind}\t{effect.Subscriber}\t{effect.Detail}"));
+    }
+
+    /// <summary>Sorts the file, writes the list of locked-out accounts, and returns the summary for the console.</summary>
+    public IReadOnlyList<string> Finish()
+    {
+        string[] lines = File.Exists(_path) ? [.. File.ReadLines(_path).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)] : [];
+        var subscribers = lines.Select(line => line.Split('\t')).Where(cells => cells.Length == 3).ToLookup(cells => cells[0], cells => cells[1]);
+        List<string> summary =
+        [
+            Describe(AccessEffectKind.PausedShare, "Shares paused", "Each answers 503 until its owner confirms it in the portal."),
+            Describe(AccessEffectKind.EndedSecretLink, "Secret calendar links ended", "Their owners have to make new ones."),
+            Describe(AccessEffectKind.EndedOneTimeLink, "One-time links ended", "They answer 410."),
+            Describe(
+                AccessEffectKind.LockedOut, "Accounts locked out", "They have no device. Once the node runs, make new links: pim subscriber reissue-links "
+                + $"--from {RestoreAllCommandLine.Quote(NodeFiles.LockedOut(node))} --links links.csv --pages-url URL"),
+            "Devices that were signed out, and recovery codes that were used, after the vault's last run work again. The portal tells each subscriber so.",
+        ];
+        if (subscribers.Contains(nameof(AccessEffectKind.LockedOut)))
+            File.WriteAllLines(NodeFiles.LockedOut(node), subscribers[nameof(AccessEffectKind.LockedOut)]);
+        if (lines.Length == 0)
+            return summary;
+        File.WriteAllLines(_path, lines);
+        return [.. summary, $"{_path} lists each of these shares, links and accounts."];
+
+        string Describe(AccessEffectKind kind, string title, string consequence)
+        {
+            var (count, owners) = (subscribers[$"{kind}"].Count(), subscribers[$"{kind}"].Distinct().Take(MaximumNamed + 1).ToList());
+            var named = string.Join(", ", owners.Select((owner, index) => index < MaximumNamed ? owner : "..."));
+            return count == 0 ? $"{title}: 0." : string.Create(CultureInfo.InvariantCulture, $"{title}: {count:N0} ({named}). {consequence}");
+        }
+    }
+}

@@ -1,0 +1,172 @@
+using Google.Protobuf;
+using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Feeds;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Push;
+using OrleansPim.Contracts.Sharing;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Feeds;
+using OrleansPim.Grains.Push;
+using OrleansPim.Grains.Sharing;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Tests.Grains.State;
+
+namespace OrleansPim.Tests.Grains.Access;
+
+/// <summary>Goal: no account is too large to be deleted, returned or secured. Method: fill every part of the record to its limit, and decide on that.</summary>
+public sealed class LargestRecordTests
+{
+    /// <summary>Former epochs have no limit, but each takes a disaster and an operator.</summary>
+    private const int FormerEpochs = 16;
+
+    private const long Sequence = 1L << 34;
+
+    private static readonly DateTimeOffset Now = new(2100, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly long Time = Now.ToUnixTimeMilliseconds();
+
+    private readonly StateWorld _world = new(seed: 15);
+    private readonly SubscriberState _largest;
+
+    public LargestRecordTests()
+    {
+        // A recovery code adds the own password beyond the limit.
+        var devices = Enumerable.Range(0, SubscriberLimits.Devices + 1).Select(NewDevice).ToDictionary(device => device.Id);
+        _largest = _world.State with { Stored = NewRecord(), Devices = SubscriberState.Empty.Devices.AddRange(devices) };
+        _largest = Apply(_largest, AccessEntry.Commit(_largest, true, FillAccess));
+    }
+
+    [Fact]
+    public void Largest_account_is_deleted_and_returns_with_all_its_devices()
+    {
+        var deleted = Apply(_largest, AccountDecider.DecideDeletion(_largest, Now));
+
+        var halfway = Apply(deleted, AccountDecider.DecideDeviceReturn(deleted, _largest));
+        var returned = Apply(halfway, AccountDecider.DecideReturn(halfway, _largest));
+
+        Assert.NotNull(halfway.Stored.Deletion);
+        Assert.Null(AccountDecider.DecideDeviceReturn(halfway, _largest).Content);
+        Assert.Null(returned.Stored.Deletion);
+        Assert.Equal(_largest.Devices.Keys, returned.Devices.Keys);
+        Assert.Equal(_largest.Stored.ShareLinks, returned.Stored.ShareLinks);
+    }
+
+    [Fact]
+    public void Largest_account_revokes_a_device_with_all_others_derived_from_it()
+    {
+        var decision = SignOutDecider.DecideRevocation(_largest, new RequestId(_world.Ids.NextId()), new DeviceId(Label(0)), Now);
+
+        var revoked = Apply(_largest, decision);
+
+        Assert.Empty(revoked.Devices);
+        Assert.Equal(Label(0), revoked.Access().SignedOut[0].Device.Id);
+    }
+
+    [Fact]
+    public void Largest_account_begins_a_new_epoch()
+    {
+        var next = Apply(_largest, LossDecider.Decide(_largest, _largest.Sequence, _world.Ids.NextId(), _world.Ids.NextId(), recovery: null, Now));
+
+        Assert.Equal(FormerEpochs + 2, next.Stored.FormerLives.Count);
+    }
+
+    [Fact]
+    public void Links_claims_and_codes_never_give_way_and_stay_within_the_limit()
+    {
+        var access = _largest.Access();
+
+        Assert.Equal((2 * LinkDecider.MaximumLinks, DeletionWindows.Maximum), (access.Links.Count, access.Claims.Count));
+        Assert.InRange(access.CalculateSize(), AccessEntry.MaximumBytes - 512, AccessEntry.MaximumBytes);
+    }
+
+    private static SubscriberState Apply<T>(SubscriberState state, Decision<T> decision) =>
+        EntryContent.Parser.ParseFrom(decision.Content!.Value.Span).Mutations
+            .Aggregate(state, (before, mutation) => EntryTransition.Apply(before, mutation, new EntryStamp(Sequence, Time)));
+
+    private static string Label(int number) => $"{number}".PadRight(DeviceId.MaximumLength, 'd');
+
+    private static string Wide(int length) => new('語', length);
+
+    private static ByteString Bytes(int length) => ByteString.CopyFrom(new byte[length]);
+
+    private static StoredDevice NewDevice(int number) => new()
+    {
+        Id = Label(number),
+        CreatedUnixMs = Time,
+        LastChangedUnixMs = Time,
+        StaffOriginUnixMs = Time,
+        Salt = Bytes(16),
+        Hash = Bytes(32),
+        IsByStaff = true,
+        Kind = (int)DeviceKind.Phone,
+        Name = Wide(LinkRequest.MaximumNameLength),
+        AddedBy = Label(0),
+        Returns = int.MaxValue - 1,
+    };
+
+    // As many as there may be, since each costs a tag and a length; the first takes up the rest of the bytes.
+    private static List<T> Fill<T>(int count, int bytes, Func<T> create, Action<T, string> pad)
+        where T : IMessage
+    {
+        var all = Enumerable.Range(0, count).Select(_ => create()).ToList();
+        all.ForEach(one => pad(one, new string('x', 128 - Math.Min(127, one.CalculateSize()))));
+        for (var length = 128; all.Sum(one => one.CalculateSize()) < bytes; length += 8)
+            pad(all[0], new string('x', length));
+        return all;
+    }
+
+    private ByteString NewId() => ByteString.CopyFrom(_world.Ids.NextId().ToByteArray());
+
+    private StoredSubscriber NewRecord()
+    {
+        var (text, key) = (Wide(SubscriberProfile.MaximumLength), CollectionId.Calendar.ToKey());
+        var record = _world.State.CopyStored();
+        (record.CreatedUnixMs, record.BornUnixMs, record.Sequence, record.Recovery, record.PushSecret) = (Time, Time, Sequence, Bytes(16), Bytes(32));
+        record.Rollback = new StoredRollback { AtUnixMs = Time, SinceUnixMs = Time, Claim = Bytes(16) };
+        record.Profile = new StoredProfile { Name = text, Email = text, OwnEmail = text, Phone = text };
+        (record.Profile.Language, record.Profile.TimeZone) = (new string('l', 30), new string('z', text.Length));
+        record.FormerLives.AddRange(Enumerable.Range(0, FormerEpochs).Select(_ => new StoredFormerLife { Epoch = Bytes(16), Sequence = Sequence }));
+        record.DeletionsOnPurpose.AddRange(Enumerable.Repeat(Sequence, DeletionWindows.Maximum));
+        record.Grants.AddRange(Fill(
+            SharingInfo.MaximumGrants, GrantEdits.MaximumBytes,
+            () => new StoredGrant { Id = NewId(), Key = key, With = "bob" }, (one, pad) => one.WithName = pad));
+        record.ShareLinks.AddRange(Fill(
+            SharingInfo.MaximumLinks, LinkEdits.MaximumBytes,
+            () => new StoredShareLink { Id = NewId(), Epoch = Bytes(16), Key = key, Owner = "bob" }, (one, pad) => one.Name = pad));
+        record.PushEndpoints.AddRange(Fill(
+            Math.Min(PushRegistration.Maximum, PushDecider.MaximumBytes / 136), PushDecider.MaximumBytes,
+            () => new StoredPushEndpoint(), (one, pad) => one.Address = pad));
+
+        // Times of use and readings are added after the limit was checked.
+        var (links, feeds) = (CalendarLink.MaximumCount, Feed.MaximumCount + 1);
+        record.CalendarLinks.AddRange(Fill(
+            links + feeds, FeedDecider.MaximumBytes + (links * 7) + (feeds * 27), () => new StoredCalendarLink(), (one, pad) => one.Comment = pad));
+        return record;
+    }
+
+    private static void FillAccess(StoredAccess access)
+    {
+        (access.RecoverySalt, access.RecoveryMakerSalt, access.RecoveryMaker, access.HasOwnPassword) = (Bytes(16), Bytes(16), Label(99), true);
+        access.RecoveryCodes.AddRange(Enumerable.Repeat(Bytes(16), RecoveryCodes.Count));
+        access.Claims.AddRange(Enumerable.Repeat(new StoredClaim { BeforeSequence = Sequence, RequestId = Bytes(16) }, DeletionWindows.Maximum));
+        access.Failures.AddRange(
+            Enumerable.Repeat(new StoredFailures { AtUnixMs = Time, Count = int.MaxValue, Device = Label(99) }, SignInFailures.Remembered));
+        access.SignedOut.AddRange(Enumerable.Range(50, SignOutDecider.Remembered)
+            .Select(number => new StoredSignOut { Device = NewDevice(number), AtUnixMs = Time, By = Label(99) }));
+        var link = new StoredLink
+        {
+            Hash = Bytes(32),
+            Purpose = 1,
+            UntilUnixMs = Time,
+            Epoch = Bytes(16),
+            By = Label(99),
+            ByStamp = -1,
+            Name = Wide(LinkRequest.MaximumNameLength),
+            IsSeenByStaff = true,
+            Replaces = Label(99),
+        };
+        access.Links.AddRange(Enumerable.Repeat(link, 2 * LinkDecider.MaximumLinks));
+    }
+}
