@@ -84,20 +84,30 @@ internal sealed class RandomAccount
     public ChangeSpan Run(UndoPlan plan) => Restore(plan.Past, plan.Scope);
 
     /// <returns>The entries that the restore made.</returns>
-    public ChangeSpan Restore(SubscriberState past, RestoreScope scope)
-    {
-        var (first, own) = (State.Sequence + 1, new HashSet<long>());
-        World.Author = DeviceId.Administration;
-        foreach (var (entry, _) in World.Restore(past, scope with { Own = own }))
-        {
-            World.Take(entry);
-            own.Add(State.Sequence);
-        }
+    public ChangeSpan Restore(SubscriberState past, RestoreScope scope) => Restore(World, past, scope);
 
-        return new ChangeSpan(first, State.Sequence, Author: null);
+    /// <summary>The state that an undo would lead to; the account stays as it is.</summary>
+    public SubscriberState Rehearse(UndoPlan plan)
+    {
+        var copy = World.Copy();
+        Restore(copy, plan.Past, plan.Scope);
+        return copy.State;
     }
 
     public RequestId NewId() => new(World.Ids.NextId());
+
+    private static ChangeSpan Restore(StateWorld world, SubscriberState past, RestoreScope scope)
+    {
+        var (first, own) = (world.State.Sequence + 1, new HashSet<long>());
+        world.Author = DeviceId.Administration;
+        foreach (var (entry, _) in world.Restore(past, scope with { Own = own }))
+        {
+            world.Take(entry);
+            own.Add(world.State.Sequence);
+        }
+
+        return new ChangeSpan(first, world.State.Sequence, Author: null);
+    }
 
     // The deciders refuse steps that do not fit the state; those leave no entry.
     private void Step(CollectionId id)
@@ -112,7 +122,8 @@ internal sealed class RandomAccount
             < 3 => () => Import(id),
             < 6 => () => World.Change(Put(id, name, item?.Uid)),
             < 8 => () => World.Change(new DeleteItem { Collection = id, Name = name }),
-            < 10 => () => World.Change(move with { Copy = Random.Next(4) == 0 }),
+            < 9 => () => World.Change(move with { Copy = Random.Next(2) == 0 }),
+            < 10 => () => World.Change(move with { DestinationName = name }),
             < 12 => () => World.Change(Put(id, name, item?.Uid), move),
             < 14 => () => Share(id),
             < 16 => () => Replace(id),
@@ -156,12 +167,13 @@ internal sealed class RandomAccount
         World.Take(ShareDecider.Decide(State, Owner, request, change, new ShareId(World.Ids.NextId()), World.Now), request);
     }
 
+    // Names often have the same UID in every collection, so that a move can replace an item.
     // Every body is unique. Some are so long that an undo needs several entries.
     private PutItem Put(CollectionId id, ItemName name, string? uid) => new()
     {
         Collection = id,
         Name = name,
-        Uid = id.Kind == CollectionKind.Photos ? null : uid ?? $"uid{Random.Next(12)}",
+        Uid = id.Kind == CollectionKind.Photos ? null : uid ?? (Random.Next(3) > 0 ? name : NewName()).Value,
         Component = id.Kind switch { CollectionKind.Calendar => "VEVENT", CollectionKind.AddressBook => "VCARD", _ => null },
         ContentType = "text/plain",
         Body = Encoding.UTF8.GetBytes($"body{++_bodies}".PadRight(Random.Next(4) == 0 ? 8_000 : 0)),

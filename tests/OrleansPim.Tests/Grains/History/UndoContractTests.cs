@@ -12,7 +12,7 @@ namespace OrleansPim.Tests.Grains.History;
 /// <summary>Goal: the contract of undo in docs/subscribers.md holds. Method: one test for each promise, over seeded random accounts.</summary>
 public sealed class UndoContractTests
 {
-    private const int Seeds = 200;
+    private const int Seeds = 200, MaximumSingles = 8;
 
     [Fact]
     public void Preview_equals_the_effect() => ForEachSeed(seed =>
@@ -54,19 +54,23 @@ public sealed class UndoContractTests
     [Fact]
     public void Deselecting_never_removes_data() => ForEachSeed(seed =>
     {
-        var (whole, part) = (new RandomAccount(seed), new RandomAccount(seed));
-        var (before, request) = (whole.State, whole.NewUndo());
-        var plan = whole.Plan(request);
-        var deselected = SomePartsOf(plan, whole.Random);
+        var account = new RandomAccount(seed);
+        var (before, request) = (account.State, account.NewUndo());
+        var plan = account.Plan(request);
+        var whole = account.Rehearse(plan);
 
-        whole.Run(plan);
-        part.Run(part.Plan(request with { Except = deselected }));
+        // Some parts together, and single items that would come back: one of them may be the far end of a move.
+        var singles = plan.Changes.Where(change => change is { Kind: ChangeKind.Added, After.Item: not null }).Take(MaximumSingles);
+        foreach (var deselected in singles.Select(change => new List<UndoPart> { PartOf(change) }).Append(SomePartsOf(plan, account.Random)))
+        {
+            var part = account.Rehearse(account.Plan(request with { Except = deselected }));
 
-        Assert.Empty(Bodies(before).Intersect(Bodies(whole.State)).Except(Bodies(part.State)));
-        var changed = Differences(before, part.State).Where(place => place.Item is not null).ToHashSet();
-        Assert.Subset(Differences(before, whole.State).ToHashSet(), changed);
-        Assert.DoesNotContain(deselected, one => changed.Contains(new RestoreDifference(one.Collection, one.Item?.Value)));
-        RestorePropertyTests.AssertSane(part.State, isWhole: false);
+            Assert.Empty(Bodies(before).Intersect(Bodies(whole)).Except(Bodies(part)));
+            var changed = Differences(before, part).Where(place => place.Item is not null).ToHashSet();
+            Assert.Subset(Differences(before, whole).ToHashSet(), changed);
+            Assert.DoesNotContain(deselected, one => changed.Contains(new RestoreDifference(one.Collection, one.Item?.Value)));
+            RestorePropertyTests.AssertSane(part, isWhole: false);
+        }
     });
 
     [Fact]
@@ -114,11 +118,10 @@ public sealed class UndoContractTests
     }
 
     private static List<UndoPart> SomePartsOf(UndoPlan plan, Random random) =>
-    [
-        .. plan.Changes.Where(_ => random.Next(4) == 0).Select(change => new UndoPart(
-            change.Newest.Place.Collection, change.Newest.Kind, change.Kind,
-            change.Newest.Item is { } item && random.Next(4) > 0 ? new ItemName(item.Name) : null)),
-    ];
+        [.. plan.Changes.Where(_ => random.Next(4) == 0).Select(change => random.Next(4) > 0 ? PartOf(change) : PartOf(change) with { Item = null })];
+
+    private static UndoPart PartOf(StoredChange change) =>
+        new(change.Newest.Place.Collection, change.Newest.Kind, change.Kind, change.Newest.Item is { } item ? new ItemName(item.Name) : null);
 
     private static int Items(UndoResult result, ChangeKind change) =>
         result.Counts.Where(count => count.Change == change && count.Kind != ItemKind.Collection).Sum(count => count.Count);

@@ -14,7 +14,7 @@ internal sealed class StateWorld
 {
     private const int MaximumRestore = 1_000;
 
-    private readonly List<Entry> _entries = [];
+    private List<Entry> _entries = [];
     private EntryChain _chain = EntryChain.Start(new LedgerId("ann"));
 
     public StateWorld(int seed)
@@ -98,6 +98,14 @@ internal sealed class StateWorld
         world.Change(new TransferCollection { Collection = trip, Destination = trip with { Name = "journey" } });
         world.Change(new DeleteCollection { Collection = trip with { Name = "journey/day" } });
         return world;
+    }
+
+    /// <summary>The same subscriber with a future of its own; both draw ids from one source.</summary>
+    public StateWorld Copy()
+    {
+        var copy = (StateWorld)MemberwiseClone();
+        copy._entries = [.. _entries];
+        return copy;
     }
 
     public ChangeResult Change(params Change[] changes) => Change(Ids.NextId(), changes);
