@@ -14,7 +14,7 @@ internal sealed class DeletionWindows
     public const int Maximum = 64;
 
     private readonly ImmutableList<StoredDeletionWindow> _windows;
-    private IReadOnlyList<StoredDeletionWindow>? _reported;
+    private List<StoredDeletionWindow>? _reported;
 
     private DeletionWindows(ImmutableList<StoredDeletionWindow> windows) => _windows = windows;
 
