@@ -5,6 +5,9 @@
  * the token that its collector saw, and may land at any time. WRITES writers name the blob and give it up again, ATTEMPTS times each;
  * a writer that sleeps in between is a zombie. One collector makes ATTEMPTS_1 rounds.
  *
+ * With UPKEEP the blob is a chunk that two snapshots share. The writer may upload it while the head still names it, then commit a head of
+ * its own that gives up the older snapshot, and only then name the blob again by a commit without an entry.
+ *
  * Asserted: whenever the head names the blob, a quorum of the stores holds it.
  */
 #define STORES 3
@@ -57,6 +60,9 @@ proctype writer() {
                 version++;
                 named = false;
                 goto again
+#ifdef UPKEEP
+            :: named -> skip
+#endif
             :: else
             fi
         };
@@ -74,6 +80,14 @@ proctype writer() {
                 store++
             }
         od;
+#ifdef UPKEEP
+        atomic {
+            if
+            :: version == seen -> version++; seen++; named = false
+            :: version != seen -> skip
+            fi
+        };
+#endif
 #ifdef WRONG_SEEN_BEFORE
         /* What was seen to be there is believed under a later head. */
         atomic {

@@ -26,7 +26,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
     {
         await CatchUpAsync(read.Pass, cancellationToken);
         var state = await owner.ReadSummaryAsync(read.Consistency, cancellationToken);
-        if (state.IsSummary && NeedsItems(read) && StoredShares.Judge(state, read.Pass) == ShareStanding.Open)
+        if ((state.IsSummary || state.IsPartial) && NeedsItems(read) && StoredShares.Judge(state, read.Pass) == ShareStanding.Open)
             state = await owner.ReadAsync(read.Consistency, cancellationToken);
         var answer = Describe(state, read.Pass);
         if (answer.Grant is not { } grant)

@@ -55,7 +55,7 @@ internal sealed class MassDeletionTrace(StoredDeletionWindow window, SubscriberS
 
         // Unchanged parts are shared between states: most of what is deleted at once is there already.
         if (!ReferenceEquals(known.Items, collection.Items))
-            known = known with { Items = items.Where(item => !ReferenceEquals(known.Items.Find(item.Name), item)).Aggregate(known.Items, Take) };
+            known = known with { Items = items.Where(item => !item.Equals(known.Items.Find(item.Name))).Aggregate(known.Items, Take) };
         Past = Past.With(known);
     }
 

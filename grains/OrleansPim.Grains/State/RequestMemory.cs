@@ -1,32 +1,53 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Grains.State.Packing;
 
 namespace OrleansPim.Grains.State;
 
 /// <summary>The newest <see cref="RequestId.Remembered"/> requests and what they were answered. Immutable.</summary>
 /// <remarks>
 /// Kept as the records that a snapshot takes: with the fields of newer releases, and made once for each request rather than for each snapshot, of which
-/// a small subscriber who is busy has one every 60 changes or so.
+/// a small subscriber who is busy has one every 60 changes or so. Those that came from a snapshot are packed; a later answer hides a packed one.
 /// </remarks>
-internal sealed class RequestMemory
+internal sealed record RequestMemory
 {
-    private readonly ImmutableDictionary<RequestId, Answer> _answers;
-    private readonly ImmutableQueue<(long Sequence, RequestId Id)> _order;
+    private const int BytesPerAnswer = 200;
 
-    private RequestMemory(ImmutableDictionary<RequestId, Answer> answers, ImmutableQueue<(long Sequence, RequestId Id)> order)
+    private RequestMemory()
     {
-        _answers = answers;
-        _order = order;
     }
 
-    public static RequestMemory Empty { get; } = new(ImmutableDictionary<RequestId, Answer>.Empty, []);
+    public static RequestMemory Empty { get; } = new();
+
+    /// <summary>Bytes of heap.</summary>
+    public long EstimatedMemory => Packed.EstimatedMemory + AnswerBytes + (Answers.Count * BytesPerAnswer);
+
+    private PackedRequests Packed { get; init; } = PackedRequests.None;
+
+    /// <summary>How many of the oldest packed requests are forgotten.</summary>
+    private int Forgotten { get; init; }
+
+    /// <summary>How many packed requests are neither forgotten nor hidden.</summary>
+    private int PackedCount { get; init; }
+
+    private ImmutableDictionary<RequestId, Answer> Answers { get; init; } = ImmutableDictionary<RequestId, Answer>.Empty;
+
+    private ImmutableQueue<(long Sequence, RequestId Id)> Order { get; init; } = [];
+
+    private long AnswerBytes { get; init; }
 
     /// <summary>What the request was answered, and in which entry; <see langword="null"/> if it is not remembered.</summary>
-    public (long Sequence, RequestResult Result)? Find(RequestId id) => _answers.TryGetValue(id, out var answer) ? (answer.Sequence, answer.Read()) : null;
+    public (long Sequence, RequestResult Result)? Find(RequestId id)
+    {
+        if (Answers.TryGetValue(id, out var answer))
+            return (answer.Sequence, Read(answer.Record));
+        var position = Packed.IndexOf(id);
+        return position >= Forgotten ? (Packed.Get(position).Sequence, Read(Packed.Get(position).Record)) : null;
+    }
 
     /// <summary>What requests were answered after an entry.</summary>
-    public IEnumerable<RequestResult> Since(long sequence) => _answers.Values.Where(answer => answer.Sequence > sequence).Select(answer => answer.Read());
+    public IEnumerable<RequestResult> Since(long sequence) => All().Where(request => request.Sequence > sequence).Select(request => Read(request.Record));
 
     /// <summary>With one more request; the oldest ones are forgotten.</summary>
     public RequestMemory Add(RequestId id, long sequence, RequestResult result)
@@ -46,32 +67,53 @@ internal sealed class RequestMemory
     /// <param name="record">A <see cref="StateRecord"/>, which nobody changes any more.</param>
     public RequestMemory Add(RequestId id, long sequence, byte[] record)
     {
-        var answers = _answers.SetItem(id, new Answer(sequence, record));
-        var order = _order.Enqueue((sequence, id));
-        while (answers.Count > RequestId.Remembered)
+        var replaced = Answers.GetValueOrDefault(id);
+        var next = this with
         {
-            order = order.Dequeue(out var oldest);
+            Answers = Answers.SetItem(id, new Answer(sequence, record)),
+            Order = Order.Enqueue((sequence, id)),
+            AnswerBytes = AnswerBytes + record.Length - (replaced?.Record.Length ?? 0),
+            PackedCount = replaced is null && Packed.IndexOf(id) >= Forgotten ? PackedCount - 1 : PackedCount,
+        };
+        while (next.Answers.Count + next.PackedCount > RequestId.Remembered)
+            next = next.ForgetOldest();
+        return next;
+    }
 
-            // A request that was answered anew is in the order twice.
-            if (answers.TryGetValue(oldest.Id, out var answer) && answer.Sequence == oldest.Sequence)
-                answers = answers.Remove(oldest.Id);
-        }
-
-        return new RequestMemory(answers, order);
+    /// <summary>The same requests in less memory.</summary>
+    public RequestMemory Pack()
+    {
+        var packed = new PackedRequests([.. All().DistinctBy(request => request.Id)]);
+        return Empty with { Packed = packed, PackedCount = packed.Count };
     }
 
     /// <summary>The records of a snapshot, oldest first.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> ToRecords()
+    public IEnumerable<ReadOnlyMemory<byte>> ToRecords() => All().Select(request => request.Record);
+
+    private static RequestResult Read(ReadOnlyMemory<byte> record) => RequestResult.Parser.ParseFrom(StateRecord.Parser.ParseFrom(record.Span).Request.Result);
+
+    private RequestMemory ForgetOldest()
     {
-        foreach (var (sequence, id) in _order)
+        if (Forgotten < Packed.Count)
+            return this with { Forgotten = Forgotten + 1, PackedCount = Answers.ContainsKey(Packed.Get(Forgotten).Id) ? PackedCount : PackedCount - 1 };
+        var order = Order.Dequeue(out var oldest);
+
+        // A request that was answered again is in the order twice.
+        return Answers.TryGetValue(oldest.Id, out var answer) && answer.Sequence == oldest.Sequence
+            ? this with { Order = order, Answers = Answers.Remove(oldest.Id), AnswerBytes = AnswerBytes - answer.Record.Length }
+            : this with { Order = order };
+    }
+
+    private IEnumerable<(RequestId Id, long Sequence, ReadOnlyMemory<byte> Record)> All()
+    {
+        foreach (var request in Enumerable.Range(Forgotten, Packed.Count - Forgotten).Select(Packed.Get).Where(request => !Answers.ContainsKey(request.Id)))
+            yield return request;
+        foreach (var (sequence, id) in Order)
         {
-            if (_answers.TryGetValue(id, out var answer) && answer.Sequence == sequence)
-                yield return answer.Record;
+            if (Answers.TryGetValue(id, out var answer) && answer.Sequence == sequence)
+                yield return (id, sequence, answer.Record);
         }
     }
 
-    private sealed record Answer(long Sequence, byte[] Record)
-    {
-        public RequestResult Read() => RequestResult.Parser.ParseFrom(StateRecord.Parser.ParseFrom(Record).Request.Result);
-    }
+    private sealed record Answer(long Sequence, byte[] Record);
 }

@@ -90,7 +90,7 @@ internal static class StoredShape
     /// <summary>A part of a snapshot that comes where it cannot.</summary>
     public static CorruptReplicasException Refuse(string what) => new($"A stored {what} is incomplete, twice there or out of its limits.");
 
-    private static bool IsTime(long unixMilliseconds) => unixMilliseconds is >= Entry.EarliestTime and <= Entry.LatestTime;
+    public static bool IsTime(long unixMilliseconds) => unixMilliseconds is >= Entry.EarliestTime and <= Entry.LatestTime;
 
     private static bool IsRight(StoredAccess? access) => access is null
         || (access.Links.All(link => IsTime(link.UntilUnixMs))

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Grains.State.Packing;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 
@@ -54,12 +55,18 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>Whether this state was read from a summary. Asking it for items, requests or deletion windows throws.</summary>
     public bool IsSummary => SummarizedDeletions is not null;
 
-    /// <summary>The heap that a whole state keeps, in bytes, to within about 30 %.</summary>
-    public long EstimatedMemory => Size.InlineBytes + (ItemCount * 600L) + (Math.Min(Sequence, RequestId.Remembered) * 250)
-        + Collections.Values.Sum(collection => 700 + (collection.Items.Tombstones.Count * 200L));
+    /// <summary>The heap that a state with items keeps, in bytes, to within about 30 %.</summary>
+    public long EstimatedMemory => Bodies.EstimatedMemory + Requests.EstimatedMemory + (sizeof(char) * PropertyBytes)
+        + Collections.Values.Sum(collection => 700 + collection.Items.EstimatedMemory);
 
     /// <summary>Snapshot records of a newer release, kept for its return.</summary>
     public ImmutableList<ReadOnlyMemory<byte>> UnknownRecords { get; init; } = [];
+
+    /// <summary>The bodies of the items that came from a packed snapshot.</summary>
+    public PackedBodies Bodies { get; init; } = PackedBodies.None;
+
+    /// <inheritdoc/>
+    public bool IsPartial => Bodies == PackedBodies.NotLoaded;
 
     /// <summary>The ledger's epoch.</summary>
     public Guid Epoch => Stored.Epoch.IsEmpty ? Guid.Empty : new Guid(Stored.Epoch.Span, bigEndian: true);
@@ -90,7 +97,10 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     public static IEnumerable<BlobHash> ChunksOf(StoredContent? stored) => stored?.Chunks.Select(BlobHash.Of) ?? [];
 
     /// <inheritdoc/>
-    public IEnumerable<ReadOnlyMemory<byte>> ToRecords() => StateRecords.Write(this);
+    public IEnumerable<ReadOnlyMemory<byte>> ToRecords() => StateRecords.Write(this, packer: null).Select(record => record.Bytes);
+
+    /// <inheritdoc/>
+    public IEnumerable<PackedRecord> ToPackedRecords() => StateRecords.Write(this, new ItemPacker());
 
     /// <inheritdoc/>
     public ByteString? Summarize(int maximumLength) => StateSummary.Write(this, maximumLength);
@@ -114,35 +124,4 @@ internal sealed class CollectionOrder : IComparer<CollectionId>
         var byKind = x.Kind.CompareTo(y.Kind);
         return byKind != 0 ? byKind : string.CompareOrdinal(x.Name, y.Name);
     }
-}
-
-/// <summary>The state as the records of a snapshot.</summary>
-internal static class StateRecords
-{
-    /// <summary>One record after the other, made as they are enumerated.</summary>
-    public static IEnumerable<ReadOnlyMemory<byte>> Write(SubscriberState state)
-    {
-        var subscriber = state.Stored.Clone();
-        subscriber.Sequence = state.Sequence;
-        yield return Write(new StateRecord { Subscriber = subscriber });
-        foreach (var device in state.Devices.Values)
-            yield return Write(new StateRecord { Device = device });
-        foreach (var request in state.Requests.ToRecords())
-            yield return request;
-        foreach (var window in state.Deletions.All)
-            yield return Write(new StateRecord { DeletionWindow = window });
-        foreach (var collection in state.Collections.Values)
-        {
-            yield return Write(new StateRecord { Collection = collection.Stored });
-            foreach (var item in collection.Items.Items)
-                yield return Write(new StateRecord { Item = item });
-            foreach (var (name, sequence) in collection.Items.Tombstones)
-                yield return Write(new StateRecord { Tombstone = new StoredTombstone { Name = name, Sequence = sequence } });
-        }
-
-        foreach (var record in state.UnknownRecords)
-            yield return record;
-    }
-
-    private static ReadOnlyMemory<byte> Write(StateRecord record) => record.ToByteArray();
 }

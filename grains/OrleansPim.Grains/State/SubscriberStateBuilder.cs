@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Google.Protobuf;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Grains.State.Packing;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 
@@ -10,14 +11,14 @@ namespace OrleansPim.Grains.State;
 /// <summary>Reads the records of a snapshot, in the order in which <see cref="StateRecords"/> writes them.</summary>
 internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberState>
 {
-    private readonly ImmutableSortedDictionary<CollectionId, CollectionState>.Builder _collections =
-        SubscriberState.Empty.Collections.ToBuilder();
+    /// <summary>More items than any release lets a subscriber have: a few compressed bytes could otherwise ask for any amount of memory.</summary>
+    private const int MaximumItems = 16 * SubscriberLimits.Items;
 
+    private readonly List<(StoredCollection Stored, ItemIndexBuilder Items)> _collections = [];
+    private readonly List<StoredBodyBlock> _bodyBlocks = [];
     private readonly ImmutableList<ReadOnlyMemory<byte>>.Builder _unknown = ImmutableList.CreateBuilder<ReadOnlyMemory<byte>>();
     private readonly SharedBodies _bodies = new();
     private SubscriberState _state = SubscriberState.Empty;
-    private StoredCollection? _collection;
-    private ItemIndexBuilder _items = new();
 
     /// <inheritdoc/>
     public void Add(ReadOnlyMemory<byte> record)
@@ -36,18 +37,21 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
                 _state = _state with { Requests = _state.Requests.Add(id, parsed.Request.Sequence, record.ToArray()) };
                 break;
             case StateRecord.KindOneofCase.Collection:
-                CompleteCollection();
-                _collection = StoredShape.Check(parsed.Collection);
-                _state = _state with { Size = _state.Size + StateSize.Of(_collection) };
+                _collections.Add((StoredShape.Check(parsed.Collection), new ItemIndexBuilder()));
+                Grow(StateSize.Of(parsed.Collection));
                 break;
             case StateRecord.KindOneofCase.Item:
-                EnsureCollection("item outside of a collection");
-                _items.Add(_bodies.Share(WellKnownText.Share(StoredShape.Check(parsed.Item))));
-                _state = _state with { Size = _state.Size + StateSize.Of(parsed.Item) };
+                LastCollection("item").Add(_bodies.Share(WellKnownText.Share(StoredShape.Check(parsed.Item))));
+                Grow(StateSize.Of(parsed.Item));
+                break;
+            case StateRecord.KindOneofCase.ItemBlock:
+                Grow(LastCollection("block of items").Add(parsed.ItemBlock));
+                break;
+            case StateRecord.KindOneofCase.BodyBlock:
+                _bodyBlocks.Add(parsed.BodyBlock);
                 break;
             case StateRecord.KindOneofCase.Tombstone:
-                EnsureCollection("tombstone outside of a collection");
-                _items.Add(StoredShape.Check(parsed.Tombstone));
+                LastCollection("tombstone").Add(StoredShape.Check(parsed.Tombstone));
                 break;
             case StateRecord.KindOneofCase.DeletionWindow:
                 _state = _state with { Deletions = _state.Deletions.Add(StoredShape.Check(parsed.DeletionWindow)) };
@@ -59,11 +63,10 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
     }
 
     /// <inheritdoc/>
-    public SubscriberState Build()
-    {
-        CompleteCollection();
-        return _state with { Collections = _collections.ToImmutable(), UnknownRecords = _unknown.ToImmutable() };
-    }
+    public SubscriberState Build() => Build(_bodyBlocks.Count == 0 ? PackedBodies.None : new PackedBodies(_bodyBlocks));
+
+    /// <inheritdoc/>
+    public SubscriberState BuildPartial() => Build(PackedBodies.NotLoaded);
 
     private static StateRecord Parse(ReadOnlyMemory<byte> record)
     {
@@ -79,17 +82,32 @@ internal sealed class SubscriberStateBuilder : ILedgerStateBuilder<SubscriberSta
         }
     }
 
-    private void EnsureCollection(string what)
+    private ItemIndexBuilder LastCollection(string what) =>
+        _collections.Count > 0 ? _collections[^1].Items : throw StoredShape.Refuse($"{what} outside of a collection");
+
+    private void Grow(StateSize size)
     {
-        if (_collection is null)
-            throw StoredShape.Refuse(what);
+        _state = _state with { Size = _state.Size + size };
+        if (_state.ItemCount > MaximumItems || _collections.Count > StoredShape.MaximumCollections)
+            throw StoredShape.Refuse("snapshot");
     }
 
-    private void CompleteCollection()
+    private SubscriberState Build(PackedBodies bodies)
     {
-        if (_collection is not null && !_collections.TryAdd(_collection.Key.ToId(), new CollectionState(_collection, _items.Build())))
-            throw StoredShape.Refuse("collection");
-        (_collection, _items) = (null, new ItemIndexBuilder());
+        var collections = SubscriberState.Empty.Collections.ToBuilder();
+        foreach (var (stored, items) in _collections)
+        {
+            if (!collections.TryAdd(stored.Key.ToId(), new CollectionState(stored, items.Build(bodies))))
+                throw StoredShape.Refuse("collection");
+        }
+
+        return _state with
+        {
+            Collections = collections.ToImmutable(),
+            Requests = _state.Requests.Pack(),
+            Bodies = bodies,
+            UnknownRecords = _unknown.ToImmutable(),
+        };
     }
 }
 

@@ -27,7 +27,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
     /// <summary>Decides a request and commits what it comes to.</summary>
     /// <param name="requestId">The caller's name for it.</param>
     /// <param name="device">Who asks.</param>
-    /// <param name="decide">Pure: from the state and the time to the decision.</param>
+    /// <param name="decide">Pure: from the state and the time to the decision. The state may lack the bodies of items.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
     public Task<TResult> RunAsync<TResult>(
@@ -91,7 +91,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         {
             try
             {
-                await subscriber.OpenAsync(OpenPriority.Background, CancellationToken.None);
+                await subscriber.OpenForChangeAsync(OpenPriority.Background, CancellationToken.None);
                 await RunAsync(new RequestId(subscriber.Settings.Ids.NextId()), device, decide, CancellationToken.None);
             }
             catch (Exception exception) when (exception is ReplicationException or PimException)
@@ -112,7 +112,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
     {
         try
         {
-            var ledger = await subscriber.OpenAsync(OpenPriority.Write, cancellationToken);
+            var ledger = await subscriber.OpenForChangeAsync(OpenPriority.Write, cancellationToken);
             await EnsureExistenceAsync(ledger, cancellationToken);
             return ledger;
         }

@@ -10,12 +10,69 @@ namespace OrleansPim.Grains.Subscribers;
 // One opening of the ledger: admission, loading, and the check that what was loaded may be served.
 internal sealed partial class SubscriberLedger
 {
-    private async Task<Ledger<SubscriberState>?> AdmitAsync(OpenPriority priority)
+    // A ledger that is open or opening already is taken as it is, with or without bodies.
+    private async ValueTask<Ledger<SubscriberState>?> TryGetAsync(OpenPriority priority, bool loadsBodies, CancellationToken cancellationToken)
+    {
+        if (Hold is { } hold)
+        {
+            if (settings.Time.GetElapsedTime(hold.CheckedAt) < Hold.RecheckInterval)
+                throw hold.ToException(_ledgerId);
+            await ForgetAsync();
+        }
+
+        if (_ledger is { IsDropped: false } ledger && !_judge.IsRecoveryNew)
+            return ledger;
+
+        _admission?.Promote(priority);
+
+        // What another call began to read may be older than this call: that there was nothing then says nothing of now.
+        if (_opening is { IsCompleted: false } older && await older.WaitAsync(cancellationToken) is { } found)
+            return found;
+        if (_opening is not { IsCompleted: false })
+        {
+            _opening = AdmitAsync(priority, loadsBodies);
+
+            // All who wait may go away before it ends.
+            Blobs.Blobs.Background.Add(_opening);
+        }
+
+        return await _opening.WaitAsync(cancellationToken);
+    }
+
+    // Returns no ledger: calls that wait for it as an opening look again.
+    private async Task<Ledger<SubscriberState>?> LoadBodiesAsync(Ledger<SubscriberState> ledger, OpenPriority priority)
     {
         var admission = _admission = Residency?.Admit(priority);
         try
         {
-            return await ReopenAsync(priority, admission);
+            if (admission is not null)
+                await admission.BeforeLoadAsync(ledger.Head.LoadLength);
+            await ledger.CompleteAsync();
+        }
+        catch (FencedException)
+        {
+            instruments.Fenced();
+        }
+        catch (CorruptReplicasException exception)
+        {
+            HoldCorrupt(exception);
+            throw;
+        }
+        finally
+        {
+            admission?.Dispose();
+            Residency?.Touch();
+        }
+
+        return null;
+    }
+
+    private async Task<Ledger<SubscriberState>?> AdmitAsync(OpenPriority priority, bool loadsBodies)
+    {
+        var admission = _admission = Residency?.Admit(priority);
+        try
+        {
+            return await ReopenAsync(priority, mayBePartial: !loadsBodies && Hold is null, admission);
         }
         finally
         {
@@ -24,7 +81,7 @@ internal sealed partial class SubscriberLedger
         }
     }
 
-    private async Task<Ledger<SubscriberState>?> ReopenAsync(OpenPriority priority, Admission? admission)
+    private async Task<Ledger<SubscriberState>?> ReopenAsync(OpenPriority priority, bool mayBePartial, Admission? admission)
     {
         // Before anything is read: what another activation of this process commits meanwhile is younger than what is read, and proves nothing against it.
         var recalled = Recall();
@@ -33,10 +90,11 @@ internal sealed partial class SubscriberLedger
         {
             Known = _ledger?.Superseded,
             Earlier = earlier,
+            MayBePartial = mayBePartial,
 
             // A change acquires the leadership while the blobs load, which saves it two round trips.
             Leads = _leads || (earlier is not null && priority == OpenPriority.Write),
-            BeforeLoad = admission is null ? null : head => admission.BeforeLoadAsync(head.LoadLength),
+            BeforeLoad = admission is null ? null : head => admission.BeforeLoadAsync(mayBePartial ? head.PartialLoadLength : head.LoadLength),
         };
         _leads = false;
         Summaries.IgnoreReadInProgress();
@@ -79,10 +137,15 @@ internal sealed partial class SubscriberLedger
         }
         catch (CorruptReplicasException exception)
         {
-            SubscriberLog.Corrupt(settings.Logger, _ledgerId, exception);
-            _judge.HoldOn(HeldReason.Corrupt, detail: exception.Message);
+            HoldCorrupt(exception);
             throw;
         }
+    }
+
+    private void HoldCorrupt(CorruptReplicasException exception)
+    {
+        SubscriberLog.Corrupt(settings.Logger, _ledgerId, exception);
+        _judge.HoldOn(HeldReason.Corrupt, detail: exception.Message);
     }
 
     private async ValueTask ReleaseAsync(Ledger<SubscriberState> ledger, List<LedgerSighting> recalled)

@@ -79,42 +79,28 @@ internal sealed partial class SubscriberLedger(
     /// <exception cref="ReplicationException">It cannot be opened now.</exception>
     public async ValueTask<Ledger<SubscriberState>?> TryOpenAsync(OpenPriority priority, CancellationToken cancellationToken)
     {
-        if (Hold is { } hold)
+        while (true)
         {
-            if (settings.Time.GetElapsedTime(hold.CheckedAt) < Hold.RecheckInterval)
-                throw hold.ToException(_ledgerId);
-            await ForgetAsync();
+            var ledger = await TryGetAsync(priority, loadsBodies: true, cancellationToken);
+            if (ledger is not { Committed.IsPartial: true })
+                return ledger;
+            if (!IsOpening)
+                Blobs.Blobs.Background.Add(_opening = LoadBodiesAsync(ledger, priority));
+            await _opening!.WaitAsync(cancellationToken);
         }
-
-        if (_ledger is { IsDropped: false } ledger && !_judge.IsRecoveryNew)
-            return ledger;
-
-        _admission?.Promote(priority);
-
-        // What another call began to read may be older than this call: that there was nothing then says nothing of now.
-        if (_opening is { IsCompleted: false } older && await older.WaitAsync(cancellationToken) is { } found)
-            return found;
-        if (_opening is not { IsCompleted: false })
-        {
-            _opening = AdmitAsync(priority);
-
-            // All who wait may go away before it ends.
-            Blobs.Blobs.Background.Add(_opening);
-        }
-
-        return await _opening.WaitAsync(cancellationToken);
     }
+
+    /// <summary>The open ledger for deciding a change. Its state may lack the bodies of items, which are most of what there is to load.</summary>
+    /// <inheritdoc cref="OpenAsync"/>
+    public async ValueTask<Ledger<SubscriberState>> OpenForChangeAsync(OpenPriority priority, CancellationToken cancellationToken) =>
+        await TryGetAsync(priority, loadsBodies: false, cancellationToken) ?? throw Unknown();
 
     /// <summary>The open ledger of a subscriber that was provisioned.</summary>
     /// <inheritdoc cref="TryOpenAsync(OpenPriority, CancellationToken)"/>
     /// <exception cref="InvalidException">The subscriber was never provisioned.</exception>
-    public async ValueTask<Ledger<SubscriberState>> OpenAsync(OpenPriority priority, CancellationToken cancellationToken) =>
-        await TryOpenAsync(priority, cancellationToken) ?? throw Unknown();
+    public async ValueTask<Ledger<SubscriberState>> OpenAsync(CancellationToken cancellationToken) => await TryOpenAsync(cancellationToken) ?? throw Unknown();
 
-    /// <summary>The same for a read.</summary>
-    public ValueTask<Ledger<SubscriberState>> OpenAsync(CancellationToken cancellationToken) => OpenAsync(OpenPriority.Read, cancellationToken);
-
-    /// <summary>A state for a read that needs no items: from the head's summary if the ledger is not open, and otherwise the whole state.</summary>
+    /// <summary>A state for a read that needs no items: from the head's summary if the ledger is not open, and otherwise its state, perhaps without bodies.</summary>
     /// <returns><see langword="null"/> if the subscriber was never provisioned.</returns>
     /// <exception cref="UnavailableException">The subscriber is held, or the silo is overloaded.</exception>
     /// <exception cref="ReplicationException">It cannot be read now.</exception>
@@ -122,7 +108,7 @@ internal sealed partial class SubscriberLedger(
     {
         if (await Summaries.TryReadAsync(consistency, cancellationToken) is { } summary)
             return summary;
-        return await TryOpenFreshAsync(consistency, cancellationToken) is { } ledger ? new SummaryRead(ledger.Committed, ledger.Head) : null;
+        return await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken) is { } ledger ? new SummaryRead(ledger.Committed, ledger.Head) : null;
     }
 
     /// <summary>The same for a subscriber that was provisioned.</summary>
@@ -140,17 +126,18 @@ internal sealed partial class SubscriberLedger(
     /// <summary>The open ledger, whose memory is fresh enough to answer a read from.</summary>
     /// <inheritdoc cref="ReadAsync"/>
     public async ValueTask<Ledger<SubscriberState>> OpenFreshAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        await TryOpenFreshAsync(consistency, cancellationToken) ?? throw Unknown();
+        await TryOpenFreshAsync(consistency, needsBodies: true, cancellationToken) ?? throw Unknown();
 
     /// <summary>The failure of a call for a subscriber that does not exist.</summary>
     public static InvalidException Unknown() => new(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
 
-    private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, CancellationToken cancellationToken)
+    private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
     {
         var came = settings.Time.GetTimestamp();
         while (true)
         {
-            if (await TryOpenAsync(cancellationToken) is not { } ledger)
+            var opening = needsBodies ? TryOpenAsync(cancellationToken) : TryGetAsync(OpenPriority.Read, loadsBodies: true, cancellationToken);
+            if (await opening is not { } ledger)
                 return null;
             if (consistency == ReadConsistency.Bounded && !silos.IsSettling && ledger.Age < MaximumStaleness)
                 return ledger;

@@ -1,12 +1,15 @@
+using System.Buffers.Binary;
 using Google.Protobuf;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Blobs;
 
 /// <summary>The first bytes of every blob that is interpreted: what it is, and who may read it.</summary>
 /// <remarks>
-/// Magic (4 bytes), kind, format version, minimum reader version, zero. A release refuses a blob whose minimum reader is
-/// above <see cref="ReaderVersion"/> instead of guessing what it means. Content chunks have no frame: nobody interprets them.
+/// Magic (4 bytes), kind, format version, minimum reader version, codec. With a codec other than 0, the length of the decoded message follows
+/// (4 bytes, little-endian). A release refuses a blob whose minimum reader is above <see cref="ReaderVersion"/>, or whose codec it does not know,
+/// instead of guessing what it means. Content chunks have no frame: nobody interprets them.
 /// </remarks>
 internal static class BlobFrame
 {
@@ -14,9 +17,9 @@ internal static class BlobFrame
     public const int Length = 8;
 
     /// <summary>The newest format that this release understands.</summary>
-    public const byte ReaderVersion = 2;
+    public const byte ReaderVersion = 3;
 
-    /// <summary>The format that this release writes.</summary>
+    /// <summary>The format of blobs that need no codec and no packed record.</summary>
     public const byte FormatVersion = 1;
 
     /// <summary>The oldest release that understands what this release writes. Raise it with whatever an older one would misread; what entries say it refuses by itself.</summary>
@@ -24,6 +27,9 @@ internal static class BlobFrame
 
     /// <summary>The oldest release that knows that a condemned blob may not be named as it is.</summary>
     public const byte MinimumReaderOfCondemned = 2;
+
+    /// <summary>The oldest reader of codecs and packed snapshots, and the format version of such blobs.</summary>
+    public const byte MinimumReaderOfCodecs = 3;
 
     /// <summary>The most fields of one message: more than the shortest entries and records that fit into one blob.</summary>
     /// <remarks>
@@ -35,6 +41,11 @@ internal static class BlobFrame
     private const int KindOffset = 4;
     private const int FormatOffset = 5;
     private const int MinimumReaderOffset = 6;
+    private const int CodecOffset = 7;
+    private const int EncodedLength = Length + sizeof(uint);
+
+    /// <summary>No head, index or existence record inflates to more, in bytes: twice the longest head.</summary>
+    private const int MaximumSmallLength = 128 * 1024;
 
     private static ReadOnlySpan<byte> Magic => "OPIM"u8;
 
@@ -45,8 +56,23 @@ internal static class BlobFrame
     public static byte[] Write(BlobKind kind, IMessage message, byte minimumReader)
     {
         var blob = Write(kind, message, room: 0);
-        blob[MinimumReaderOffset] = minimumReader;
+        Require(blob, minimumReader);
         return blob;
+    }
+
+    /// <summary>Compresses the message of a blob that has no codec yet.</summary>
+    /// <returns>The same blob if that does not make it shorter.</returns>
+    public static byte[] Compress(byte[] blob, int quality)
+    {
+        var message = blob.AsSpan(Length);
+        if (message.Length > MaximumLengthOf((BlobKind)blob[KindOffset]))
+            return blob;
+        var compressed = Brotli.Compress(message, quality, EncodedLength);
+        blob.AsSpan(0, Length).CopyTo(compressed);
+        Require(compressed, MinimumReaderOfCodecs);
+        compressed[CodecOffset] = (byte)BlobCodec.Brotli;
+        BinaryPrimitives.WriteUInt32LittleEndian(compressed.AsSpan(Length), (uint)message.Length);
+        return compressed.Length < blob.Length ? compressed : blob;
     }
 
     /// <summary>Frames one message that consists of older ones of its kind, the oldest first, and a newest one.</summary>
@@ -57,11 +83,11 @@ internal static class BlobFrame
     /// <exception cref="CorruptReplicasException">One of the older blobs is another kind, or too new.</exception>
     public static byte[] Concatenate(BlobKind kind, IReadOnlyList<ReadOnlyMemory<byte>> older, IMessage newest)
     {
-        var blob = Write(kind, newest, older.Sum(part => part.Length - Length));
+        var payloads = older.Select(part => Open(kind, part)).ToArray();
+        var blob = Write(kind, newest, payloads.Sum(payload => payload.Length));
         var at = Length;
-        foreach (var part in older)
+        foreach (var payload in payloads)
         {
-            var payload = Open(kind, part);
             payload.Span.CopyTo(blob.AsSpan(at));
             at += payload.Length;
         }
@@ -86,7 +112,9 @@ internal static class BlobFrame
         return blob;
     }
 
-    private static ReadOnlyMemory<byte> Open(BlobKind kind, ReadOnlyMemory<byte> blob)
+    /// <summary>Checks the frame, and returns the decoded bytes of the message.</summary>
+    /// <exception cref="CorruptReplicasException">Another kind, too new, or not of its stated length.</exception>
+    public static ReadOnlyMemory<byte> Open(BlobKind kind, ReadOnlyMemory<byte> blob)
     {
         var frame = blob.Span;
         if (frame.Length < Length || !frame[..Magic.Length].SequenceEqual(Magic))
@@ -102,7 +130,29 @@ internal static class BlobFrame
             };
         }
 
-        return blob[Length..];
+        return frame[MinimumReaderOffset] < MinimumReaderOfCodecs ? blob[Length..] : Decode(kind, blob);
+    }
+
+    private static ReadOnlyMemory<byte> Decode(BlobKind kind, ReadOnlyMemory<byte> blob)
+    {
+        var frame = blob.Span;
+        var codec = (BlobCodec)frame[CodecOffset];
+        if (codec == BlobCodec.None)
+            return blob[Length..];
+        if (codec != BlobCodec.Brotli)
+            throw new CorruptReplicasException($"A {kind} blob is too new: this release does not know its codec {frame[CodecOffset]}.") { IsTooNew = true };
+        return frame.Length >= EncodedLength
+            ? Brotli.Inflate(frame[EncodedLength..], BinaryPrimitives.ReadUInt32LittleEndian(frame[Length..]), MaximumLengthOf(kind))
+            : throw new CorruptReplicasException($"A compressed {kind} blob ends before its length.");
+    }
+
+    private static int MaximumLengthOf(BlobKind kind) =>
+        kind is BlobKind.Segment or BlobKind.Snapshot or BlobKind.SnapshotChunk ? IRegionStore.MaximumContentLength : MaximumSmallLength;
+
+    private static void Require(byte[] blob, byte minimumReader)
+    {
+        blob[MinimumReaderOffset] = minimumReader;
+        blob[FormatOffset] = minimumReader >= MinimumReaderOfCodecs ? MinimumReaderOfCodecs : FormatVersion;
     }
 
     private static T Parse<T>(BlobKind kind, MessageParser<T> parser, ReadOnlySpan<byte> payload)
@@ -145,43 +195,9 @@ internal enum BlobKind : byte
     Existence = 6,
 }
 
-/// <summary>How long a field is, without reading it.</summary>
-/// <remarks>As protobuf.dev/programming-guides/encoding describes; groups are written by nobody here.</remarks>
-internal static class WireLength
+/// <summary>How the message in a frame is encoded. The numbers are stored: never reuse one.</summary>
+internal enum BlobCodec : byte
 {
-    private const int LongestNumber = 10;
-
-    /// <summary>The length of the field at the beginning of <paramref name="bytes"/>; all of them if it does not end, which the parser then says.</summary>
-    public static int OfField(ReadOnlySpan<byte> bytes)
-    {
-        var (tag, at) = ReadNumber(bytes);
-        var length = WireFormat.GetTagWireType((uint)tag) switch
-        {
-            WireFormat.WireType.Varint => (ulong)ReadNumber(bytes[at..]).Length,
-            WireFormat.WireType.Fixed64 => 8UL,
-            WireFormat.WireType.Fixed32 => 4UL,
-            WireFormat.WireType.LengthDelimited => OfContent(bytes[at..]),
-            _ => 0UL,
-        };
-        return length < (ulong)(bytes.Length - at) ? at + (int)length : bytes.Length;
-    }
-
-    private static ulong OfContent(ReadOnlySpan<byte> bytes)
-    {
-        var (length, at) = ReadNumber(bytes);
-        return length <= int.MaxValue ? length + (ulong)at : ulong.MaxValue;
-    }
-
-    private static (ulong Value, int Length) ReadNumber(ReadOnlySpan<byte> bytes)
-    {
-        var value = 0UL;
-        for (var at = 0; at < Math.Min(bytes.Length, LongestNumber); at++)
-        {
-            value |= (ulong)(bytes[at] & 0x7F) << (7 * at);
-            if (bytes[at] < 0x80)
-                return (value, at + 1);
-        }
-
-        return (value, bytes.Length);
-    }
+    None = 0,
+    Brotli = 1,
 }

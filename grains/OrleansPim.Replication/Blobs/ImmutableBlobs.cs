@@ -22,6 +22,9 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     /// <summary>Regions that have not taken a written blob yet, and copies that are being written back.</summary>
     public BackgroundWork Background { get; } = new();
 
+    /// <summary>Compresses framed blobs before they are hashed and written.</summary>
+    public BlobCompressor Compressor { get; } = new(regions);
+
     /// <summary>Whether regions that lack a blob get it as soon as somebody reads it.</summary>
     public bool FillsHoles { get; init; } = true;
 

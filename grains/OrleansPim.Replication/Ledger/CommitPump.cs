@@ -93,6 +93,18 @@ internal sealed class CommitPump<TState>(
             throw failure;
     }
 
+    /// <summary>Takes the same state in another form, such as whole instead of partial.</summary>
+    /// <param name="committed">The state at <see cref="Head"/>.</param>
+    public void Replace(TState committed)
+    {
+        Decided = Committed = committed;
+        for (var index = 0; index < _pending.Count; index++)
+        {
+            Decided = Decided.Apply(_pending[index].Entry);
+            _pending[index] = _pending[index] with { After = Decided };
+        }
+    }
+
     /// <summary>Drops the memory. What is in flight is judged by its answers first; what was never sent is not done.</summary>
     public async Task CloseAsync()
     {
@@ -103,10 +115,14 @@ internal sealed class CommitPump<TState>(
     }
 
     // Only as the leader: upkeep is no reason to fence another writer.
-    private bool IsUpkeepDue() => Dropped is null && heads.IsLeader && (upkeep.IsRunning || upkeep.HasResults);
+    private bool IsUpkeepDue() =>
+        Dropped is null && heads.IsLeader && (upkeep.IsRunning || upkeep.HasResults || heads.IsCompressionDue || upkeep.IsPackingDue(Head));
 
     private async Task FinishUpkeepAsync()
     {
+        blobs.Blobs.Compressor.IsBusy = false;
+        if (upkeep.IsPackingDue(Head))
+            upkeep.BeginSnapshot(Head, Committed);
         await Task.WhenAny(upkeep.WhenIdleAsync());
         _isUpkeepWaiting = true;
         StartPump();
@@ -117,7 +133,8 @@ internal sealed class CommitPump<TState>(
     {
         var isWaiting = _isUpkeepWaiting;
         _isUpkeepWaiting = false;
-        return isWaiting && heads.IsLeader && upkeep.HasResults && upkeep.Complete(Head).CalculateLength() <= LedgerHead.MaximumLength;
+        return isWaiting && heads.IsLeader && (upkeep.HasResults || heads.IsCompressionDue)
+            && upkeep.Complete(Head).CalculateLength() <= LedgerHead.MaximumLength;
     }
 
     private void StartPump()
@@ -171,6 +188,7 @@ internal sealed class CommitPump<TState>(
     private async Task CommitAsync()
     {
         using var span = ReplicationTrace.StartCommit(_pending, static pending => pending.Cause);
+        blobs.Blobs.Compressor.IsBusy = _pending.Count > 0 && IdleUpkeep.IsBusy;
         var (head, count) = _pending.Count > 0 ? await NextHeadAsync() : (UpkeepHead(), 0);
         if (Head.Condemned.Count > 0)
             head = await SpareAsync(head, _pending[..count]);

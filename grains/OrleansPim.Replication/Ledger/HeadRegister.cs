@@ -11,7 +11,13 @@ namespace OrleansPim.Replication.Ledger;
 /// </remarks>
 internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, IIdSource ids, ILogger logger)
 {
+    /// <summary>A shorter head is not written again only to compress it, in bytes.</summary>
+    private const int WorthCompressing = 4 * 1024;
+
     private HeadStamp _stamp;
+
+    /// <summary>Whether the last write left a long head uncompressed because the ledger was busy.</summary>
+    public bool IsCompressionDue { get; private set; }
 
     /// <summary>Whether the next write needs no acquisition, which would fence another writer.</summary>
     public bool IsLeader => register.IsLeader;
@@ -45,7 +51,9 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
     /// <exception cref="CorruptReplicasException">The head is gone, or went back in time.</exception>
     public async Task<bool> WriteAsync(LedgerHead next)
     {
-        var payload = next.Write();
+        var compressor = blobs.Blobs.Compressor;
+        var payload = compressor.IsBusy ? next.Write() : compressor.Compress(next.Write());
+        IsCompressionDue = compressor is { IsEnabled: true, IsBusy: true } && payload.Length >= WorthCompressing;
         var write = new UncertainWrite(register, ids);
         while (true)
         {

@@ -29,6 +29,22 @@ internal interface ILedgerState<TSelf>
 
     /// <summary>The records of a snapshot, made one by one as they are enumerated.</summary>
     IEnumerable<ReadOnlyMemory<byte>> ToRecords();
+
+    /// <summary>The same state in fewer bytes, as records that only reader 3 understands.</summary>
+    IEnumerable<PackedRecord> ToPackedRecords() => ToRecords().Select(PackedRecord.Plain);
+
+    /// <summary>Whether it was read without the deferred records of its snapshot. Entries can be applied to it; using what it lacks throws.</summary>
+    bool IsPartial => false;
+}
+
+/// <summary>One record of a packed snapshot.</summary>
+/// <param name="Bytes">The record.</param>
+/// <param name="UnpackedLength">The length of the plain records that it replaces.</param>
+/// <param name="IsDeferred">Whether a partial state does without it. Such records are compressed already, and are read after all others.</param>
+internal readonly record struct PackedRecord(ReadOnlyMemory<byte> Bytes, int UnpackedLength, bool IsDeferred)
+{
+    /// <summary>A record that packing leaves as it is.</summary>
+    public static PackedRecord Plain(ReadOnlyMemory<byte> bytes) => new(bytes, bytes.Length, IsDeferred: false);
 }
 
 /// <summary>Collects the records of a snapshot into a state.</summary>
@@ -40,5 +56,10 @@ internal interface ILedgerStateBuilder<TState>
     void Add(ReadOnlyMemory<byte> record);
 
     /// <summary>The state.</summary>
+    /// <exception cref="Errors.CorruptReplicasException">Records are missing, or contradict each other.</exception>
     TState Build();
+
+    /// <summary>The state, when the deferred records were left out on purpose.</summary>
+    /// <inheritdoc cref="Build"/>
+    TState BuildPartial() => Build();
 }

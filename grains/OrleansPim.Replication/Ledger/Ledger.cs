@@ -81,9 +81,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
                 return null;
             if (opening is { Earlier: null, BeforeLoad: not null })
                 await opening.BeforeLoad(head);
-            var replay = new LedgerReplay<TState>(blobs, head, settings.Logger);
-            var state = await ReadAsync(
-                settings, blobs, head, () => known is null ? replay.RunAsync(cancellationToken) : replay.RunAsync(known, cancellationToken), cancellationToken);
+            var state = await LoadAsync(settings, blobs, head, known, opening.MayBePartial, cancellationToken);
             var ledger = new Ledger<TState>(settings, blobs, register, heads, head, state, snapshot: null);
             ledger._pump.HeardAt = heardAt;
             register = null;
@@ -107,6 +105,26 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <inheritdoc cref="CommitPump{TState}.ConfirmAsync"/>
     public Task ConfirmAsync(CancellationToken cancellationToken) => _pump.ConfirmAsync(cancellationToken);
 
+    /// <summary>Replaces a partial state by the whole one. Commits go on meanwhile.</summary>
+    /// <exception cref="FencedException">The memory is dropped: open the ledger again.</exception>
+    /// <exception cref="ReplicationException">The state cannot be read, or cannot be trusted.</exception>
+    public async Task CompleteAsync()
+    {
+        try
+        {
+            LedgerMemory<TState>? known = null;
+            for (var head = Head; known?.Chain != head.Chain; head = Head)
+                known = new LedgerMemory<TState>(await LoadAsync(_settings, Blobs, head, known, mayBePartial: false, CancellationToken.None), head.Chain);
+            _pump.Replace(known!.State);
+        }
+        catch (QuorumUnavailableException)
+        {
+            // The blobs of a superseded head may have been collected: then this memory has to be dropped, or it would never be whole.
+            await ConfirmAsync(CancellationToken.None);
+            throw;
+        }
+    }
+
     /// <summary>The state as it was after the entry at <paramref name="sequence"/>, read back from the history.</summary>
     /// <exception cref="ReplicationException">The history cannot be read, or cannot be trusted.</exception>
     public Task<TState> ReplayAsync(long sequence, CancellationToken cancellationToken)
@@ -126,7 +144,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     }
 
     /// <summary>Writes a snapshot of <see cref="Committed"/> now, which the next commit names; one that fails is only logged.</summary>
-    public Task SnapshotAsync() => _upkeep.SnapshotNowAsync(Committed, Head.Chain);
+    public Task SnapshotAsync() => _upkeep.SnapshotNowAsync(Committed, Head);
 
     /// <summary>Lets commits, folds and laggards finish, for a bounded time.</summary>
     public Task FlushAsync(TimeSpan timeout) => FlushAsync(Task.WhenAll(_pump.Idle, _upkeep.WhenIdleAsync()), timeout);
@@ -162,13 +180,22 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         await Blobs.Blobs.Background.WhenIdleAsync(timeout, _settings.Time);
     }
 
+    private static Task<TState> LoadAsync(
+        LedgerSettings settings, LedgerBlobs blobs, LedgerHead head, LedgerMemory<TState>? known, bool mayBePartial, CancellationToken cancellationToken)
+    {
+        var replay = new LedgerReplay<TState>(blobs, head, settings.Logger) { MayBePartial = mayBePartial };
+        return ReadAsync(
+            settings, blobs, head, () => known is null ? replay.RunAsync(cancellationToken) : replay.RunAsync(known, cancellationToken), cancellationToken);
+    }
+
     // Whatever fails here fails again, with its proper handling, when the current head is replayed.
     private static async Task<LedgerMemory<TState>?> TryLoadAsync(
-        LedgerSettings settings, LedgerBlobs blobs, LedgerHead earlier, CancellationToken cancellationToken)
+        LedgerSettings settings, LedgerBlobs blobs, LedgerHead earlier, bool mayBePartial, CancellationToken cancellationToken)
     {
         try
         {
-            return new LedgerMemory<TState>(await new LedgerReplay<TState>(blobs, earlier, settings.Logger).RunAsync(cancellationToken), earlier.Chain);
+            var replay = new LedgerReplay<TState>(blobs, earlier, settings.Logger) { MayBePartial = mayBePartial };
+            return new LedgerMemory<TState>(await replay.RunAsync(cancellationToken), earlier.Chain);
         }
         catch (ReplicationException)
         {
@@ -182,7 +209,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         var reading = heads.OpenAsync(forWriting: opening.Leads, cancellationToken);
         if (opening.Earlier is not { } earlier)
             return (await reading, opening.Known);
-        var loading = TryLoadAsync(settings, blobs, earlier, cancellationToken);
+        var loading = TryLoadAsync(settings, blobs, earlier, opening.MayBePartial, cancellationToken);
         await Task.WhenAll(reading, loading);
         return (await reading, await loading);
     }

@@ -36,7 +36,8 @@ internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
         var record = new SegmentRecord();
         record.Entries.AddRange(entries);
         var parts = await Task.WhenAll(older.Select(segment => ReadBlobAsync(segment, cancellationToken)));
-        var blob = BlobFrame.Concatenate(BlobKind.Segment, parts, record);
+        var plain = BlobFrame.Concatenate(BlobKind.Segment, parts, record);
+        var blob = blobs.Compressor.Compress(plain);
         var hash = BlobHash.Of(blob);
         await blobs.WriteAsync(Keys.Segment(hash), blob, cancellationToken);
         return new SegmentReference
@@ -44,7 +45,7 @@ internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
             Sha256 = hash.ToByteString(),
             FirstSequence = older.Count > 0 ? older[0].FirstSequence : first.Sequence,
             LastSequence = last.Sequence,
-            Length = blob.Length,
+            Length = plain.Length,
             LastHash = end.Hash.ToByteString(),
             LastTimeUnixMs = last.TimeUnixMs,
         };

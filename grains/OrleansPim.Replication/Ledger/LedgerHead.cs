@@ -108,6 +108,9 @@ internal sealed class LedgerHead
     /// <summary>How many bytes an opening reads, uncompressed: the newest snapshot and the entries after it.</summary>
     public long LoadLength => (Snapshots.Count > 0 ? Snapshots[^1].Length : 0) + ReplayLength;
 
+    /// <summary>The same for an opening that leaves the deferred records out.</summary>
+    public long PartialLoadLength => LoadLength - (Snapshots is [.., var newest] ? Math.Clamp(newest.DeferredLength, 0, newest.Length) : 0);
+
     /// <summary>The summary of the state at this head; <see langword="null"/> if there is none, or if it belongs to another entry (rule S1).</summary>
     public ByteString? Summary =>
         _record.Summary is { } summary && summary.Sequence == _record.Sequence && summary.LastHash == _record.LastHash ? summary.Content : null;
@@ -263,7 +266,7 @@ internal sealed class LedgerHead
         var next = _record.Share();
         next.Snapshots.Add(snapshot);
         while (next.Snapshots.Count > MaximumSnapshots)
-            next.Snapshots.RemoveAt(next.BeginsWithSnapshot ? 1 : 0);
+            next.Snapshots.RemoveAt(SnapshotSchedule.ChooseDropped(next.Snapshots, next.BeginsWithSnapshot));
         return new LedgerHead(next);
     }
 

@@ -13,6 +13,9 @@ internal sealed record LedgerOpening<TState>
     /// <summary>Whether a ledger without a head is opened as an empty one.</summary>
     public bool MayCreate { get; init; }
 
+    /// <summary>Whether the state may be <see cref="ILedgerState{TSelf}.IsPartial">partial</see>. It also is if <see cref="Known"/> is.</summary>
+    public bool MayBePartial { get; init; }
+
     /// <summary>A committed state that is still in memory: only the entries after it are read.</summary>
     public LedgerMemory<TState>? Known { get; init; }
 

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Replication.Ledger;
 
@@ -13,6 +14,9 @@ namespace OrleansPim.Replication.Ledger;
 internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, ILogger logger)
     where TState : class, ILedgerState<TState>
 {
+    /// <summary>Whether the deferred records of a snapshot are left out; see <see cref="ILedgerState{TSelf}.IsPartial"/>.</summary>
+    public bool MayBePartial { get; init; }
+
     /// <summary>The state at the head.</summary>
     /// <exception cref="CorruptReplicasException">Something that the head names is lost, or the history contradicts itself.</exception>
     /// <exception cref="QuorumUnavailableException">Something that the head names cannot be read now.</exception>
@@ -52,8 +56,8 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
         {
             try
             {
-                var state = await SnapshotReader.ReadAsync<TState>(blobs, snapshot, cancellationToken);
-                return await ReplayAsync(state, new EntryChain(snapshot.Sequence, BlobHash.Of(snapshot.LastHash)), sequence, cancellationToken);
+                var reading = SnapshotReader.ReadAsync<TState>(blobs, snapshot, MayBePartial, cancellationToken);
+                return await ReplayAsync(reading, new EntryChain(snapshot.Sequence, BlobHash.Of(snapshot.LastHash)), sequence, cancellationToken);
             }
             catch (CorruptReplicasException exception)
             {
@@ -67,35 +71,56 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
                 $"The history of ledger {blobs.Keys.Id} begins with the snapshot of entry {beginning.Sequence}, and none that leads to entry {sequence} can be read.");
     }
 
-    private async Task<TState> ReplayAsync(TState state, EntryChain chain, long until, CancellationToken cancellationToken)
+    private Task<TState> ReplayAsync(TState state, EntryChain chain, long until, CancellationToken cancellationToken) =>
+        ReplayAsync(Task.FromResult(state), chain, until, cancellationToken);
+
+    // The first segments are read beside the snapshot, which saves a round trip.
+    private async Task<TState> ReplayAsync(Task<TState> reading, EntryChain chain, long until, CancellationToken cancellationToken)
     {
         var start = chain.Sequence;
-        var segments = await blobs.FindSegmentsAsync(head, start, cancellationToken);
-        foreach (var group in segments.Where(segment => segment.FirstSequence <= until).Chunk(LedgerBlobs.ReadConcurrency))
+        var finding = FindGroupsAsync(start, until, cancellationToken);
+        await Task.WhenAll(reading, finding);
+        var state = await reading;
+        var (groups, firstRuns) = await finding;
+        foreach (var group in groups)
         {
-            var runs = await Task.WhenAll(group.Select(segment => blobs.ReadSegmentAsync(segment, cancellationToken)));
+            var runs = group == groups[0] ? firstRuns : await ReadGroupAsync(group, cancellationToken);
             foreach (var (segment, entries) in group.Zip(runs))
                 (state, chain) = await ApplyAsync(state, chain, entries.Skip((int)Math.Max(0, start - segment.FirstSequence + 1)), until);
         }
 
-        var skipped = (int)Math.Max(0, start - head.TailStart + 1);
-        (state, chain) = await ApplyAsync(state, chain, head.Tail.Skip(skipped), until);
-        var complete = until == head.Sequence ? chain == head.Chain : chain.Sequence == until;
+        if (until >= head.TailStart)
+            (state, chain) = await ApplyAsync(state, chain, head.Tail.Skip((int)Math.Max(0, start - head.TailStart + 1)), until);
+
+        // The entries after the last applied one prove it: they lead to the hash that the head has for itself, or for their segment.
+        var complete = until >= Math.Min(head.TailStart, head.Sequence) ? chain == head.Chain
+            : groups is [.., [.., var last]] ? chain.Sequence >= until && chain.Hash == BlobHash.Of(last.LastHash)
+            : chain.Sequence == until;
         return complete
             ? state
             : throw new CorruptReplicasException($"The history of ledger {blobs.Keys.Id} ends at entry {chain.Sequence} and does not lead to entry {until}.");
     }
+
+    private async Task<(SegmentReference[][] Groups, IReadOnlyList<ByteString>[] FirstRuns)> FindGroupsAsync(
+        long after, long until, CancellationToken cancellationToken)
+    {
+        var segments = await blobs.FindSegmentsAsync(head, after, cancellationToken);
+        var groups = segments.Where(segment => segment.FirstSequence <= until).Chunk(LedgerBlobs.ReadConcurrency).ToArray();
+        return (groups, await ReadGroupAsync(groups.FirstOrDefault([]), cancellationToken));
+    }
+
+    private Task<IReadOnlyList<ByteString>[]> ReadGroupAsync(SegmentReference[] group, CancellationToken cancellationToken) =>
+        Task.WhenAll(group.Select(segment => blobs.ReadSegmentAsync(segment, cancellationToken)));
 
     private static async Task<(TState State, EntryChain Chain)> ApplyAsync(TState state, EntryChain chain, IEnumerable<ByteString> entries, long until)
     {
         var slice = 0;
         foreach (var bytes in entries)
         {
-            if (chain.Sequence == until)
-                break;
             var entry = Entry.Read(bytes);
             chain = chain.Next(entry);
-            state = state.Apply(entry);
+            if (entry.Sequence <= until)
+                state = state.Apply(entry);
             slice += bytes.Length;
             if (slice < LedgerHistory.SliceLength)
                 continue;

@@ -10,7 +10,12 @@ internal static class SnapshotReader
 {
     /// <summary>Reads the snapshot that a head names.</summary>
     /// <exception cref="CorruptReplicasException">Lost, or not what the reference names.</exception>
-    public static async Task<TState> ReadAsync<TState>(LedgerBlobs blobs, SnapshotReference reference, CancellationToken cancellationToken)
+    public static Task<TState> ReadAsync<TState>(LedgerBlobs blobs, SnapshotReference reference, CancellationToken cancellationToken)
+        where TState : class, ILedgerState<TState> => ReadAsync<TState>(blobs, reference, mayBePartial: false, cancellationToken);
+
+    /// <summary>The same, on request without its deferred records.</summary>
+    /// <exception cref="CorruptReplicasException">Lost, or not what the reference names.</exception>
+    public static async Task<TState> ReadAsync<TState>(LedgerBlobs blobs, SnapshotReference reference, bool mayBePartial, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
     {
         var hash = BlobHash.Of(reference.Sha256);
@@ -18,10 +23,13 @@ internal static class SnapshotReader
         var snapshot = BlobFrame.Read(BlobKind.Snapshot, SnapshotRecord.Parser, blob);
         if (snapshot.Sequence != reference.Sequence || snapshot.LastHash != reference.LastHash)
             throw new CorruptReplicasException($"Snapshot {hash} is of entry {snapshot.Sequence}, not of {reference.Sequence} as its reference says.");
+        if (snapshot.DeferredChunks > snapshot.Chunks.Count)
+            throw new CorruptReplicasException($"Snapshot {hash} defers more chunks than it has.");
 
+        var skipped = mayBePartial ? (int)snapshot.DeferredChunks : 0;
         var builder = TState.NewBuilder();
         Add(builder, snapshot.Records);
-        foreach (var run in snapshot.Chunks.Chunk(LedgerBlobs.ReadConcurrency))
+        foreach (var run in snapshot.Chunks.SkipLast(skipped).Chunk(LedgerBlobs.ReadConcurrency))
         {
             foreach (var chunk in await Task.WhenAll(run.Select(name => ReadChunkAsync(blobs, BlobHash.Of(name), cancellationToken))))
             {
@@ -30,7 +38,7 @@ internal static class SnapshotReader
             }
         }
 
-        return builder.Build();
+        return skipped > 0 ? builder.BuildPartial() : builder.Build();
     }
 
     private static void Add<TState>(ILedgerStateBuilder<TState> builder, IEnumerable<ByteString> records)

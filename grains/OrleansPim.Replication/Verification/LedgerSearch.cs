@@ -97,10 +97,11 @@ internal sealed class LedgerSearch<TState>(LedgerSettings settings)
         }
     }
 
-    // Of a state that fits into one blob there are no chunks, and of others that blob holds nothing but their names.
+    // A short snapshot that is not packed has no chunks.
     private static async Task AddChunksAsync(LedgerBlobs blobs, LedgerHead head, HashSet<BlobKey> names, CancellationToken cancellationToken)
     {
-        foreach (var hash in head.Snapshots.Concat(head.Moments).Where(snapshot => snapshot.Length > SnapshotWriter.ChunkLength).Select(snapshot => BlobHash.Of(snapshot.Sha256)))
+        var chunked = head.Snapshots.Concat(head.Moments).Where(snapshot => snapshot.IsPacked || snapshot.Length > SnapshotWriter.ChunkLength);
+        foreach (var hash in chunked.Select(snapshot => BlobHash.Of(snapshot.Sha256)))
         {
             if (await TryReadAsync(blobs, blobs.Keys.Snapshot(hash), hash, cancellationToken) is { } blob)
                 names.UnionWith(BlobFrame.Read(BlobKind.Snapshot, SnapshotRecord.Parser, blob).Chunks.Select(chunk => blobs.Keys.Snapshot(BlobHash.Of(chunk))));

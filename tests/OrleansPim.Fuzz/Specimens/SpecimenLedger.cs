@@ -13,9 +13,11 @@ using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Fuzz.Specimens;
 
-/// <summary>A whole subscriber as the product stored it: a head with a tail, segments, an index of older ones, snapshots whole and in chunks.</summary>
+/// <summary>A whole subscriber as the product stored it: a head with a tail, segments, an index of older ones, a plain and a packed snapshot.</summary>
 internal sealed class SpecimenLedger
 {
+    private const int FoldedAtEnd = 4;
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private readonly LedgerOptions _options = new() { BlobTimeout = Patience };
     private readonly RegionSet _regions;
@@ -83,6 +85,8 @@ internal sealed class SpecimenLedger
         var digest = StateDigest.Of(state);
         if (!withHistory)
             return digest;
+        var partial = await new LedgerReplay<SubscriberState>(blobs, head, NullLogger.Instance) { MayBePartial = true }.RunAsync(CancellationToken.None);
+        StateDigest.Answer(partial);
         var past = await replay.RunAsync(head.Sequence / 2, CancellationToken.None);
         var isContained = await blobs.ContainsAsync(head, new EntryChain(Math.Max(1, head.Sequence / 3), default), CancellationToken.None);
         await SegmentFolding.FoldAsync(blobs, head, CancellationToken.None);
@@ -96,10 +100,19 @@ internal sealed class SpecimenLedger
         // Every commit folds the tail, and a snapshot is due as soon as it is shorter than its replay.
         var eager = new LedgerOptions { TailSoftLimit = 1, MinimumReplayLength = 1 };
         await using (var ledger = await Ledger<SubscriberState>.OpenOrCreateAsync(NewSettings(cluster, eager), Id, CancellationToken.None))
+        {
+            // The snapshots of a busy ledger are plain, and the last one is packed.
             await AppendAsync(cluster, ledger, history.Beginning());
+            await ledger.FinishAsync(Patience);
+        }
+
+        // Segments after the newest snapshot, which every opening reads.
+        var folding = new LedgerOptions { TailSoftLimit = 1 };
+        await using (var ledger = await Ledger<SubscriberState>.OpenOrCreateAsync(NewSettings(cluster, folding), Id, CancellationToken.None))
+            await AppendAsync(cluster, ledger, history.End().Take(FoldedAtEnd));
         await using (var ledger = await Ledger<SubscriberState>.OpenOrCreateAsync(NewSettings(cluster, new LedgerOptions()), Id, CancellationToken.None))
         {
-            await AppendAsync(cluster, ledger, history.End());
+            await AppendAsync(cluster, ledger, history.End().Skip(FoldedAtEnd));
             var head = BlobFrame.Read(BlobKind.Head, HeadRecord.Parser, ledger.Head.Write());
 
             // An older one is tried where the newest fails; more of them only take time.
@@ -110,7 +123,7 @@ internal sealed class SpecimenLedger
             head.Condemned.Add(CondemnedBlobs.ToStored(Keys.Content(BlobHash.Of([1]))));
             head.Condemned.Add(CondemnedBlobs.ToStored(Keys.Segment(BlobHash.Of([2]))));
             (head.Condemnations, head.CondemnedUnixMs) = (2, 1_000);
-            return head is { Index: not null, Segments.Count: > 0, Snapshots.Count: > 1, Tail.Count: > 3 }
+            return head is { Index: not null, Segments.Count: > 0, Snapshots: [{ IsPacked: false }, { IsPacked: true }], Tail.Count: > 3 }
                 ? head
                 : throw new InvalidOperationException($"The specimen lacks something: {head}");
         }
@@ -135,11 +148,13 @@ internal sealed class SpecimenLedger
         var reference = Head.Snapshots[^1];
         var snapshot = BlobFrame.Read(BlobKind.Snapshot, SnapshotRecord.Parser, Store[Keys.Snapshot(BlobHash.Of(reference.Sha256))]);
         var half = snapshot.Records.Count / 2;
-        foreach (var records in new[] { snapshot.Records.Take(half), snapshot.Records.Skip(half) })
+
+        // Before the deferred chunk.
+        foreach (var records in new[] { snapshot.Records.Skip(half), snapshot.Records.Take(half) })
         {
             var chunk = new SnapshotChunkRecord();
             chunk.Records.AddRange(records);
-            snapshot.Chunks.Add(Add(BlobFrame.Write(BlobKind.SnapshotChunk, chunk)));
+            snapshot.Chunks.Insert(0, Add(BlobFrame.Write(BlobKind.SnapshotChunk, chunk)));
         }
 
         snapshot.Records.Clear();

@@ -22,7 +22,7 @@ internal static class StateDigest
         return hash.GetCurrentHashAsUInt64();
     }
 
-    private static void Answer(SubscriberState state)
+    public static void Answer(SubscriberState state)
     {
         _ = StateReads.Describe(state, Ann, segments: 0);
         _ = AppPassword.Find(state.Devices.Values, "no password");
@@ -30,7 +30,7 @@ internal static class StateDigest
             _ = state.Requests.Find(new RequestId(new Guid(StateRecord.Parser.ParseFrom(request.Span).Request.RequestId.Span, bigEndian: true)));
         foreach (var collection in state.Collections.Values)
         {
-            _ = StateReads.List(state, new ListRequest { Collection = collection.Id, WithBodies = true });
+            _ = StateReads.List(state, new ListRequest { Collection = collection.Id, WithBodies = !state.IsPartial });
             _ = StateReads.Sync(state, new SyncRequest { Collection = collection.Id, Since = 0 });
             _ = StateReads.Sync(state, new SyncRequest { Collection = collection.Id, Since = collection.Stored.CreatedSequence, Epoch = state.Epoch });
         }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Google.Protobuf;
 using OrleansPim.Fuzz.Mutations;
 using OrleansPim.Fuzz.Specimens;
@@ -55,14 +56,29 @@ internal sealed class LedgerTarget(
             () => ledger.ReadAsync(SpecimenLedger.NewRecord(head), damaged, withHistory));
     }
 
-    /// <summary>Damages what lies behind the frame, mostly.</summary>
+    /// <summary>Damages the message in a frame, or the frame and its compressed data. Half of the results are compressed.</summary>
     public static byte[] DamageInside(SeededRandom random, ReadOnlySpan<byte> blob, out string damage)
     {
+        const int KindOffset = 4, CodecOffset = 7;
+        var message = BlobFrame.Open((BlobKind)blob[KindOffset], blob.ToArray()).Span;
+        byte[] frame = [.. blob[..CodecOffset], (byte)BlobCodec.None];
         if (random.Chance(0.2))
-            return ByteMutation.Apply(random, blob, out damage);
-        return [.. blob[..BlobFrame.Length], .. WireMutation.Apply(random, blob[BlobFrame.Length..], out damage)];
+            return ByteMutation.Apply(random, Encode([.. frame, .. message]), out damage);
+        if (random.Chance(0.05))
+            return MisstateLength(random, BlobFrame.Compress([.. frame, .. message], Brotli.Fast), out damage);
+        return Encode([.. frame, .. WireMutation.Apply(random, message, out damage)]);
+
+        byte[] Encode(byte[] plain) => random.Chance(0.5) ? BlobFrame.Compress(plain, Brotli.Fast) : plain;
     }
 
     /// <summary>The name that proves a blob.</summary>
     public static ByteString NameOf(ReadOnlyMemory<byte> blob) => BlobHash.Of(blob.Span).ToByteString();
+
+    private static byte[] MisstateLength(SeededRandom random, byte[] blob, out string damage)
+    {
+        var length = (uint)(((1L << random.Next(33)) - 1) ^ random.Next(2));
+        BinaryPrimitives.WriteUInt32LittleEndian(blob.AsSpan(BlobFrame.Length), length);
+        damage = $"states a length of {length}";
+        return blob;
+    }
 }

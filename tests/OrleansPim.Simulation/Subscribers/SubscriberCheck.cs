@@ -46,6 +46,7 @@ internal sealed class SubscriberCheck(SubscriberBook book, SubscriberHistory his
         for (var sequence = 1L; sequence < model.Sequence; sequence += 7)
             CheckState(model, await ledger.ReplayAsync(sequence, CancellationToken.None), $"replayed to {sequence}");
         await CheckPhotosAsync(subscriber, ledger.Committed);
+        await SnapshotCheck.RunAsync(book.World, subscriber.Settings, subscriber.Blobs, ledger.Head, entries);
         book.World.Reach($"subscriber: checked with {(ledger.Head.Snapshots.Count > 0 ? "snapshots" : ledger.Head.Segments.Count > 0 ? "segments" : "a tail")}");
     }
 

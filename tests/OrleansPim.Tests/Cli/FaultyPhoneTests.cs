@@ -18,8 +18,11 @@ public sealed class FaultyPhoneTests
         await node.InitializeAsync();
         var phone = await CommandLine.AddPhoneAsync(node, "ann");
         var codes = new List<int>();
+
+        // Each note is random, or compression would keep the history small.
+        var (random, characters) = (new Random(1), Enumerable.Range('!', 94).Select(code => (char)code).ToArray());
         for (var number = 0; number < 400; number++)
-            codes.Add((await phone.PutCardAsync("a.vcf", Samples.Card("a", $"N{number}\r\nNOTE:{new string('x', 7_500)}"))).Code);
+            codes.Add((await phone.PutCardAsync("a.vcf", Samples.Card("a", $"N{number}\r\nNOTE:{random.GetString(characters, 7_500)}"))).Code);
         var before = await BytesAsync(node, "ann");
 
         await CommandLine.RunAsync(node, "gc", "--grace", "0");

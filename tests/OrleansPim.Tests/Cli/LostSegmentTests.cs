@@ -21,17 +21,18 @@ public sealed class LostSegmentTests
             Assert.Equal(201, (await phone.PutCardAsync($"{number}.vcf", Samples.Card($"{number}", $"N\r\nNOTE:{new string('x', 1_000)}"))).Code);
         var token = (await phone.SyncAsync(phone.Contacts, "")).SyncToken;
         await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
-        await LoseNewestSegmentAsync(node);
-        await node.StopAsync();
-        await node.StartAsync();
-        await node.AwaitReadyAsync();
+
+        // The first restart finishes the ledger's upkeep, which would otherwise write a snapshot that covers the loss.
+        await RestartAsync(node);
+        var firstLost = await LoseNewestSegmentAsync(node);
+        await RestartAsync(node);
         phone = phone.At(node.Gateway);
 
         var held = await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>");
         var preview = await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann", "--dry-run");
         var accepted = await CommandLine.RunAsync(node, "subscriber", "accept-loss", "ann");
         var (list, sync) = (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>"), await phone.SyncAsync(phone.Contacts, token));
-        var gap = await CommandLine.RunAsync(node, "subscriber", "restore", "ann", "--to", $"{Contacts - 10}");
+        var gap = await CommandLine.RunAsync(node, "subscriber", "restore", "ann", "--to", $"{firstLost + 1}");
         var past = await CommandLine.RunAsync(node, "subscriber", "restore", "ann", "--to", "100", "--dry-run");
 
         Assert.Equal((503, 0, 0, 207, 207), (held.Code, preview.ExitCode, accepted.ExitCode, list.Code, sync.Code));
@@ -43,11 +44,23 @@ public sealed class LostSegmentTests
         Assert.Equal(201, (await phone.PutCardAsync("new.vcf", Samples.Card("new"))).Code);
     }
 
-    private static async Task LoseNewestSegmentAsync(RunningNode node)
+    private static async Task RestartAsync(RunningNode node)
+    {
+        await node.StopAsync();
+        await node.StartAsync();
+        await node.AwaitReadyAsync();
+    }
+
+    // Together with the snapshots that cover it.
+    private static async Task<long> LoseNewestSegmentAsync(RunningNode node)
     {
         var keys = new LedgerKeys(new LedgerId("ann"));
         await using var register = node.Node.Services.GetRequiredService<LedgerSettings>().NewRegister(keys.Head);
         var head = LedgerHead.Read(keys.Id, (await register.ReadAsync(CancellationToken.None))!.Payload);
-        await LostBlobs.DeleteEverywhereAsync(node, keys.Segment(BlobHash.Of(head.Segments[^1].Sha256)).Value);
+        var segment = head.Segments[^1];
+        await LostBlobs.DeleteEverywhereAsync(node, keys.Segment(BlobHash.Of(segment.Sha256)).Value);
+        foreach (var snapshot in head.Snapshots.Where(snapshot => snapshot.Sequence >= segment.FirstSequence))
+            await LostBlobs.DeleteEverywhereAsync(node, keys.Snapshot(BlobHash.Of(snapshot.Sha256)).Value);
+        return segment.FirstSequence;
     }
 }

@@ -51,13 +51,22 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     {
         if (_fold is not null && head.TailStart > _fold.Segment.LastSequence)
             _fold = null;
-        if (_snapshot is not null && head.Snapshots.Count > 0 && head.Snapshots[^1].Sequence == _snapshot.Reference.Sequence)
+        if (_snapshot is not null && head.Snapshots.Count > 0 && head.Snapshots[^1].Sha256 == _snapshot.Reference.Sha256)
             _snapshot = null;
         if (head.TailLength > settings.Options.TailSoftLimit)
             BeginFold(head);
-        var newest = head.Snapshots.Count > 0 ? head.Snapshots[^1].Length : 0;
-        if (_snapshot is null && _snapshotting.IsCompleted && head.ReplayLength > Math.Max(settings.Options.MinimumReplayLength, newest))
-            _snapshotting = SnapshotAsync(state, head.Chain);
+        if (SnapshotSchedule.IsDue(head, settings.Options))
+            BeginSnapshot(head, state);
+    }
+
+    /// <summary>Whether the ledger is to write a packed snapshot once it is idle.</summary>
+    public bool IsPackingDue(LedgerHead head) => blobs.Blobs.Compressor.IsEnabled && SnapshotSchedule.IsPackingDue(head, settings.Options);
+
+    /// <summary>Begins a snapshot of the state at <paramref name="head"/>, unless one is under way or waits for its reference.</summary>
+    public void BeginSnapshot(LedgerHead head, TState state)
+    {
+        if (_snapshot is null && _snapshotting.IsCompleted)
+            _snapshotting = SnapshotAsync(state, head);
     }
 
     /// <summary>Folds the tail of <paramref name="head"/> now: it is full.</summary>
@@ -80,10 +89,10 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     }
 
     /// <summary>Writes a snapshot now, due or not.</summary>
-    public async Task SnapshotNowAsync(TState state, EntryChain chain)
+    public async Task SnapshotNowAsync(TState state, LedgerHead head)
     {
         await _snapshotting;
-        _snapshotting = SnapshotAsync(state, chain);
+        _snapshotting = SnapshotAsync(state, head);
         await _snapshotting;
     }
 
@@ -110,11 +119,13 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
         }
     }
 
-    private async Task SnapshotAsync(TState state, EntryChain chain)
+    private async Task SnapshotAsync(TState state, LedgerHead head)
     {
         try
         {
-            _snapshot = await SnapshotWriter.WriteAsync(blobs, state, chain, settings.Time.GetUtcNow(), CancellationToken.None);
+            if (state.IsPartial)
+                state = await new LedgerReplay<TState>(blobs, head, settings.Logger).RunAsync(CancellationToken.None);
+            _snapshot = await SnapshotWriter.WriteAsync(blobs, state, head.Chain, settings.Time.GetUtcNow(), CancellationToken.None);
         }
         catch (ReplicationException exception)
         {

@@ -6,7 +6,7 @@ using OrleansPim.Replication.Stores;
 namespace OrleansPim.Replication.Ledger.Upkeep;
 
 /// <summary>Writes the whole state at a sequence. Off the commit path, in slices: the state is immutable, so nobody has to wait.</summary>
-internal static class SnapshotWriter
+internal sealed class SnapshotWriter
 {
     /// <summary>Records beyond this many bytes go to chunks of about this length.</summary>
     public const int ChunkLength = 1024 * 1024;
@@ -14,60 +14,102 @@ internal static class SnapshotWriter
     /// <summary>How many bytes are serialised before other work of the scheduler gets its turn.</summary>
     private const int SliceLength = 64 * 1024;
 
+    private readonly LedgerBlobs _blobs;
+    private readonly bool _isPacked;
+    private readonly ChunkList _immediate = new(isDeferred: false);
+    private readonly ChunkList _deferred = new(isDeferred: true);
+    private long _length;
+    private long _deferredLength;
+
+    private SnapshotWriter(LedgerBlobs blobs) => (_blobs, _isPacked) = (blobs, blobs.Blobs.Compressor.IsThorough);
+
     /// <summary>Writes <paramref name="state"/>, which the entries up to <paramref name="chain"/> add up to.</summary>
     /// <exception cref="Errors.ReplicationException">Nothing changed; try again.</exception>
     public static async Task<WrittenSnapshot> WriteAsync<TState>(
         LedgerBlobs blobs, TState state, EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
     {
-        var snapshot = new SnapshotRecord { Sequence = chain.Sequence, LastHash = chain.Hash.ToByteString() };
-        var chunk = new SnapshotChunkRecord();
-        var (length, chunkLength, slice) = (0L, 0, 0);
-        foreach (var record in state.ToRecords())
-        {
-            if (chunkLength + record.Length > ChunkLength && chunkLength > 0)
-            {
-                length += await WriteChunkAsync(blobs, snapshot, chunk, cancellationToken);
-                (chunk, chunkLength) = (new SnapshotChunkRecord(), 0);
-            }
+        var writer = new SnapshotWriter(blobs);
+        await writer.AddAsync(writer._isPacked ? state.ToPackedRecords() : state.ToRecords().Select(PackedRecord.Plain), cancellationToken);
+        return await writer.CompleteAsync(chain, time, cancellationToken);
+    }
 
-            chunk.Records.Add(UnsafeByteOperations.UnsafeWrap(record));
-            chunkLength += record.Length;
-            slice += record.Length;
+    private async Task AddAsync(IEnumerable<PackedRecord> records, CancellationToken cancellationToken)
+    {
+        var slice = 0;
+        foreach (var record in records)
+        {
+            var chunks = record.IsDeferred ? _deferred : _immediate;
+            if (chunks.OpenLength + record.Bytes.Length > ChunkLength)
+                await CloseChunkAsync(chunks, cancellationToken);
+            chunks.Open.Records.Add(UnsafeByteOperations.UnsafeWrap(record.Bytes));
+            chunks.OpenLength += record.Bytes.Length;
+            _length += record.UnpackedLength - record.Bytes.Length;
+            _deferredLength += record.IsDeferred ? record.UnpackedLength : 0;
+            slice += record.Bytes.Length;
             if (slice >= SliceLength)
             {
                 slice = 0;
                 await Task.Yield();
             }
         }
+    }
+
+    private async Task<WrittenSnapshot> CompleteAsync(EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        var snapshot = new SnapshotRecord { Sequence = chain.Sequence, LastHash = chain.Hash.ToByteString() };
 
         // What fits into one blob needs no chunk.
-        if (snapshot.Chunks.Count == 0)
-            snapshot.Records.AddRange(chunk.Records);
+        if (_immediate.Names.Count == 0)
+            snapshot.Records.AddRange(_immediate.Open.Records);
         else
-            length += await WriteChunkAsync(blobs, snapshot, chunk, cancellationToken);
-        var blob = BlobFrame.Write(BlobKind.Snapshot, snapshot);
-        var hash = BlobHash.Of(blob);
-        await blobs.Blobs.WriteAsync(blobs.Keys.Snapshot(hash), blob, cancellationToken);
+            await CloseChunkAsync(_immediate, cancellationToken);
+        await CloseChunkAsync(_deferred, cancellationToken);
+        snapshot.Chunks.AddRange(_immediate.Names.Concat(_deferred.Names));
+        snapshot.DeferredChunks = (uint)_deferred.Names.Count;
+        var hash = await WriteBlobAsync(BlobKind.Snapshot, snapshot, compresses: true, cancellationToken);
         var reference = new SnapshotReference
         {
             Sha256 = hash.ToByteString(),
             Sequence = chain.Sequence,
             LastHash = snapshot.LastHash,
-            Length = length + blob.Length,
+            Length = _length,
             TimeUnixMs = time.ToUnixTimeMilliseconds(),
+            IsPacked = _isPacked,
+            DeferredLength = _deferredLength,
         };
-        return new WrittenSnapshot(reference, [.. snapshot.Chunks.Select(BlobHash.Of).Append(hash).Select(blobs.Keys.Snapshot)]);
+        return new WrittenSnapshot(reference, [.. snapshot.Chunks.Select(BlobHash.Of).Append(hash).Select(_blobs.Keys.Snapshot)]);
     }
 
-    private static async Task<int> WriteChunkAsync(
-        LedgerBlobs blobs, SnapshotRecord snapshot, SnapshotChunkRecord chunk, CancellationToken cancellationToken)
+    private async Task CloseChunkAsync(ChunkList chunks, CancellationToken cancellationToken)
     {
-        var blob = BlobFrame.Write(BlobKind.SnapshotChunk, chunk);
+        if (chunks.Open.Records.Count == 0)
+            return;
+        chunks.Names.Add((await WriteBlobAsync(BlobKind.SnapshotChunk, chunks.Open, !chunks.IsDeferred, cancellationToken)).ToByteString());
+        (chunks.Open, chunks.OpenLength) = (new SnapshotChunkRecord(), 0);
+    }
+
+    private async Task<BlobHash> WriteBlobAsync(BlobKind kind, IMessage message, bool compresses, CancellationToken cancellationToken)
+    {
+        // An older reader would skip packed records as unknown, and show empty collections.
+        var plain = BlobFrame.Write(kind, message, _isPacked ? BlobFrame.MinimumReaderOfCodecs : BlobFrame.MinimumReader);
+        var blob = compresses ? _blobs.Blobs.Compressor.Compress(plain) : plain;
         var hash = BlobHash.Of(blob);
-        await blobs.Blobs.WriteAsync(blobs.Keys.Snapshot(hash), blob, cancellationToken);
-        snapshot.Chunks.Add(hash.ToByteString());
-        return blob.Length;
+        await _blobs.Blobs.WriteAsync(_blobs.Keys.Snapshot(hash), blob, cancellationToken);
+        _length += plain.Length;
+        return hash;
+    }
+
+    /// <summary>The chunks that are written, and the one that is being filled.</summary>
+    private sealed class ChunkList(bool isDeferred)
+    {
+        public bool IsDeferred => isDeferred;
+
+        public List<ByteString> Names { get; } = [];
+
+        public SnapshotChunkRecord Open { get; set; } = new();
+
+        public int OpenLength { get; set; }
     }
 }
 

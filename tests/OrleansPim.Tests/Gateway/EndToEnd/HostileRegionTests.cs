@@ -6,6 +6,7 @@ using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Register;
 using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.State;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
@@ -56,7 +57,7 @@ public sealed class HostileRegionTests
             await phone.PutCardAsync($"{name}.vcf", Samples.Card(name));
         var list = await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>");
 
-        var copies = host.Cluster.Stores.Select(store => store.TakeSnapshot()!.Values.Count(blob => blob.Content.Span.IndexOf("UID:a\r"u8) >= 0)).ToList();
+        var copies = host.Cluster.Stores.Select(store => store.TakeSnapshot()!.Values.Count(blob => StoredText.Contains(blob.Content, "UID:a\r"))).ToList();
         Assert.True(copies.Skip(1).All(count => count > 0), $"Blobs that hold contact a: {string.Join(", ", copies)}. The phone is answered {list.Code} with {(list.Code == 207 ? string.Join(", ", list.Hrefs) : "")}");
     }
 

@@ -40,6 +40,8 @@ internal sealed class SiloWorld
 
     public int Reads => _stores.Sum(store => store.Reads);
 
+    public long BytesRead => _stores.Sum(store => store.BytesRead);
+
     public static Task<ChangeResult> PutAsync(SubscriberGrain grain, Guid request, params Change[] changes) =>
         grain.ChangeAsync(new ChangeRequest { RequestId = new RequestId(request), Device = Phone, Changes = changes }, CancellationToken.None);
 
@@ -52,9 +54,17 @@ internal sealed class SiloWorld
         await using var grain = Activate(id);
         var made = await grain.ProvisionAsync(new ProvisionRequest { RequestId = new RequestId(_cluster.Ids.NextId()), Device = Phone }, CancellationToken.None);
         foreach (var some in Enumerable.Range(0, contacts).Chunk(10))
-            await PutAsync(grain, _cluster.Ids.NextId(), [.. some.Select(number => StateWorld.NewContact($"{number}", body: $"{number}".PadRight(1_000, '.')))]);
+            await PutAsync(grain, _cluster.Ids.NextId(), [.. some.Select(NewContact)]);
         var page = await grain.SyncAsync(new SyncRequest { Collection = CollectionId.Contacts, Since = 0 }, CancellationToken.None);
         await grain.OnDeactivateAsync(default, CancellationToken.None);
         return (made.Credential!.Password, new SyncRequest { Collection = CollectionId.Contacts, Epoch = page!.Epoch, Since = page.Sequence });
+    }
+
+    // Random, so that it takes its 1 KB also when it is packed.
+    private static PutItem NewContact(int number)
+    {
+        var body = new byte[1_000];
+        new Random(number).NextBytes(body);
+        return StateWorld.NewContact($"{number}") with { Body = body };
     }
 }

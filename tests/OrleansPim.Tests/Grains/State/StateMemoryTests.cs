@@ -32,4 +32,29 @@ public sealed class StateMemoryTests
         Assert.True(cost < Limit, $"{cost} bytes");
         GC.KeepAlive(records);
     }
+
+    [Theory, InlineData("plain", 1_900_000), InlineData("packed", 400_000), InlineData("without bodies", 250_000)]
+    public void Typical_subscriber_costs_what_its_state_estimates(string form, long limit)
+    {
+        var world = new StateWorld(seed: 5);
+        foreach (var batch in new TypicalItems(seed: 5).Import())
+            world.Change(batch);
+
+        // Several, so that the test runner's own allocations do not count; and the first load fills the runtime's pools.
+        Load(world.State, form);
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var states = Enumerable.Range(0, 10).Select(_ => Load(world.State, form)).ToArray();
+        var cost = (GC.GetTotalMemory(forceFullCollection: true) - before) / states.Length;
+
+        Assert.InRange(cost, 1, limit);
+        Assert.InRange(states[0].EstimatedMemory, cost * 0.7, cost * 1.3);
+        GC.KeepAlive(world);
+    }
+
+    private static SubscriberState Load(SubscriberState state, string form) => form switch
+    {
+        "plain" => StateWorld.Reload(state),
+        "packed" => StateWorld.Pack(state).Build(),
+        _ => StateWorld.Pack(state, withBodies: false).BuildPartial(),
+    };
 }

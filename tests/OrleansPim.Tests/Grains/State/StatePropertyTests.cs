@@ -50,6 +50,28 @@ public sealed class StatePropertyTests
         Assert.Equal(world.State.Size, world.State.Collections.Values.Aggregate(default(StateSize), (sum, collection) => sum + StateSize.Of(collection)));
     }
 
+    /// <summary>The entries are more than the remembered requests, so packed ones are forgotten too.</summary>
+    [Theory, MemberData(nameof(Seeds))]
+    public void State_that_is_packed_now_and_then_answers_as_one_that_never_is(int seed)
+    {
+        var (world, random) = (new StateWorld(seed), new Random(seed));
+        while (world.Entries.Count < RequestId.Remembered + 300)
+            world.Change(NewChange(random));
+
+        var (plain, packed) = (SubscriberState.Empty, SubscriberState.Empty);
+        foreach (var entry in world.Entries)
+        {
+            (plain, packed) = (plain.Apply(entry), packed.Apply(entry));
+            if (random.Next(20) == 0)
+                AssertSameAnswers(plain, packed, $"c{random.Next(Names)}", random.NextInt64(plain.Sequence));
+            if (random.Next(40) == 0)
+                packed = StateWorld.Pack(packed).Build();
+        }
+
+        Assert.Equal(StateWorld.RecordsOf(plain), StateWorld.RecordsOf(packed));
+        Assert.All(world.Entries, entry => Assert.Equal(plain.Requests.Find(new(entry.RequestId)), packed.Requests.Find(new(entry.RequestId))));
+    }
+
     /// <summary>Goal: a device that syncs at any times, in pages of any size, ends up with what is there.</summary>
     [Theory, MemberData(nameof(Seeds))]
     public void Device_that_syncs_now_and_then_holds_what_the_server_holds(int seed)
@@ -96,6 +118,17 @@ public sealed class StatePropertyTests
         while (after is not null);
 
         Assert.Equal(world.State.FindCollection(CollectionId.Contacts)!.Items.Items.Select(item => item.Name), listed);
+    }
+
+    private static void AssertSameAnswers(SubscriberState plain, SubscriberState packed, string name, long sequence)
+    {
+        var (expected, actual) = (plain.FindCollection(CollectionId.Contacts)!.Items, packed.FindCollection(CollectionId.Contacts)!.Items);
+        var uids = Enumerable.Range(0, 2 * Names).Select(number => $"uid{number}").ToArray();
+        Assert.Equal((plain.Size, expected.Items.Count, expected.Find(name)), (packed.Size, actual.Items.Count, actual.Find(name)));
+        Assert.Equal(expected.Items.ToArray(), actual.Items.ToArray());
+        Assert.Equal(expected.After(name).ToArray(), actual.After(name).ToArray());
+        Assert.Equal(expected.ChangedSince(sequence).ToArray(), actual.ChangedSince(sequence).ToArray());
+        Assert.Equal(uids.Select(expected.FindByUid), uids.Select(actual.FindByUid));
     }
 
     private static SyncPage Sync(SubscriberState state, SyncPage? last, int limit)

@@ -159,6 +159,15 @@ internal sealed class StateWorld
 
     public static byte[][] RecordsOf(SubscriberState state) => [.. state.ToRecords().Select(record => record.ToArray())];
 
+    /// <summary>A builder that was given the packed records of a state.</summary>
+    public static ILedgerStateBuilder<SubscriberState> Pack(SubscriberState state, bool withBodies = true)
+    {
+        var builder = SubscriberState.NewBuilder();
+        foreach (var record in state.ToPackedRecords().Where(record => withBodies || !record.IsDeferred))
+            builder.Add(record.Bytes);
+        return builder;
+    }
+
     public static SubscriberState Reload(SubscriberState state)
     {
         var builder = SubscriberState.NewBuilder();

@@ -113,7 +113,7 @@ public sealed class AccountRemovalTests
     }
 
     private bool IsAnywhere(string text) => _world.Cluster.Stores.Any(
-        store => store.TakeSnapshot()!.Values.Any(blob => blob.Content.Span.IndexOf(System.Text.Encoding.UTF8.GetBytes(text)) >= 0));
+        store => store.TakeSnapshot()!.Values.Any(blob => StoredText.Contains(blob.Content, text)));
 
     private IEnumerable<string> Keys() => _world.Cluster.Stores.SelectMany(store => store.TakeSnapshot()!.Keys).Select(key => key.Value);
 }

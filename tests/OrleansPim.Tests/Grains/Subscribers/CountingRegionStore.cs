@@ -7,6 +7,10 @@ internal sealed class CountingRegionStore(IRegionStore store) : IRegionStore
 {
     private int _reads;
     private int _writes;
+    private long _bytesRead;
+
+    /// <summary>The length of all blobs that were read so far.</summary>
+    public long BytesRead => Interlocked.Read(ref _bytesRead);
 
     /// <summary>Reads and listings so far.</summary>
     public int Reads => _reads;
@@ -14,10 +18,12 @@ internal sealed class CountingRegionStore(IRegionStore store) : IRegionStore
     /// <summary>Conditional writes so far.</summary>
     public int Writes => _writes;
 
-    public ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
+    public async ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _reads);
-        return store.ReadAsync(key, cancellationToken);
+        var blob = await store.ReadAsync(key, cancellationToken);
+        Interlocked.Add(ref _bytesRead, blob?.Content.Length ?? 0);
+        return blob;
     }
 
     public ValueTask<BlobVersion?> TryWriteAsync(

@@ -27,7 +27,7 @@ public sealed class HistoryLimitTests
     {
         await _world.ProvisionAsync();
         await _world.ChangeAsync(StateWorld.NewContact("bob", body: "bob"));
-        await ChangeManyTimesAsync(index => Task.FromResult(StateWorld.NewContact("eve", body: $"{index}".PadRight(2_000))));
+        await ChangeManyTimesAsync(index => Task.FromResult(StateWorld.NewContact("eve") with { Body = Incompressible(index, 2_000) }));
         Assert.True(Bytes() > 4 * Limit);
 
         await CollectAsync(Limit);
@@ -112,6 +112,13 @@ public sealed class HistoryLimitTests
         Assert.StartsWith("1 149", eve.Body.ToStringUtf8(), StringComparison.Ordinal);
     });
 
+    private static byte[] Incompressible(int seed, int length)
+    {
+        var bytes = new byte[length];
+        new Random(seed).NextBytes(bytes);
+        return bytes;
+    }
+
     private async Task ChangeManyTimesAsync(Func<int, Task<PutItem>> newItemAsync, int count = Changes)
     {
         for (var index = 0; index < count; index++)
@@ -125,8 +132,7 @@ public sealed class HistoryLimitTests
 
     private async Task<PutItem> NewPhotoAsync(int index)
     {
-        var photo = new byte[50_000];
-        new Random(index).NextBytes(photo);
+        var photo = Incompressible(index, 50_000);
         var chunk = await new ContentChunks(_world.Ledger.Blobs).WriteAsync(photo, condemnationsSeen: 0, Stop);
         return new PutItem
         {

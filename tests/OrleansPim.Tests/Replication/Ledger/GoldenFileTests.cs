@@ -8,7 +8,7 @@ using OrleansPim.Tests.Grains.State;
 
 namespace OrleansPim.Tests.Replication.Ledger;
 
-/// <summary>Goal: what any release stored stays readable for ever. Method: read files that format 1 wrote, checked in and never changed.</summary>
+/// <summary>Goal: what any release stored stays readable for ever. Method: read files that each format wrote, checked in and never changed.</summary>
 /// <remarks>
 /// A new format adds files beside these. To write them, run the tests with <c>PIM_WRITE_GOLDEN</c> naming the folder; a file that exists is left alone.
 /// </remarks>
@@ -154,6 +154,27 @@ public sealed class GoldenFileTests
             BlobKind.Existence, new ExistenceRecord { LedgerId = "ann", Stage = ExistenceStage.Active, TimeUnixMs = 1, WriterRelease = "1.0" });
     }
 
+    [Fact]
+    public void Compressed_chunk_with_packed_items_is_readable()
+    {
+        var blob = Load("snapshot-chunk-packed", Write, format: 3);
+        var builder = SubscriberState.NewBuilder();
+        foreach (var record in BlobFrame.Read(BlobKind.SnapshotChunk, SnapshotChunkRecord.Parser, blob).Records)
+            builder.Add(record.Memory);
+
+        var state = builder.Build();
+
+        Assert.Equal((byte)BlobCodec.Brotli, blob[7]);
+        Assert.NotEqual(0, state.Bodies.EstimatedMemory);
+        Assert.Equal(StateWorld.RecordsOf(StateWorld.WithTransfers(seed: 1).State), StateWorld.RecordsOf(state));
+
+        static byte[] Write()
+        {
+            var records = StateWorld.WithTransfers(seed: 1).State.ToPackedRecords().Select(record => ByteString.CopyFrom(record.Bytes.Span));
+            return BlobFrame.Compress(BlobFrame.Write(BlobKind.SnapshotChunk, new SnapshotChunkRecord { Records = { records } }), Brotli.Small);
+        }
+    }
+
     private static Guid NewRequestId() => new(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
 
     private static Entry[] NewEntries()
@@ -173,9 +194,9 @@ public sealed class GoldenFileTests
 
     private static StateWorld NewSubscriber() => StateWorld.WithEveryMutation(seed: 1);
 
-    private static byte[] Load(string name, Func<byte[]> write)
+    private static byte[] Load(string name, Func<byte[]> write, int format = 1)
     {
-        var file = $"format1-{name}.golden";
+        var file = $"format{format}-{name}.golden";
         if (Environment.GetEnvironmentVariable("PIM_WRITE_GOLDEN") is { Length: > 0 } folder && !File.Exists(Path.Combine(folder, file)))
             File.WriteAllBytes(Path.Combine(folder, file), write());
         using var stream = Assembly.GetExecutingAssembly().GetManifestResourceStream(file);
