@@ -80,9 +80,14 @@ internal sealed class DeletionWindows
         // A window does not record its last entry. The first deletion after its time is an upper bound.
         var later = state.Deletions.All.FirstOrDefault(other => other.BeforeSequence > window.BeforeSequence && other.FirstUnixMs > window.FirstUnixMs
             && !Covers(window, other.FirstUnixMs));
-        var last = later?.BeforeSequence ?? long.MaxValue;
-        var tolerated = Math.Min(window.Items, MassDeletion.MinimumItems) / 2;
-        return !collection.Items.Tombstones.Values.Where(sequence => sequence > window.BeforeSequence && sequence <= last).Skip(tolerated).Any();
+
+        // Every commit asks this of every window, for the summary. So only a window without an end looks at all tombstones.
+        var items = collection.Items;
+        var missing = later is null
+            ? items.Tombstones.Values.Where(sequence => sequence > window.BeforeSequence)
+            : items.ChangedSince(window.BeforeSequence).TakeWhile(change => change.Sequence <= later.BeforeSequence)
+                .Where(change => items.Tombstones.ContainsKey(change.Name)).Select(change => change.Sequence);
+        return !missing.Skip(Math.Min(window.Items, MassDeletion.MinimumItems) / 2).Any();
     }
 
     // Small windows count together when one device began them within the same period, as when it empties many small folders.
