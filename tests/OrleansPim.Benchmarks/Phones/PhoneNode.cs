@@ -75,7 +75,7 @@ internal sealed class PhoneNode : IAsyncDisposable
     /// <summary>The bytes that are left after a full collection.</summary>
     public async Task<double> MeasureHeapAsync(CancellationToken cancellationToken)
     {
-        await Grains.GetGrain<IManagementGrain>(0).ForceGarbageCollection([]);
+        await Grains.GetGrain<IManagementGrain>(0).ForceGarbageCollection([], cancellationToken);
         var metrics = await ReadMetricsAsync(cancellationToken);
         return metrics.Sum("dotnet_gc_last_collection_heap_size_bytes") - metrics.Sum("dotnet_gc_last_collection_heap_fragmentation_size_bytes");
     }
