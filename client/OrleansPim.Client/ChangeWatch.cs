@@ -35,16 +35,18 @@ internal static class ChangeWatch
     {
         for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
         {
+            TimeSpan wait;
             try
             {
                 return await subscriber.SyncAsync(request, cancellationToken).ConfigureAwait(false) ?? throw ItemListing.NoCollection(request.Collection);
             }
-            catch (UnavailableException)
+            catch (UnavailableException refusal)
             {
                 // Its silo has ended, too few regions answer, or it is held: whatever it is, nothing of the collection is known now, and nothing is missed.
+                wait = refusal.RetryAfter ?? pause;
             }
 
-            await Task.Delay(pause, time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(wait, time, cancellationToken).ConfigureAwait(false);
         }
     }
 }
