@@ -16,6 +16,7 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MetricsTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentQueue<PhoneTurn> _turns = new();
     private Task _running = Task.CompletedTask;
@@ -41,14 +42,14 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
 
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
-        using var http = new HttpClient();
+        using var http = new HttpClient { Timeout = MetricsTimeout };
         try
         {
             _metrics = await MetricSamples.ReadAsync(http, target.Node!.Administration, time, cancellationToken).ConfigureAwait(false);
         }
-        catch (HttpRequestException)
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            // The node has died. Without metrics, the checks fail.
+            // The node has died or hangs. Without metrics, the checks fail.
         }
     }
 
