@@ -17,7 +17,8 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
     public static ItemIndex Empty { get; } = new(PackedItems.None, [], ItemTrees.Empty);
 
     /// <summary>In the order of names.</summary>
-    public IReadOnlyCollection<StoredItem> Items => packed.Count == 0 ? trees.Items : new ItemList(After(null), packed.Count - hidden.Count + trees.Items.Count);
+    public IReadOnlyCollection<StoredItem> Items =>
+        packed.Count == 0 ? trees.Items : new ItemList(After(null), packed.Count - hidden.Count + trees.Items.Count);
 
     /// <summary>Names of deleted items, with the sequences that deleted them.</summary>
     public IReadOnlyDictionary<string, long> Tombstones => trees.Tombstones;

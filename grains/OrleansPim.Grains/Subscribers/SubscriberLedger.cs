@@ -100,7 +100,7 @@ internal sealed partial class SubscriberLedger(
     /// <exception cref="InvalidException">The subscriber was never provisioned.</exception>
     public async ValueTask<Ledger<SubscriberState>> OpenAsync(CancellationToken cancellationToken) => await TryOpenAsync(cancellationToken) ?? throw Unknown();
 
-    /// <summary>A state for a read that needs no items: from the head's summary if the ledger is not open, and otherwise its state, perhaps without bodies.</summary>
+    /// <summary>A state for a read that needs no items: from the head's summary if the ledger is not open. It may lack bodies either way.</summary>
     /// <returns><see langword="null"/> if the subscriber was never provisioned.</returns>
     /// <exception cref="UnavailableException">The subscriber is held, or the silo is overloaded.</exception>
     /// <exception cref="ReplicationException">It cannot be read now.</exception>
@@ -108,7 +108,8 @@ internal sealed partial class SubscriberLedger(
     {
         if (await Summaries.TryReadAsync(consistency, cancellationToken) is { } summary)
             return summary;
-        return await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken) is { } ledger ? new SummaryRead(ledger.Committed, ledger.Head) : null;
+        var ledger = await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken);
+        return ledger is null ? null : new SummaryRead(ledger.Committed, ledger.Head);
     }
 
     /// <summary>The same for a subscriber that was provisioned.</summary>

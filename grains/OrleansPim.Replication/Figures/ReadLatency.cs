@@ -4,7 +4,7 @@ namespace OrleansPim.Replication.Figures;
 /// <remarks>Thread-safe. Two samples that arrive together may lose one, which only delays the estimate.</remarks>
 internal sealed class ReadLatency
 {
-    /// <summary>A slower sample moves the estimate by this fraction of the difference. A faster one replaces it: pauses of this process only ever add time.</summary>
+    /// <summary>A slower sample moves the estimate by this fraction of the difference. A faster one replaces it: pauses only add time.</summary>
     private const int Smoothing = 8;
 
     private long _ticks = long.MaxValue;

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Errors;
 namespace OrleansPim.Grains.State.Packing;
 
 /// <summary>The bodies of all packed items of one snapshot, compressed as they were stored. Immutable and thread-safe.</summary>
-/// <remarks>A body is a <see cref="ByteString"/> over its block: its length is known at once, and the block is inflated when its bytes are first used.</remarks>
+/// <remarks>A body is a <see cref="ByteString"/> over its block: its length is known at once, and using its bytes inflates the block.</remarks>
 internal sealed class PackedBodies
 {
     /// <summary>The most bytes of one inflated block: below the size at which arrays go to the large object heap.</summary>

@@ -32,7 +32,7 @@ public sealed class StoredFormatTests
         Assert.NotEmpty(Stored(LedgerKeys.SnapshotPrefix));
         Assert.All(
             Stored(LedgerKeys.SnapshotPrefix).SelectMany(blob => BlobFrame.Read(BlobKind.Snapshot, SnapshotRecord.Parser, blob).Records),
-            record => Assert.InRange(StateRecord.Parser.ParseFrom(record).KindCase, StateRecord.KindOneofCase.Subscriber, StateRecord.KindOneofCase.DeletionWindow));
+            record => Assert.InRange((int)StateRecord.Parser.ParseFrom(record).KindCase, 1, StateRecord.DeletionWindowFieldNumber));
 
         _cluster.Regions.IsUpgradeFinalized = true;
         await world.ChangeAsync(_items.NewContact());
