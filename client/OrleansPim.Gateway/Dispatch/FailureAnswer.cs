@@ -10,7 +10,8 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
 {
     /// <summary>Whether this failure is one that has an answer; anything else is a mistake of ours and goes to the host.</summary>
     public static bool CanAnswer(Exception exception, HttpContext http) =>
-        exception is DavException or PimException or BadHttpRequestException || IsBadFraming(exception) || http.RequestAborted.IsCancellationRequested;
+        exception is DavException or PimException or BadHttpRequestException or OutOfMemoryException
+        || IsBadFraming(exception) || http.RequestAborted.IsCancellationRequested;
 
     /// <summary>What a refusal by the grain means to an HTTP client.</summary>
     public static DavException Translate(InvalidException invalid) => invalid.Reason switch
@@ -27,6 +28,9 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
     /// <summary>Logs what is trouble of ours.</summary>
     public void Report(HttpContext http, Exception exception)
     {
+        if (exception is OutOfMemoryException)
+            LogOutOfMemory(http.Request.Method, exception);
+
         // Refusals of an overloaded silo are counted there; a log line for each would add to the load.
         if (exception is not PimException or InvalidException || CallPolicy.RetryAfterOf(exception) is not null)
             return;
@@ -80,6 +84,9 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
 
     [LoggerMessage(4002, LogLevel.Warning, "Answered {Method} with 503: {Reason}")]
     private partial void LogUnavailable(string method, string reason);
+
+    [LoggerMessage(4080, LogLevel.Error, "Answered {Method} with 503 because the heap is full: raise the memory limit, or lower Pim:Silo:MemoryBudgetBytes")]
+    private partial void LogOutOfMemory(string method, Exception exception);
 
     [LoggerMessage(4003, LogLevel.Error, "Answered {Method} with 503 because stored data failed verification: {Reason}")]
     private partial void LogCorrupt(string method, string reason);

@@ -16,11 +16,15 @@ internal static class Brotli
     private const int SmallestWindow = 16;
     private const int LargestWindow = 22;
 
+    /// <summary>The pool keeps a buffer of each size for each thread, outside of any memory budget.</summary>
+    private const int LongestPooled = 128 * 1024;
+
     /// <summary>Compresses data, and leaves room for a header before it.</summary>
     public static byte[] Compress(ReadOnlySpan<byte> data, int quality, int headerLength)
     {
         var window = Math.Clamp(int.Log2(data.Length) + 1, SmallestWindow, LargestWindow);
-        var buffer = ArrayPool<byte>.Shared.Rent(BrotliEncoder.GetMaxCompressedLength(data.Length));
+        var room = BrotliEncoder.GetMaxCompressedLength(data.Length);
+        var buffer = room <= LongestPooled ? ArrayPool<byte>.Shared.Rent(room) : GC.AllocateUninitializedArray<byte>(room);
         try
         {
             if (!BrotliEncoder.TryCompress(data, buffer, out var length, quality, window))
@@ -31,7 +35,8 @@ internal static class Brotli
         }
         finally
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            if (room <= LongestPooled)
+                ArrayPool<byte>.Shared.Return(buffer);
         }
     }
 

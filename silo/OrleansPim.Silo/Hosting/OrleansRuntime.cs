@@ -21,6 +21,9 @@ internal static class OrleansRuntime
     /// <summary>The wait before a gateway looks for silos again.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
+    /// <summary>The cache of the grain directory has one entry for so many bytes of the heap limit.</summary>
+    private const int HeapBytesPerCachedAddress = 8 * 1024;
+
     /// <summary>A silo that is a cluster of its own, or one of many.</summary>
     public static void AddSilo(this WebApplicationBuilder builder, NodeSettings settings)
     {
@@ -37,6 +40,10 @@ internal static class OrleansRuntime
                 grains.OpenCapacity = settings.Silo.OpenCapacity;
                 grains.IdleTime = settings.Silo.IdleTime;
             });
+
+            // Orleans' default of a million entries takes 18 MB while it is empty, and some 300 MB when it is full.
+            silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize =
+                (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / HeapBytesPerCachedAddress, 1_024, directory.CacheSize));
 
             // What carries a trace from caller to grain costs every call something, so it is there only for who asked for traces.
             if (settings.Traces.IsOn)
