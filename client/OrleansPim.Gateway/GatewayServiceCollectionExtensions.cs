@@ -43,6 +43,7 @@ public static class GatewayServiceCollectionExtensions
             .Configure<IOptions<GatewayOptions>>((client, gateway) => client.SubscriberQuota ??= gateway.Value.SubscriberQuota);
         services.TryAddSingleton<AuthenticationCache>();
         services.TryAddSingleton<DenialThrottle>();
+        services.TryAddSingleton<OverloadThrottle>();
         services.TryAddSingleton<BasicAuthenticator>();
         services.TryAddSingleton<SyncTokenCodec>();
         services.TryAddSingleton<UploadReader>();

@@ -13,8 +13,8 @@ namespace OrleansPim.Gateway.Rfc7617BasicAuthentication;
 
 /// <summary>Finds out who makes a request.</summary>
 internal sealed partial class BasicAuthenticator(
-    PimClient client, AuthenticationCache cache, DenialThrottle throttle, PendingRollbacks rollbacks, IOptions<GatewayOptions> options,
-    ILogger<BasicAuthenticator> logger)
+    PimClient client, AuthenticationCache cache, DenialThrottle throttle, OverloadThrottle overload, PendingRollbacks rollbacks,
+    IOptions<GatewayOptions> options, ILogger<BasicAuthenticator> logger)
 {
     private const string ChallengeText = "Basic realm=\"OrleansPim\", charset=\"UTF-8\"";
 
@@ -59,7 +59,10 @@ internal sealed partial class BasicAuthenticator(
                 ? "Too many wrong passwords for this account came from this address, so this one was not looked at: try again in a moment."
                 : "Too many wrong passwords for other accounts came from this address, so this one was not looked at: try again in a moment.");
         }
-        var result = await client.Subscriber(subscriber).AuthenticateAsync(credentials.Password, http.RequestAborted).ConfigureAwait(false);
+
+        // Changes, and devices in the middle of a sync, are left to the silo.
+        var isNewPoll = http.Request.Method is "PROPFIND" or "REPORT" or "GET" or "HEAD" or "OPTIONS" && !cache.IsActive(fingerprint);
+        var result = await AskAsync(subscriber, credentials.Password, isNewPoll, http.RequestAborted).ConfigureAwait(false);
         if (result.Device is not { } device)
         {
             cache.Remove(fingerprint);
@@ -72,6 +75,17 @@ internal sealed partial class BasicAuthenticator(
         var authenticated = new AuthenticatedDevice(subscriber, device);
         cache.Add(fingerprint, authenticated);
         return authenticated;
+    }
+
+    private async Task<AuthenticationResult> AskAsync(SubscriberId subscriber, string password, bool isNewPoll, CancellationToken cancellationToken)
+    {
+        if (isNewPoll)
+            overload.Enter();
+        var answer = client.Subscriber(subscriber).AuthenticateAsync(password, cancellationToken);
+        await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (isNewPoll)
+            overload.Record(wasRefused: answer.Exception?.InnerException is { } failure && CallPolicy.RetryAfterOf(failure) is not null);
+        return await answer.ConfigureAwait(false);
     }
 
     private AuthenticatedDevice? Deny(HttpContext http, string reason) => Refuse(http, reason) ?? Challenge(http);
@@ -161,6 +175,8 @@ internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, Time
     /// <summary>The most credentials remembered at once, however large the budget is.</summary>
     public const int MaximumEntries = 65_536;
 
+    private static readonly TimeSpan ActiveTime = TimeSpan.FromSeconds(3);
+
     private readonly ConcurrentDictionary<CredentialFingerprint, Entry> _entries = new();
     private readonly Lock _makingRoom = new();
     private readonly int _capacity = (int)Math.Clamp(CacheBudget.Of(options.Value).Credentials / CacheBudget.EntryOverhead, 4, MaximumEntries);
@@ -172,6 +188,10 @@ internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, Time
 
     /// <summary>Whether these credentials were right once, however long ago that was.</summary>
     public bool WasRight(CredentialFingerprint fingerprint) => _entries.ContainsKey(fingerprint);
+
+    /// <summary>Whether these credentials were confirmed so recently that their device is still in the middle of a sync.</summary>
+    public bool IsActive(CredentialFingerprint fingerprint) =>
+        _entries.TryGetValue(fingerprint, out var entry) && time.GetElapsedTime(entry.ConfirmedAt) < ActiveTime;
 
     /// <summary>Notes that the grain confirmed the credentials just now.</summary>
     public void Add(CredentialFingerprint fingerprint, AuthenticatedDevice device)

@@ -1,0 +1,76 @@
+using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway.Dispatch;
+using OrleansPim.TestKit;
+
+namespace OrleansPim.Tests.Gateway.EndToEnd;
+
+/// <summary>Goal: an overloaded service answers 503 with a wait, and cheaply. Method: a silo whose calls fail on demand, and a throttle on a fake clock.</summary>
+public sealed class OverloadTests
+{
+    private readonly TestClock _time = new();
+
+    [Fact]
+    public async Task Refusals_reach_phones_with_their_wait_and_then_stop_at_the_gateway_except_for_changes()
+    {
+        var silo = new FailingCalls();
+        await using var host = new GatewayHost
+        {
+            Configure = services => services.AddSingleton<IIncomingGrainCallFilter>(silo).AddSingleton(new OverloadThrottle(_time)),
+        };
+        await host.InitializeAsync();
+        var phone = await host.NewPhoneAsync();
+        silo.Failure = () => new UnavailableException("Overloaded.") { RetryAfter = TimeSpan.FromSeconds(77) };
+
+        var waits = new List<int>();
+        for (var poll = 0; poll < 50; poll++)
+        {
+            var answer = await phone.PropfindAsync(phone.Contacts, 0, "<getetag/>");
+            Assert.Equal(503, answer.Code);
+            waits.Add(int.Parse(answer.Headers["Retry-After"], CultureInfo.InvariantCulture));
+        }
+
+        Assert.Equal((OverloadThrottle.Threshold + 1, OverloadThrottle.Threshold + 1), (silo.Failed, waits.Count(wait => wait == 77)));
+        Assert.InRange(waits.Distinct().Count(), 5, 30);
+        silo.Failure = null;
+        Assert.Equal(201, (await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code);
+        Assert.Equal(207, (await phone.PropfindAsync(phone.Contacts, 0, "<getetag/>")).Code);
+
+        silo.Failure = () => new InsufficientMemoryException();
+        Assert.Equal(503, (await phone.PutCardAsync("b.vcf", Samples.Card("b"))).Code);
+    }
+
+    [Fact]
+    public void Throttle_stays_open_while_one_silo_of_three_refuses_and_reopens_by_itself()
+    {
+        var throttle = new OverloadThrottle(_time);
+        for (var poll = 0; poll < 3_000; poll++)
+        {
+            throttle.Enter();
+            throttle.Record(wasRefused: poll % 3 == 0);
+        }
+
+        for (var poll = 0; poll < 3_000; poll++)
+            throttle.Record(wasRefused: true);
+        Assert.Throws<UnavailableException>(throttle.Enter);
+        _time.Advance(OverloadThrottle.Recovery);
+        throttle.Enter();
+    }
+
+    private sealed class FailingCalls : IIncomingGrainCallFilter
+    {
+        public Func<Exception>? Failure { get; set; }
+
+        public int Failed { get; private set; }
+
+        public Task Invoke(IIncomingGrainCallContext context)
+        {
+            if (Failure is null || context.InterfaceMethod.DeclaringType != typeof(ISubscriberGrain))
+                return context.Invoke();
+            Failed++;
+            throw Failure();
+        }
+    }
+}
