@@ -39,6 +39,8 @@ internal sealed class Admission(SiloCapacity capacity, MemoryBudget.Account acco
         var budget = capacity.Memory;
         if (length > budget.Limit)
         {
+            // Without a wait, so that the gateway logs the reason.
+            capacity.CountRefusal(_priority);
             throw new UnavailableException(
                 $"The subscriber needs {length:N0} bytes of memory, but this silo's whole budget is {budget.Limit:N0}. Nothing is lost. "
                 + "Raise the heap limit or Pim:Silo:MemoryBudgetBytes.");

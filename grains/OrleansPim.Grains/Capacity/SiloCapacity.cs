@@ -44,10 +44,12 @@ internal sealed class SiloCapacity
 
     public void CountEviction() => _evictions.Add(1);
 
+    public void CountRefusal(OpenPriority priority) => _refusals.Add(1, TagOf(priority));
+
     /// <summary>Counts a refusal and makes its exception. The wait is random, so that refused clients do not come back together.</summary>
     public UnavailableException Refuse(OpenPriority priority, string reason)
     {
-        _refusals.Add(1, TagOf(priority));
+        CountRefusal(priority);
         var jitter = BinaryPrimitives.ReadUInt16LittleEndian(_ids.NextId().ToByteArray()) % (LongestRetry - ShortestRetry + 1);
         return new UnavailableException(reason) { RetryAfter = TimeSpan.FromSeconds(ShortestRetry + jitter) };
     }

@@ -57,7 +57,7 @@ public sealed class MemoryBudgetTests
 
         Assert.Contains("Pim:Silo:MemoryBudgetBytes", refusal.Message, StringComparison.Ordinal);
         Assert.Empty((await large.SyncAsync(unchanged, Never))!.Changes);
-        Assert.Equal(0, silo.Meters.Read("pim.evictions"));
+        Assert.Equal((0, 1), (silo.Meters.Read("pim.evictions"), silo.Meters.Read("pim.overload_refusals", "priority=read")));
     });
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansPim.Grains.State;
 using OrleansPim.Tests.Measuring;
 
@@ -40,15 +41,24 @@ public sealed class StateMemoryTests
         foreach (var batch in new TypicalItems(seed: 5).Import())
             world.Change(batch);
 
-        // Several, so that the test runner's own allocations do not count; and the first load fills the runtime's pools.
-        Load(world.State, form);
-        var before = GC.GetTotalMemory(forceFullCollection: true);
-        var states = Enumerable.Range(0, 10).Select(_ => Load(world.State, form)).ToArray();
-        var cost = (GC.GetTotalMemory(forceFullCollection: true) - before) / states.Length;
+        // The first load fills the runtime's pools. The median, because what earlier tests left behind may be freed during any one measurement.
+        var estimate = Load(world.State, form).EstimatedMemory;
+        var cost = Enumerable.Range(0, 7).Select(_ => Measure(world.State, form)).Order().ElementAt(3);
 
         Assert.InRange(cost, 1, limit);
-        Assert.InRange(states[0].EstimatedMemory, cost * 0.7, cost * 1.3);
+        Assert.InRange(estimate, cost * 0.7, cost * 1.3);
         GC.KeepAlive(world);
+    }
+
+    // Several states, so that the test runner's own allocations do not count.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static long Measure(SubscriberState state, string form)
+    {
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+        var states = Enumerable.Range(0, 10).Select(_ => Load(state, form)).ToArray();
+        var cost = (GC.GetTotalMemory(forceFullCollection: true) - before) / states.Length;
+        GC.KeepAlive(states);
+        return cost;
     }
 
     private static SubscriberState Load(SubscriberState state, string form) => form switch
