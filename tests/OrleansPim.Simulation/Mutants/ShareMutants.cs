@@ -25,8 +25,14 @@ internal static class ShareMutants
         new("share given again by a late attempt", new MutantEdit(Grains + "Sharing/ShareDecider.cs",
             "RequestKind.Share) is not null)",
             "RequestKind.Share) is not null && !MUTANT)")) { IsOfShares = true },
-        new("shared collection read from memory of any age", new MutantEdit(Grains + "Sharing/SharedReads.cs",
-            "var state = await owner.ReadAsync(read.Consistency, cancellationToken);",
-            "var state = MUTANT ? (await owner.OpenAsync(cancellationToken)).Committed : await owner.ReadAsync(read.Consistency, cancellationToken);")) { IsOfShares = true },
+        new("shared collection read from memory of any age",
+            new MutantEdit(Grains + "Sharing/SharedReads.cs",
+                "var summary = await owner.TryReadSummaryAsync(",
+                "var summary = MUTANT && await owner.TryOpenAsync(cancellationToken) is { } open ? new SummaryRead(open.Committed, null)\n"
+                + "            : await owner.TryReadSummaryAsync("),
+            new MutantEdit(Grains + "Sharing/SharedReads.cs",
+                "var state = await owner.ReadSummaryAsync(read.Consistency,",
+                "var state = MUTANT ? (await owner.OpenAsync(cancellationToken)).Committed : await owner.ReadSummaryAsync(read.Consistency,"))
+        { IsOfShares = true },
     ];
 }
