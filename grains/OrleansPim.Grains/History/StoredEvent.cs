@@ -55,7 +55,9 @@ internal sealed record StoredEvent(
     public void AddTo(List<StoredEvent> events)
     {
         var index = events.Count == 0 ? -1 : events.FindLastIndex(events.Count - 1, Math.Min(events.Count, MaximumBetween), other => other.Span.Author == Span.Author);
-        if (index < 0 || !GoesOnWith(events[index]))
+
+        // Deletions before and after a restore are two events: the same items may be in both.
+        if (index < 0 || !GoesOnWith(events[index]) || (Restore is null && !Removed.IsEmpty && events.Skip(index + 1).Any(other => other.Restore is not null)))
         {
             events.Add(this);
             return;

@@ -46,6 +46,28 @@ public sealed class JourneyTests(DeskNode desk, SharedChromium chromium) : IClas
         Assert.Equal(imported, await ReadContactsAsync(phone));
     }
 
+    [Fact]
+    public async Task Button_of_an_undo_counts_only_what_is_ticked()
+    {
+        var screen = Screen.Of(1280);
+        var user = new PointerUser(await chromium.OpenAsync(screen), screen);
+        await user.GoAsync(new Uri(Printed("URL")));
+        await user.SignInAsync(Printed("User"), Printed("Password"));
+        var cards = Enumerable.Range(0, Imported).Select(number => Owner.Card($"ticked-{number}", $"FN:Ticked {number}", $"N:{number};Ticked;;;"));
+        await user.NavigateAsync("Import");
+        await user.ChooseFileAsync("A file from", "contacts.vcf", Encoding.UTF8.GetBytes(string.Concat(cards)));
+        await user.PressAsync("Import at once");
+        await user.PressAsync("Undo");
+        await user.Page.WaitForLoadStateAsync();
+        var (box, button) = (user.Page.Locator("main [type=checkbox]"), user.Page.Locator("main button.primary"));
+
+        await box.UncheckAsync();
+        Assert.Equal("Go back", (await button.InnerTextAsync()).Trim());
+        await box.CheckAsync();
+        Assert.Equal($"Remove {Imported}", (await button.InnerTextAsync()).Trim());
+        await user.PressAsync($"Remove {Imported}");
+    }
+
     private static async Task<SortedDictionary<string, string>> ReadContactsAsync(Phone phone)
     {
         var cards = new SortedDictionary<string, string>(StringComparer.Ordinal);

@@ -25,8 +25,9 @@ internal sealed record UndoPreview(string Title, IReadOnlyList<(string Name, str
     public string Back { get; init; } = "/history";
 
     /// <summary>How many items an undo removes.</summary>
-    public static int RemovalsOf(UndoResult result) =>
-        result.Counts.Where(count => count is { Change: ChangeKind.Removed, Kind: not ItemKind.Collection }).Sum(count => count.Count);
+    public static int RemovalsOf(UndoResult result) => result.Counts.Sum(RemovalsOf);
+
+    public static int RemovalsOf(ChangeCount count) => count is { Change: ChangeKind.Removed, Kind: not ItemKind.Collection } ? count.Count : 0;
 
     /// <summary>The rows that the user unticked in the form.</summary>
     /// <exception cref="BadHttpRequestException">A row is malformed.</exception>

@@ -7,9 +7,19 @@ for (const list of document.querySelectorAll('select[data-browser-zone]')) {
   if (list.value === '' && [...list.options].some(option => option.value === zone)) list.value = zone;
 }
 
+// Keeps the number on the button of an undo equal to what is ticked.
+for (const label of document.querySelectorAll('[data-removing]')) {
+  const form = label.closest('form');
+  form.addEventListener('change', () => {
+    const count = [...form.querySelectorAll('[data-removes]:checked')].reduce((sum, box) => sum + Number(box.dataset.removes), 0);
+    label.textContent = count > 0 ? label.dataset.removing.replace('#', count) : label.dataset.keeping;
+  });
+}
+
 // Shows the link "Something changed" when that is so. It loads no page.
 (() => {
   const offer = document.querySelector('.news a');
+  if (!offer) return;
   let events = null;
   let isOver = false;
 

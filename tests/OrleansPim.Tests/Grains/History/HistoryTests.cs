@@ -88,6 +88,16 @@ public sealed class HistoryTests
     });
 
     [Fact]
+    public Task Deletions_before_and_after_an_undo_are_two_events() => RunAsync(async () =>
+    {
+        await ChangeAsync(Laptop, Card("a"), Card("b"), Card("c"));
+        await _undoing.RunAsync(Undo(await ChangeAsync(Phone, Delete("a"), Delete("b"))), CancellationToken.None);
+        await ChangeAsync(Phone, Delete("c"), Delete("a"));
+
+        Assert.Equal(["phone Removed 2", "phone Removed 2"], (await ReadAsync(new HistoryRequest { OnlyRemovals = true })).Events.Select(Tell));
+    });
+
+    [Fact]
     public Task Event_that_continues_beyond_the_page_is_cut_whether_or_not_it_is_cached() => RunAsync(async () =>
     {
         await ChangeAsync(Phone, Card("a"));
