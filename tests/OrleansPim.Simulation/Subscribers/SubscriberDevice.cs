@@ -73,7 +73,11 @@ internal sealed class SubscriberDevice
         // Also while other devices have calls in flight in the same activation.
         if (_random.Chance(0.15))
         {
-            await GrainOf(history).EvictAsync();
+            // The grain's process may be killed meanwhile, and then never answers.
+            var eviction = GrainOf(history).EvictAsync();
+            if (!eviction.IsCompleted && await Task.WhenAny(eviction, Task.Delay(10 * Grace, _process.Clock)) != eviction)
+                return;
+            await eviction;
             _world.Reach("subscriber: asked to evict");
         }
 
