@@ -18,7 +18,7 @@ public sealed class OverloadTests
         var silo = new FailingCalls();
         await using var host = new GatewayHost
         {
-            Configure = services => services.AddSingleton<IIncomingGrainCallFilter>(silo).AddSingleton(new OverloadThrottle(_time)),
+            Configure = services => services.AddSingleton<IIncomingGrainCallFilter>(silo).AddSingleton(new OverloadThrottle(_time, () => 0)),
         };
         await host.InitializeAsync();
         var phone = await host.NewPhoneAsync();
@@ -45,7 +45,7 @@ public sealed class OverloadTests
     [Fact]
     public void Throttle_stays_open_while_one_silo_of_three_refuses_and_reopens_by_itself()
     {
-        var throttle = new OverloadThrottle(_time);
+        var throttle = new OverloadThrottle(_time, () => 0);
         for (var poll = 0; poll < 3_000; poll++)
         {
             throttle.Enter();
@@ -56,6 +56,27 @@ public sealed class OverloadTests
             throttle.Record(wasRefused: true);
         Assert.Throws<UnavailableException>(throttle.Enter);
         _time.Advance(OverloadThrottle.Recovery);
+        throttle.Enter();
+    }
+
+    [Fact]
+    public void Burst_is_absorbed_and_a_lasting_backlog_is_kept_at_its_target()
+    {
+        var backlog = OverloadThrottle.TargetBacklog + 1;
+        var throttle = new OverloadThrottle(_time, () => backlog);
+        for (var poll = 0; poll < OverloadThrottle.BurstPolls; poll++)
+            throttle.Enter();
+        Assert.Throws<UnavailableException>(throttle.Enter);
+
+        backlog--;
+        throttle.Enter();
+        backlog++;
+        Assert.Throws<UnavailableException>(throttle.Enter);
+
+        backlog--;
+        _time.Advance(OverloadThrottle.Recovery);
+        throttle.Enter();
+        backlog++;
         throttle.Enter();
     }
 
