@@ -191,6 +191,6 @@ internal sealed class UnprovenRegisters
         throw new CorruptReplicasException(
             $"Most records ({_unproven.Count:N0} of {_unproven.Count + proven:N0}) are not sealed with the record key of this process, so it has the wrong one; none of them was touched. "
             + $"Bring key {key} back (record.key in the data folder of the node that made it, or Pim:Replication:RecordKeys), restart, and give this order again. "
-            + $"Only if it is lost for good: set Pim:Replication:LostRecordKeys:0 to {key} (docs/operations.md, \"A lost record key\").");
+            + $"Only if it is lost for good: set Pim:Replication:LostRecordKeys:0 to {key} (docs/troubleshooting.md, \"A lost record key\").");
     }
 }

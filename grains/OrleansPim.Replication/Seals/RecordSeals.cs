@@ -98,5 +98,5 @@ public sealed class RecordSeals
     internal string DescribeUnknown(RecordKeyId id) =>
         $"It is sealed with record key {id}, and this process has {(KeyIds.Count == 0 ? "none" : string.Join(", ", KeyIds))}. Nothing was changed. "
         + "Bring that key back (record.key in the data folder of the node that made it, or Pim:Replication:RecordKeys), and restart. "
-        + $"Only if it is lost for good: set Pim:Replication:LostRecordKeys:0 to {id} (docs/operations.md, \"A lost record key\").";
+        + $"Only if it is lost for good: set Pim:Replication:LostRecordKeys:0 to {id} (docs/troubleshooting.md, \"A lost record key\").";
 }

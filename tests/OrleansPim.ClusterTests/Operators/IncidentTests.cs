@@ -7,7 +7,7 @@ using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.ClusterTests.Operators;
 
-/// <summary>Goal: each step that a message or docs/operations.md names works. Method: processes on folders, and <c>pim</c> as an operator types it.</summary>
+/// <summary>Goal: each step that a message or docs/troubleshooting.md names works. Method: processes on folders, and <c>pim</c> as an operator types it.</summary>
 [Trait("Category", "Slow")]
 public sealed class IncidentTests : IAsyncLifetime
 {

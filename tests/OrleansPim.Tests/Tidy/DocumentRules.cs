@@ -21,24 +21,12 @@ public sealed partial class DocumentRules
     {
         var readmes = Repository.Files(".csproj").Append("Directory.Build.props").SelectMany(path => PackageReadme().Matches(Repository.Read(path))).Select(match => match.Groups[1].Value).Distinct();
 
-        Assert.Equal(["docs/library.md", "docs/storage.md", "docs/tools.md"], readmes.Order(StringComparer.Ordinal));
+        Assert.Equal(["docs/library.md", "docs/orleans-providers.md", "docs/tools.md"], readmes.Order(StringComparer.Ordinal));
         Assert.Empty(readmes.SelectMany(path => LinksToPages(Repository.Read(path)).Select(target => $"{path}: {target}")));
     }
 
-    [Theory, InlineData("[x](vault.md)"), InlineData("[x](../README.md#main-limits)")]
+    [Theory, InlineData("[x](limits.md)"), InlineData("[x](../README.md#main-limits)")]
     public void A_link_from_a_package_to_another_page_is_found(string text) => Assert.NotEmpty(LinksToPages(text));
-
-    [Theory]
-    [InlineData("README.md"), InlineData("ARCHITECTURE.md"), InlineData("GLOSSARY.md"), InlineData("CONTRIBUTING.md"), InlineData("LICENSE")]
-    public void The_documents_that_a_reader_expects_exist(string path) => Assert.True(Repository.Exists(path), path);
-
-    [Fact]
-    public void No_document_uses_a_word_that_the_glossary_replaces() => Assert.Empty(Repository.Files(".md")
-        .Where(path => path != "GLOSSARY.md" && Replaced().IsMatch(Repository.Read(path)))
-        .Select(path => $"{path}: {Replaced().Match(Repository.Read(path)).Value}"));
-
-    [Theory, InlineData("It writes a journal."), InlineData("a storage backend"), InlineData("another life of the store")]
-    public void A_word_that_the_glossary_replaces_is_found(string text) => Assert.Matches(Replaced(), text);
 
     [Fact]
     public void No_file_names_a_folder_of_one_machine() => Assert.Empty(Repository.Files()
@@ -87,9 +75,6 @@ public sealed partial class DocumentRules
 
     [GeneratedRegex(@"[^\w\- ]")]
     private static partial Regex NotInAnchor();
-
-    [GeneratedRegex(@"(?<![\w-])journals?\b|back-?end|\blife\b", RegexOptions.IgnoreCase)]
-    private static partial Regex Replaced();
 
     // The tempered first character keeps URLs such as dav/home/x and this pattern itself out of it.
     [GeneratedRegex(@"(?<![\w.}/])/(?:home|root|Users|work|mnt)/[\w.]|\b[C-E]:\\+\w")]

@@ -28,7 +28,7 @@ public sealed partial class LibraryPageTests
     // As the SDK does: a program may get a newer assembly than the one that a package was made with.
     private static readonly string[] Unheeded = ["CS1701", "CS1702"];
 
-    [Theory, InlineData("docs/library.md", 8), InlineData("docs/storage.md", 2)]
+    [Theory, InlineData("docs/library.md", 8), InlineData("docs/orleans-providers.md", 2)]
     public void Every_sample_compiles(string page, int atLeast)
     {
         var programs = Programs(Repository.Read(page)).ToList();

@@ -10,7 +10,7 @@ namespace OrleansPim.Replication.Repair.Standing;
 internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister configuration)
 {
     /// <summary>The way for whoever meant to name more regions than there are, or fewer.</summary>
-    public const string OtherNumber = "Settings alone change no number of regions: everybody moves into new ones by the vault (docs/operations.md, \"Change the number of regions\").";
+    public const string OtherNumber = "Settings alone change no number of regions: everybody moves into new ones by the vault (docs/troubleshooting.md, \"Change the number of regions\").";
 
     private bool _areRight;
     private string? _sameStore;

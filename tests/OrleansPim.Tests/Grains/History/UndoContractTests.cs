@@ -9,7 +9,7 @@ using OrleansPim.Tests.Grains.State;
 
 namespace OrleansPim.Tests.Grains.History;
 
-/// <summary>Goal: the contract of undo in docs/subscribers.md holds. Method: one test for each promise, over seeded random accounts.</summary>
+/// <summary>Goal: the contract of undo in docs/internals/subscriber-grain.md holds. Method: one test for each promise, over seeded random accounts.</summary>
 public sealed class UndoContractTests
 {
     private const int Seeds = 200, MaximumSingles = 8;
