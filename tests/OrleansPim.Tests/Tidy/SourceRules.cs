@@ -4,7 +4,7 @@ namespace OrleansPim.Tests.Tidy;
 public sealed class SourceRules
 {
     private static readonly Dictionary<string, ISourceRule> Rules = typeof(ISourceRule).Assembly.GetTypes()
-        .Where(type => type.IsClass && type.IsAssignableTo(typeof(ISourceRule)))
+        .Where(type => type is { IsClass: true, IsAbstract: false } && type.IsAssignableTo(typeof(ISourceRule)))
         .ToDictionary(type => type.Name, type => (ISourceRule)Activator.CreateInstance(type)!);
 
     public static TheoryData<string> RuleNames => [.. Rules.Keys.Order(StringComparer.Ordinal)];
