@@ -1,27 +1,18 @@
+using OrleansPim.TestKit.Programs;
+
 namespace OrleansPim.TestKit.Azurite;
 
-/// <summary>Where the pinned Azurite is that the build installs.</summary>
+/// <summary>The pinned Azurite and the S3 server beside it, installed on first use.</summary>
 internal static class AzuriteProgram
 {
-    /// <summary>What a test that is skipped for want of it says.</summary>
-    public const string Missing = "The program azurite is not installed (npm ci in tests/azurite; the build does it where npm is).";
+    /// <summary>The reason for skipping a test that needs them.</summary>
+    public const string Missing = "The program azurite could not be installed (npm ci in tests/azurite).";
 
-    /// <summary>Its entry for blobs; <see langword="null"/> if it is not installed.</summary>
-    public static string? Path { get; } = Find("node_modules/azurite/dist/src/blob/main.js");
+    private static readonly NpmFolder Folder = new("azurite");
 
-    /// <summary>The server of S3 that is installed with it; <see langword="null"/> if it is not.</summary>
-    public static string? S3Path { get; } = Find("node_modules/fauxqs/package.json") is null ? null : Find("s3-server.mjs");
+    /// <summary>The entry point of the blob service; <see langword="null"/> if it could not be installed.</summary>
+    public static string? Path => Folder.Find("node_modules/azurite/dist/src/blob/main.js");
 
-    private static string? Find(string file)
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            if (!File.Exists(System.IO.Path.Combine(folder.FullName, "OrleansPim.sln")))
-                continue;
-            var path = System.IO.Path.Combine(folder.FullName, "tests/azurite", file);
-            return File.Exists(path) ? path : null;
-        }
-
-        return null;
-    }
+    /// <summary>The S3 server; <see langword="null"/> if it could not be installed.</summary>
+    public static string? S3Path => Folder.Find("s3-server.mjs");
 }

@@ -1,17 +1,19 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text.Json;
+using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.TestKit.Identity;
 
-/// <summary>A real identity provider (OpenID Connect) as a process of its own, which the build installs.</summary>
+/// <summary>A real identity provider (OpenID Connect) as a process of its own, installed on first use.</summary>
 internal sealed class IdentityProvider : IAsyncDisposable
 {
     /// <summary>What a test that is skipped for want of it says.</summary>
-    public const string Missing = "The program oidc-provider is not installed (npm ci in tests/identity; the build does it where npm is).";
+    public const string Missing = "The program oidc-provider could not be installed (npm ci in tests/identity).";
 
     private const string Announcement = "listens on ";
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
+    private static readonly NpmFolder Folder = new("identity");
 
     private readonly Process _process;
     private readonly HttpClient _http = new();
@@ -19,7 +21,7 @@ internal sealed class IdentityProvider : IAsyncDisposable
     private IdentityProvider(Process process) => _process = process;
 
     /// <summary>Its program; <see langword="null"/> if it is not installed.</summary>
-    public static string? Program { get; } = Find();
+    public static string? Program => Folder.Find("provider.mjs");
 
     /// <summary>Where it listens, which is its name as well.</summary>
     public Uri Address { get; private set; } = null!;
@@ -82,17 +84,5 @@ internal sealed class IdentityProvider : IAsyncDisposable
             await KillAsync();
         _process.Dispose();
         _http.Dispose();
-    }
-
-    private static string? Find()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            var path = Path.Combine(folder.FullName, "tests/identity");
-            if (File.Exists(Path.Combine(folder.FullName, "OrleansPim.sln")))
-                return File.Exists(Path.Combine(path, "node_modules/oidc-provider/package.json")) ? Path.Combine(path, "provider.mjs") : null;
-        }
-
-        return null;
     }
 }

@@ -27,9 +27,13 @@ internal static class ShortProgram
 
     /// <summary>Runs one where nothing can be awaited.</summary>
     /// <returns>Its exit code.</returns>
-    public static int Run(string program, params string[] arguments)
+    public static int Run(string program, params string[] arguments) => Run(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true });
+
+    /// <inheritdoc cref="Run(string, string[])"/>
+    public static int Run(ProcessStartInfo start)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
+        start.RedirectStandardOutput = true;
+        using var process = Process.Start(start)!;
         process.StandardOutput.ReadToEnd();
         process.WaitForExit();
         return process.ExitCode;

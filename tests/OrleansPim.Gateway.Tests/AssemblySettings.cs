@@ -1,0 +1,3 @@
+using OrleansPim.Tests.Browser;
+
+[assembly: AssemblyFixture(typeof(ChromiumProcess))]
