@@ -1,11 +1,11 @@
 using OrleansPim.Pages;
-using OrleansPim.Silo.Administration;
+using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Customers;
 using OrleansPim.Silo.Desk.Findings;
 using OrleansPim.Silo.Desk.Frame;
 using OrleansPim.Silo.Desk.Orders;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Desk;
 

@@ -1,4 +1,4 @@
-using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Azure;
 
 namespace OrleansPim.Silo.Diagnoses;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Replication.Repair;
-using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Diagnoses;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Errors;
-using OrleansPim.Silo.Metrics;
+using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Faults;
 

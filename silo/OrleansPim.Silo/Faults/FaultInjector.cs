@@ -5,8 +5,10 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Metrics;
+using OrleansPim.Silo.Monitoring;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Faults;
 
 namespace OrleansPim.Silo.Faults;

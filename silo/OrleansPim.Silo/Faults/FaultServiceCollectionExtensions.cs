@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Faults;
 

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using OrleansPim.Clustering.Hosting;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings.Validation;
 
 namespace OrleansPim.Silo.Hosting;
 

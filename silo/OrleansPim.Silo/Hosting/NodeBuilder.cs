@@ -3,17 +3,16 @@ using Microsoft.Extensions.Logging.Console;
 using Microsoft.Extensions.Options;
 using OrleansPim.Client;
 using OrleansPim.Gateway.Push;
-using OrleansPim.Silo.Administration;
-using OrleansPim.Silo.Certificates;
-using OrleansPim.Silo.Demo;
 using OrleansPim.Silo.Faults;
-using OrleansPim.Silo.Gateways;
-using OrleansPim.Silo.Metrics;
-using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Hosting.Demo;
+using OrleansPim.Silo.Monitoring.Capacity;
+using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Monitoring.Traces;
 using OrleansPim.Silo.Regions;
-using OrleansPim.Silo.Room;
-using OrleansPim.Silo.Start;
-using OrleansPim.Silo.Traces;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Hosting;
@@ -89,7 +88,7 @@ internal static class NodeBuilder
             services.AddPimPush();
         services.AddSingleton<DemoSubscriber>();
         services.AddProcessWatches(role);
-        services.AddRoom(settings);
+        services.AddCapacity(settings);
         services.AddVaultContact(settings);
     }
 

@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Hosting;
 

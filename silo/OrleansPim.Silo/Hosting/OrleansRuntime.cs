@@ -6,9 +6,10 @@ using OrleansPim.Clustering.Hosting;
 using OrleansPim.Clustering.Membership;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Register;
-using OrleansPim.Silo.Certificates;
-using OrleansPim.Silo.Gateways;
-using OrleansPim.Silo.Placement;
+using OrleansPim.Silo.Cluster;
+using OrleansPim.Silo.Cluster.Placement;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Certificates;
 
 namespace OrleansPim.Silo.Hosting;
 

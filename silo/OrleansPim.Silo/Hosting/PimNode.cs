@@ -1,13 +1,13 @@
 using OpenTelemetry.Metrics;
 using OrleansPim.Gateway;
 using OrleansPim.Grains.Subscribers;
-using OrleansPim.Silo.Administration;
-using OrleansPim.Silo.Demo;
-using OrleansPim.Silo.Gateways;
-using OrleansPim.Silo.Metrics;
-using OrleansPim.Silo.Room;
-using OrleansPim.Silo.Start;
-using OrleansPim.Silo.StatusPage;
+using OrleansPim.Silo.Cluster;
+using OrleansPim.Silo.Hosting.Demo;
+using OrleansPim.Silo.Monitoring.Capacity;
+using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault;
 using OrleansPim.Vault.Storage;
 
@@ -173,7 +173,7 @@ internal sealed class PimNode : IAsyncDisposable
         Services.GetRequiredService<LossGauges>();
         if (_settings.KeepsVault)
             Services.GetRequiredService<VaultGauges>();
-        Services.GetService<RoomGauges>();
+        Services.GetService<CapacityGauges>();
         Services.GetRequiredService<CommitMeter>();
     }
 

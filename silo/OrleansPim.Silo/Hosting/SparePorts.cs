@@ -1,4 +1,4 @@
-using OrleansPim.Silo.Administration;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using OrleansPim.Client.Administration;
-using OrleansPim.Silo.Metrics;
+using OrleansPim.Silo.Monitoring.Metrics;
 
 namespace OrleansPim.Silo.Processes;
 

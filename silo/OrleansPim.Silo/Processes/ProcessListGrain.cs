@@ -1,3 +1,5 @@
+using OrleansPim.Silo.Hosting;
+
 namespace OrleansPim.Silo.Processes;
 
 /// <summary>Remembers who was heard of; begins anew wherever it is activated, and is full again after one <see cref="ProcessBeat.Interval"/>.</summary>

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using OrleansPim.Client.Administration;
 using OrleansPim.Clustering.Membership;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Metrics;
+using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Processes;
 

@@ -1,6 +1,6 @@
 using OrleansPim.Replication.Regions;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Start;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Regions;
 

@@ -9,11 +9,12 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Scrubbing;
-using OrleansPim.Silo.Drills;
 using OrleansPim.Silo.Faults;
+using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Secrets;
-using OrleansPim.Silo.Start;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Stores.Metering;
 
 namespace OrleansPim.Silo.Regions;

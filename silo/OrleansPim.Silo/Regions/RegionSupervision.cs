@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Replication.Repair;
-using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Regions;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using OrleansPim.Silo.Monitoring.Metrics;
 
 namespace OrleansPim.Silo.StatusPage;
 

@@ -1,4 +1,4 @@
-using OrleansPim.Silo.Drills;
+using OrleansPim.Silo.Faults.Drills;
 
 namespace OrleansPim.Silo.StatusPage;
 

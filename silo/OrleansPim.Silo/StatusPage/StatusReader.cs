@@ -2,19 +2,18 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Silo.Administration;
-using OrleansPim.Silo.Certificates;
+using OrleansPim.Silo.AdminApi;
+using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Diagnoses;
-using OrleansPim.Silo.Drills;
-using OrleansPim.Silo.Gateways;
-using OrleansPim.Silo.Health;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Metrics;
+using OrleansPim.Silo.Faults.Drills;
+using OrleansPim.Silo.Monitoring;
+using OrleansPim.Silo.Monitoring.Capacity;
+using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
-using OrleansPim.Silo.Regions;
-using OrleansPim.Silo.Room;
-using OrleansPim.Silo.Trust.Approvals;
-using OrleansPim.Silo.Upgrades;
+using OrleansPim.Silo.Security.Approvals;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.StatusPage;
@@ -39,7 +38,7 @@ internal sealed class StatusReader(
     VaultContact? elsewhere = null,
     GatewayWatch? gateways = null,
     SiloContact? contact = null,
-    RoomWatch? room = null,
+    CapacityWatch? room = null,
     UpgradeWatch? upgrade = null)
 {
     /// <summary>How the node is now.</summary>

@@ -1,5 +1,6 @@
 using OrleansPim.Client.Administration;
-using OrleansPim.Silo.Drills;
+using OrleansPim.Silo.Faults.Drills;
+using OrleansPim.Silo.Monitoring.Metrics;
 
 namespace OrleansPim.Silo.StatusPage;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Restoring;
 
 namespace OrleansPim.Silo.Vault;

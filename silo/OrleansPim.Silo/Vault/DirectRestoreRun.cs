@@ -8,9 +8,10 @@ using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Restoring;
@@ -65,7 +66,7 @@ internal sealed class DirectRestoreRun(
 }
 
 /// <summary>Notes down that somebody brings one subscriber back without asking the administration.</summary>
-internal sealed class DirectOrder(OrderTrail trail, AccountTrail accounts, IIdSource ids, TimeProvider time)
+internal sealed class DirectOrder(AuditLog trail, AccountAuditLog accounts, IIdSource ids, TimeProvider time)
 {
     /// <summary>Notes it down for operators and for the subscriber, before anything is done.</summary>
     /// <exception cref="ReplicationException">It is not noted down, or it cannot be told: nothing is to be done.</exception>

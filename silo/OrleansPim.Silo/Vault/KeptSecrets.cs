@@ -1,5 +1,5 @@
 using System.Text;
-using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Vault;
 

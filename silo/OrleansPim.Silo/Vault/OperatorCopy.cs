@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Clustering.Documents;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Silo.Trust;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;
@@ -41,7 +41,7 @@ internal sealed class OperatorCopy(IVaultStore store)
         await using var documents = new DocumentPool(regions.Regions, regions.Ids, regions.Time, regions.RegisterOptions, NullLogger<DocumentPool>.Instance);
         try
         {
-            return await OperatorBook.ListIn(documents).CopyAsync(cancellationToken) is { Length: <= MaximumLength } list ? list : null;
+            return await OperatorStore.ListIn(documents).CopyAsync(cancellationToken) is { Length: <= MaximumLength } list ? list : null;
         }
         catch (ReplicationException)
         {

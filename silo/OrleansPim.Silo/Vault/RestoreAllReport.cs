@@ -1,5 +1,5 @@
 using System.Globalization;
-using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Secrets;

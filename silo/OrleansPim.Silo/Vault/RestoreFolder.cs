@@ -1,8 +1,9 @@
 using System.Text.Json;
 using OrleansPim.Replication;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Secrets;
-using OrleansPim.Silo.Start;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Vault.Secrets;
 
 namespace OrleansPim.Silo.Vault;

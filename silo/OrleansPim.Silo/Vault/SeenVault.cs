@@ -1,6 +1,6 @@
 using System.Text;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Secrets;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
 
 namespace OrleansPim.Silo.Vault;
 

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using OrleansPim.Clustering.Documents;
 using OrleansPim.Replication.Errors;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;
 
@@ -24,10 +24,10 @@ internal sealed class TrustWriteBack(IVaultStore vault, DocumentPool documents, 
     /// <exception cref="VaultUnavailableException">The vault cannot be read: begin it again.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(ServiceSecrets? secrets, CancellationToken cancellationToken)
     {
-        var entries = await new OrderCopy(vault).ReadAsync(cancellationToken);
-        await OrderTrail.BringBackAsync(documents, entries, cancellationToken);
+        var entries = await new AuditLogCopy(vault).ReadAsync(cancellationToken);
+        await AuditLog.BringBackAsync(documents, entries, cancellationToken);
         var orders = entries.Select(entry => entry.Read()).OfType<Order>().ToList();
-        var told = await new AccountTrail(documents).BringBackAsync(orders, cancellationToken);
+        var told = await new AccountAuditLog(documents).BringBackAsync(orders, cancellationToken);
         var record = string.Create(
             CultureInfo.InvariantCulture, $"The record of {entries.Count:N0} orders is back, and {told:N0} subscribers see what was done to their accounts. Orders that waited for a second owner have to be given again.");
         return entries.Count > 0 ? [record, await BringBackOperatorsAsync(secrets, orders, cancellationToken)] : [await BringBackOperatorsAsync(secrets, orders, cancellationToken)];
@@ -39,7 +39,7 @@ internal sealed class TrustWriteBack(IVaultStore vault, DocumentPool documents, 
             return DescribeLack("the vault has no list of them: an earlier release wrote it last, or nobody ever had a name", orders);
         try
         {
-            return Describe(await OperatorBook.ListIn(documents).BringBackAsync(copy, cancellationToken));
+            return Describe(await OperatorStore.ListIn(documents).BringBackAsync(copy, cancellationToken));
         }
         catch (CorruptReplicasException exception)
         {

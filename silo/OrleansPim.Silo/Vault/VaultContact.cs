@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Vault;
 

@@ -6,8 +6,9 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Forks;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Intake;
@@ -20,7 +21,7 @@ namespace OrleansPim.Silo.Vault;
 /// <summary>Keeps the vault, in a node that is alone or in a process of its own: soon after its start, then at every interval, and once more when it stops.</summary>
 /// <remarks>Whatever fails here is told and tried again. Phones wait for none of it.</remarks>
 internal sealed partial class VaultKeeper(
-    LedgerSettings settings, RegionSupervisor supervisor, NodeSettings node, IVaultStore store, OrderMeter meter, TimeProvider time, ILogger<VaultKeeper> logger)
+    LedgerSettings settings, RegionSupervisor supervisor, NodeSettings node, IVaultStore store, AuditMeter meter, TimeProvider time, ILogger<VaultKeeper> logger)
     : IHostedService, IAsyncDisposable
 {
     /// <summary>The wait before the first run: a start has other things to do.</summary>
@@ -35,7 +36,7 @@ internal sealed partial class VaultKeeper(
     // Ledgers are read as grains read them: one continuation after the other.
     private readonly TaskFactory _scheduler = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
     private readonly AsyncLock _turn = new();
-    private readonly OrderCopy _orders = new(store);
+    private readonly AuditLogCopy _orders = new(store);
     private readonly OperatorCopy _operators = new(store);
     private readonly SeenVault _seen = new(node.Node);
     private readonly CancellationTokenSource _stopping = new();

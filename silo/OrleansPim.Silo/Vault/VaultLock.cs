@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Errors;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Secrets;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Vault.Recovery;
 
 namespace OrleansPim.Silo.Vault;

@@ -1,8 +1,8 @@
 using System.Text;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Regions;
-using OrleansPim.Silo.Secrets;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Secrets;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Silo.Vault.Stores;
 using OrleansPim.Stores.Azure;
 using OrleansPim.Vault.Recovery;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansPim.Replication.Errors;
-using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Pruning;
 using OrleansPim.Vault.Storage;

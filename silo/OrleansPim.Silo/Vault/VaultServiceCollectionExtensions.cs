@@ -3,10 +3,9 @@ using OrleansPim.Clustering.Hosting;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Metrics;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Recovery;
 using OrleansPim.Vault.Storage;
 
@@ -26,7 +25,7 @@ internal static class VaultServiceCollectionExtensions
         services.AddSingleton(node => new VaultCatalog(node.GetRequiredService<IVaultStore>(), node.GetRequiredService<TimeProvider>()));
         services.AddSingleton(node => new VaultKeeper(
             node.GetRequiredService<LedgerSettings>(), node.GetRequiredService<RegionSupervisor>(), settings, node.GetRequiredService<IVaultStore>(),
-            node.GetRequiredService<OrderMeter>(), node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<VaultKeeper>>()));
+            node.GetRequiredService<AuditMeter>(), node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<VaultKeeper>>()));
         services.AddHostedService(node => node.GetRequiredService<VaultKeeper>());
         services.AddSingleton(node => new VaultLock((LockedVault)node.GetRequiredService<IVaultStore>(), node.GetRequiredService<VaultKeeper>(), settings));
         services.AddSingleton<VaultGauges>();
@@ -36,7 +35,7 @@ internal static class VaultServiceCollectionExtensions
     public static void AddVaultRestores(this IServiceCollection services, NodeSettings settings)
     {
         if (settings.Node.Role is NodeRole.Restore)
-            services.AddTrust(settings.Node);
+            services.AddSecurity(settings.Node);
         services.AddDocuments();
         services.AddPimGrains(grains => settings.Replication.Apply(grains.Register));
         services.AddSingleton<RestoreAllRun>();

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Room;
+using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Stores.Sqlite;
 using Spectre.Console;
 

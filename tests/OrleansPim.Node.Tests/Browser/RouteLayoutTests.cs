@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Playwright;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Silo.Administration;
+using OrleansPim.Silo.Hosting;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.People.Items;
 using OrleansPim.Tests.Gateway.Photos;

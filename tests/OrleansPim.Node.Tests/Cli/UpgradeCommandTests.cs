@@ -6,7 +6,7 @@ using OrleansPim.Clustering.Membership;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
-using OrleansPim.Silo.Upgrades;
+using OrleansPim.Silo.Cluster;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;

@@ -1,8 +1,9 @@
 using System.Text.RegularExpressions;
 using k8s.Models;
 using Microsoft.Extensions.Configuration;
-using OrleansPim.Silo.Health;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Tests.Tidy;
 
 namespace OrleansPim.Tests.Kubernetes;

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using OrleansPim.Gateway.Dispatch;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Silo.StatusPage;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Stores.Metering;
 using TestOrder;
 

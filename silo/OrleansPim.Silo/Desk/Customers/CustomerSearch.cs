@@ -3,9 +3,9 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Pages;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Desk.Frame;
-using OrleansPim.Silo.Search;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers.Search;
 
 namespace OrleansPim.Silo.Desk.Customers;
 

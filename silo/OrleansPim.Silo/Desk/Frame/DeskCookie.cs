@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using OrleansPim.Pages;
-using OrleansPim.Silo.Administration;
+using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Desk.Frame;
 

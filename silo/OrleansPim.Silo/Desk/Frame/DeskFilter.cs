@@ -2,8 +2,8 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Desk.Frame;
 

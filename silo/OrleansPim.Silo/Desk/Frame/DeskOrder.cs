@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.Features;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Pages;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.Desk.Frame;
 

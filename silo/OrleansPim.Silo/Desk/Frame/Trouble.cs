@@ -1,4 +1,4 @@
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.Desk.Frame;
 

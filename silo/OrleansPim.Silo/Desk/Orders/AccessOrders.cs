@@ -4,9 +4,9 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Pages;
-using OrleansPim.Silo.Administration;
+using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Frame;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.Desk.Orders;
 

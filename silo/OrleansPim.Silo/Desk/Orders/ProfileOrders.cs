@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Pages;
 using OrleansPim.Replication;
-using OrleansPim.Silo.Administration;
+using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Frame;
 
 namespace OrleansPim.Silo.Desk.Orders;

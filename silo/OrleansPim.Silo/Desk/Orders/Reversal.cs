@@ -4,7 +4,7 @@ using OrleansPim.Client;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Silo.Administration;
+using OrleansPim.Silo.AdminApi;
 
 namespace OrleansPim.Silo.Desk.Orders;
 

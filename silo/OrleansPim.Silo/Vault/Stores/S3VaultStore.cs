@@ -4,6 +4,7 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault.Stores;

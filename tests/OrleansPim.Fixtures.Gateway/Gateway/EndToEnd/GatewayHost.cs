@@ -14,7 +14,7 @@ using OrleansPim.Gateway;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
 
@@ -62,7 +62,7 @@ public sealed class GatewayHost : IAsyncLifetime
         builder.Services.AddSingleton<IMeterFactory>(Meters);
         builder.Services.AddSingleton(Cluster.Regions);
         builder.Services.AddDocuments();
-        builder.Services.AddSingleton<AccountTrail>();
+        builder.Services.AddSingleton<AccountAuditLog>();
         builder.Services.AddPimGateway(gateway =>
         {
             gateway.SyncTokenKey = Convert.ToBase64String(new byte[32]);

@@ -1,5 +1,5 @@
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Administration;
+using OrleansPim.Silo.Subscribers;
 using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Silo.Administration;

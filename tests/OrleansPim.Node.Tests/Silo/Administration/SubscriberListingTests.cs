@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Administration;
+using OrleansPim.Silo.Subscribers;
 using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Silo.Administration;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansPim.Silo.Certificates;
+using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
 

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Silo.Demo;
+using OrleansPim.Silo.Hosting.Demo;
 
 namespace OrleansPim.Tests.Silo.Demo;
 

@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using OrleansPim.Silo.Administration;
 using OrleansPim.Silo.Desk.Frame;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.TestKit.Identity;
@@ -57,14 +57,14 @@ public sealed class DeskDoorTests(DeskNode desk) : IClassFixture<DeskNode>
         var answer = await browser.PostAsync("/desk", ("token", await desk.NewTokenAsync(OperatorRole.Viewer, "vera")));
 
         Assert.Equal((403, 401), (answer.Status, (await browser.GetAsync("/desk")).Status));
-        Assert.Contains((await desk.Get<OrderTrail>().ReadAsync(page: null, Stop)).Entries, entry => entry.Read() is { By: "vera", What: "was refused POST /desk/: it needs the role support" });
+        Assert.Contains((await desk.Get<AuditLog>().ReadAsync(page: null, Stop)).Entries, entry => entry.Read() is { By: "vera", What: "was refused POST /desk/: it needs the role support" });
     }
 
     [Fact]
     public async Task Spare_token_gives_no_order()
     {
         var customer = await desk.NewCustomerAsync("spared");
-        using var browser = await desk.SignInAsync(await desk.Get<OperatorBook>().AddSpareAsync("envelope", "test", Stop));
+        using var browser = await desk.SignInAsync(await desk.Get<OperatorStore>().AddSpareAsync("envelope", "test", Stop));
 
         Assert.Equal(403, (await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out phone", ("reason", "Lost"))).Status);
         Assert.True(await customer.IsLetInAsync());
@@ -93,7 +93,7 @@ public sealed class DeskDoorTests(DeskNode desk) : IClassFixture<DeskNode>
         var customer = await desk.NewCustomerAsync("too-late");
         using var browser = await desk.SignInAsync(await desk.NewTokenAsync(name: "leaver"));
         var page = await browser.GetAsync(customer.Page);
-        await desk.Get<OperatorBook>().RevokeAsync("leaver", Stop);
+        await desk.Get<OperatorStore>().RevokeAsync("leaver", Stop);
 
         var refused = await browser.PressAsync(page, "Sign out phone", ("reason", "She lost it"));
         Assert.Equal((401, true), (refused.Status, await customer.IsLetInAsync()));

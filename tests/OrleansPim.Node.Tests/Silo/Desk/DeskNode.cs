@@ -8,8 +8,8 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway.Mail;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.Mail;
 
@@ -56,7 +56,7 @@ public sealed class DeskNode : IAsyncLifetime
 
     /// <summary>Names somebody new, unless a name is given.</summary>
     internal async Task<string> NewTokenAsync(OperatorRole role = OperatorRole.Support, string? name = null) =>
-        (await Get<OperatorBook>().AddAsync(name ?? $"person-{Interlocked.Increment(ref _people)}", role, "test", TimeSpan.FromDays(1), Stop))!;
+        (await Get<OperatorStore>().AddAsync(name ?? $"person-{Interlocked.Increment(ref _people)}", role, "test", TimeSpan.FromDays(1), Stop))!;
 
     /// <summary>A browser that is signed in: with a token, or as somebody new with the role support.</summary>
     internal async Task<FormClient> SignInAsync(string? token = null)
@@ -85,7 +85,7 @@ public sealed class DeskNode : IAsyncLifetime
 
     /// <summary>The newest page of the trail, as far as it concerns one customer.</summary>
     internal async Task<List<Order>> ReadTrailAsync(string id) =>
-        [.. (await Get<OrderTrail>().ReadAsync(page: null, Stop)).Entries.Select(entry => entry.Read()!).Where(order => order.For.Contains(id))];
+        [.. (await Get<AuditLog>().ReadAsync(page: null, Stop)).Entries.Select(entry => entry.Read()!).Where(order => order.For.Contains(id))];
 }
 
 /// <summary>A customer with one device, which speaks CardDAV and CalDAV.</summary>

@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Faults;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Approvals;
+using OrleansPim.Silo.Security.Approvals;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Gateway.Mail;
@@ -285,7 +285,7 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         var waiting = await browser.PressAsync(await browser.GetAsync(third.Page), "Show the link", Why);
         Assert.Equal((412, 0), (waiting.Status, (await third.Subscriber.Access.GetAsync(Stop)).Links.Count));
         Assert.Equal(HttpStatusCode.PreconditionFailed, (await routes.DeleteAsync($"/admin/subscribers/{third.Id}/devices/phone", Stop)).StatusCode);
-        Assert.NotNull(await own.Get<ApprovalBook>().ApproveAsync(Approval().Match(waiting.Text).Groups[1].Value, "olga", Stop));
+        Assert.NotNull(await own.Get<ApprovalStore>().ApproveAsync(Approval().Match(waiting.Text).Groups[1].Value, "olga", Stop));
 
         Assert.StartsWith("Pass this link on", (await browser.PressAsync(waiting, "Give the order again")).Notice, StringComparison.Ordinal);
         Assert.Equal("She called", Assert.Single(await third.ReadOrdersAsync()).Why);

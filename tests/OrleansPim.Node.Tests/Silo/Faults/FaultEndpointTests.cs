@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Http.Json;
 using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Tests.Silo.Faults;
 

@@ -2,7 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
-using OrleansPim.Silo.Gateways;
+using OrleansPim.Silo.Cluster;
+using OrleansPim.Silo.Settings;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Silo.Gateways;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Silo.Certificates;
+using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.TestKit.Network;
 using OrleansPim.Tests.Cli;
 

@@ -1,4 +1,6 @@
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Tests.Silo.Hosting;
 

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Tests.Silo.Hosting;
 

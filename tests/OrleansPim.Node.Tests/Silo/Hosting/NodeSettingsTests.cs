@@ -1,6 +1,8 @@
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Tests.Silo.Hosting;
 

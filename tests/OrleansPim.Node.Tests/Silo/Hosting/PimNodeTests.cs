@@ -1,5 +1,6 @@
 using System.Net;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Tests.Cli;
 
 namespace OrleansPim.Tests.Silo.Hosting;

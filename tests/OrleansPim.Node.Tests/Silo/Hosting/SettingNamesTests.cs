@@ -2,6 +2,8 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Tests.Tidy;
 
 namespace OrleansPim.Tests.Silo.Hosting;

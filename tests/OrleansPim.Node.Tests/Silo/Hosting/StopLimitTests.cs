@@ -1,4 +1,5 @@
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Silo.Hosting;

@@ -8,7 +8,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Metrics;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
 

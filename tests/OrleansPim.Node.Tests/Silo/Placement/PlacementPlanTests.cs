@@ -1,5 +1,5 @@
 using System.Net;
-using OrleansPim.Silo.Placement;
+using OrleansPim.Silo.Cluster.Placement;
 
 namespace OrleansPim.Tests.Silo.Placement;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Hosting;
-using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Silo.Regions;

@@ -1,5 +1,4 @@
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Tests.Silo.Regions;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Silo.Diagnoses;
-using OrleansPim.Silo.Room;
+using OrleansPim.Silo.Monitoring.Capacity;
 
 namespace OrleansPim.Tests.Silo.Room;
 

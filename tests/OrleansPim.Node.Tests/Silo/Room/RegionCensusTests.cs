@@ -1,5 +1,5 @@
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Room;
+using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.TestKit.Stores;
 
 namespace OrleansPim.Tests.Silo.Room;

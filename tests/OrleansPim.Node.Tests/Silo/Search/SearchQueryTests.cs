@@ -1,5 +1,5 @@
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Silo.Search;
+using OrleansPim.Silo.Subscribers.Search;
 
 namespace OrleansPim.Tests.Silo.Search;
 

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Regions;
-using OrleansPim.Silo.Search;
+using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.Stores.Faults;
 using OrleansPim.Tests.Cli;
 

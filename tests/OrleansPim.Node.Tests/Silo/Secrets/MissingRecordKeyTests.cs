@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Seals;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Secrets;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Tests.Cli;
 
 namespace OrleansPim.Tests.Silo.Secrets;

@@ -1,5 +1,5 @@
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Secrets;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings.Secrets;
 
 namespace OrleansPim.Tests.Silo.Secrets;
 

@@ -1,4 +1,4 @@
-using OrleansPim.Silo.Start;
+using OrleansPim.Silo.Regions.Start;
 
 namespace OrleansPim.Tests.Silo.Start;
 

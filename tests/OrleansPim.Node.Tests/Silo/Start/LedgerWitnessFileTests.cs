@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Subscribers;
-using OrleansPim.Silo.Start;
+using OrleansPim.Silo.Regions.Start;
 
 namespace OrleansPim.Tests.Silo.Start;
 

@@ -1,5 +1,5 @@
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Start;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Tests.Silo.Start;
 

@@ -1,6 +1,7 @@
 using Azure.Storage.Blobs;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Stores.Azure;
 using OrleansPim.TestKit.Azurite;
 

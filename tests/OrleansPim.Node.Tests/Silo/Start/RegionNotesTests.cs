@@ -2,7 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Recovery;
-using OrleansPim.Silo.Start;
+using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Gateway.EndToEnd;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Start;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Tests.Replication.Recovery;
 
 namespace OrleansPim.Tests.Silo.Start;

@@ -1,6 +1,6 @@
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Start;
+using OrleansPim.Silo.Regions.Start;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Stores;
 

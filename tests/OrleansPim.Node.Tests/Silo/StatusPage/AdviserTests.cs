@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.StatusPage;
 using OrleansPim.Tests.Tidy;
 

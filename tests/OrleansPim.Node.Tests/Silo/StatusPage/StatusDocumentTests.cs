@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
-using OrleansPim.Silo.Drills;
+using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Silo.StatusPage;

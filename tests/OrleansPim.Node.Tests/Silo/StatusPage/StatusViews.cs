@@ -1,6 +1,7 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Diagnoses;
-using OrleansPim.Silo.Drills;
+using OrleansPim.Silo.Faults.Drills;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.StatusPage;
 
 namespace OrleansPim.Tests.Silo.StatusPage;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using OrleansPim.Silo.Traces;
+using OrleansPim.Silo.Monitoring.Traces;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Silo.Traces;

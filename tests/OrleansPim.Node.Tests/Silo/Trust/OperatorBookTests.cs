@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Clustering.Documents;
 using OrleansPim.Replication.Errors;
-using OrleansPim.Silo.Trust;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Silo.Trust;
@@ -10,8 +10,8 @@ namespace OrleansPim.Tests.Silo.Trust;
 public sealed class OperatorBookTests
 {
     private readonly SimulatedCluster _cluster = new(regions: 3, seed: 7);
-    private readonly OperatorBook _here;
-    private readonly OperatorBook _there;
+    private readonly OperatorStore _here;
+    private readonly OperatorStore _there;
 
     public OperatorBookTests() => (_here, _there) = (NewBook(_cluster), NewBook(_cluster));
 
@@ -23,7 +23,7 @@ public sealed class OperatorBookTests
         Assert.Equal(new Caller("ann", OperatorRole.Support), await FindAsync(_there, token!));
 
         Assert.True(await _cluster.DriveAsync(_here.RevokeAsync("ann", CancellationToken.None)));
-        _cluster.Time.Advance(OperatorBook.Freshness);
+        _cluster.Time.Advance(OperatorStore.Freshness);
 
         Assert.Null(await FindAsync(_there, token!));
         Assert.Null(await FindAsync(_here, token!));
@@ -91,17 +91,17 @@ public sealed class OperatorBookTests
     {
         var tokens = await _cluster.DriveAsync(Task.WhenAll(Enumerable.Range(0, 10).Select(number => (number % 2 == 0 ? _here : _there)
             .AddAsync($"person-{number}", OperatorRole.Viewer, "test", TimeSpan.FromDays(1), CancellationToken.None))));
-        _cluster.Time.Advance(OperatorBook.Freshness);
+        _cluster.Time.Advance(OperatorStore.Freshness);
 
         foreach (var token in tokens)
             Assert.NotNull(await FindAsync(_there, token!));
     }
 
-    private static OperatorBook NewBook(SimulatedCluster cluster) => new(
+    private static OperatorStore NewBook(SimulatedCluster cluster) => new(
         new DocumentPool(cluster.NewProcess(), cluster.Ids, cluster.Time, cluster.Options, NullLogger<DocumentPool>.Instance), cluster.Time);
 
     private Task<string?> AddAsync(string name, OperatorRole role) =>
         _cluster.DriveAsync(_here.AddAsync(name, role, "test", TimeSpan.FromDays(1), CancellationToken.None));
 
-    private Task<Caller?> FindAsync(OperatorBook book, string token) => _cluster.DriveAsync(book.FindAsync(token, CancellationToken.None));
+    private Task<Caller?> FindAsync(OperatorStore book, string token) => _cluster.DriveAsync(book.FindAsync(token, CancellationToken.None));
 }

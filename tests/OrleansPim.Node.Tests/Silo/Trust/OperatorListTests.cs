@@ -1,4 +1,4 @@
-using OrleansPim.Silo.Trust;
+using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Tests.Silo.Trust;
 

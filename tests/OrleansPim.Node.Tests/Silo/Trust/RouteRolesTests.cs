@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Silo.Administration;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Tests.Silo.Trust;
 
@@ -107,7 +107,7 @@ public sealed class RouteRolesTests(RunningNode node)
     [Fact]
     public async Task Each_role_opens_what_it_may_and_is_told_what_else_needs()
     {
-        var operators = node.Node.Services.GetRequiredService<OperatorBook>();
+        var operators = node.Node.Services.GetRequiredService<OperatorStore>();
         foreach (var role in Enum.GetValues<OperatorRole>())
         {
             var token = await operators.AddAsync($"all-routes-{NeededRole.NameOf(role)}", role, "test", TimeSpan.FromDays(1), Stop);

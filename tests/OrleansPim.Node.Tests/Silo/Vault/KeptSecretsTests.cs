@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Configuration;
-using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Tests.Silo.Vault;

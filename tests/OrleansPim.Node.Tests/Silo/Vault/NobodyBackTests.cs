@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Tests.Vault;
 using OrleansPim.Vault.Packs;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Clustering.Documents;
-using OrleansPim.Silo.Trust;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Vault;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.Subscribers;
@@ -55,7 +55,7 @@ public sealed class OperatorCopyTests : IDisposable
     private static DocumentPool NewDocuments(SimulatedCluster cluster) =>
         new(cluster.NewProcess(), cluster.Ids, cluster.Time, cluster.Options, NullLogger<DocumentPool>.Instance);
 
-    private static OperatorBook NewBook(SimulatedCluster cluster) => new(NewDocuments(cluster), cluster.Time);
+    private static OperatorStore NewBook(SimulatedCluster cluster) => new(NewDocuments(cluster), cluster.Time);
 
     private async Task<string> AddAsync(string name) =>
         (await _cluster.DriveAsync(NewBook(_cluster).AddAsync(name, OperatorRole.Owner, "test", TimeSpan.FromDays(9), Stop)))!;

@@ -6,6 +6,7 @@ using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Replication;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;

@@ -1,5 +1,5 @@
-using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Vault;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Tests.Silo.Vault;
 

@@ -1,4 +1,4 @@
-using OrleansPim.Silo.Vault.Stores;
+using OrleansPim.Silo.Settings;
 using OrleansPim.TestKit.Azurite;
 using OrleansPim.TestKit.S3;
 

@@ -4,9 +4,9 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Clustering.Documents;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Approvals;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Approvals;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Silo.Trust.Approvals;
@@ -15,14 +15,14 @@ namespace OrleansPim.Tests.Silo.Trust.Approvals;
 public sealed class ApprovalBookTests
 {
     private readonly SimulatedCluster _cluster = new(regions: 3, seed: 7);
-    private readonly OperatorBook _operators;
-    private readonly ApprovalBook _approvals;
+    private readonly OperatorStore _operators;
+    private readonly ApprovalStore _approvals;
 
     public ApprovalBookTests()
     {
         var documents = NewDocuments();
-        _operators = new OperatorBook(documents, _cluster.Time);
-        _approvals = new ApprovalBook(documents, _operators, _cluster.Ids, _cluster.Time);
+        _operators = new OperatorStore(documents, _cluster.Time);
+        _approvals = new ApprovalStore(documents, _operators, _cluster.Ids, _cluster.Time);
     }
 
     [Fact]

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Clustering.Documents;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Approvals;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Approvals;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
 
@@ -28,7 +28,7 @@ public sealed class ApprovalWatchTests : IDisposable
         await NameAsync(operators, "bob");
         var order = new Order(Guid.CreateVersion7(), default, "ann", OperatorRole.Owner, "take a vote away", "POST /", Why: null, For: []);
         var asked = await _cluster.DriveAsync(approvals.AskAsync(order, whom: null, list: null, CancellationToken.None));
-        _cluster.Time.Advance(OperatorBook.Freshness);
+        _cluster.Time.Advance(OperatorStore.Freshness);
         await _cluster.DriveAsync(watch.LookAsync(CancellationToken.None));
 
         Assert.True(watch.Notice!.NeedsTwo);
@@ -40,13 +40,13 @@ public sealed class ApprovalWatchTests : IDisposable
         Assert.Equal(0, _meters.Read("pim.orders.unapproved"));
     }
 
-    private (OperatorBook Operators, ApprovalBook Approvals) NewSilo()
+    private (OperatorStore Operators, ApprovalStore Approvals) NewSilo()
     {
         var documents = new DocumentPool(_cluster.NewProcess(), _cluster.Ids, _cluster.Time, _cluster.Options, NullLogger<DocumentPool>.Instance);
-        var operators = new OperatorBook(documents, _cluster.Time);
-        return (operators, new ApprovalBook(documents, operators, _cluster.Ids, _cluster.Time));
+        var operators = new OperatorStore(documents, _cluster.Time);
+        return (operators, new ApprovalStore(documents, operators, _cluster.Ids, _cluster.Time));
     }
 
-    private Task<string?> NameAsync(OperatorBook operators, string name) =>
+    private Task<string?> NameAsync(OperatorStore operators, string name) =>
         _cluster.DriveAsync(operators.AddAsync(name, OperatorRole.Owner, "test", TimeSpan.FromDays(90), CancellationToken.None));
 }

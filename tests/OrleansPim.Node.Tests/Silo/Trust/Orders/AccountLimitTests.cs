@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using OrleansPim.Clustering.Documents;
-using OrleansPim.Silo.Administration;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Settings;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
 
@@ -13,14 +13,14 @@ namespace OrleansPim.Tests.Silo.Trust.Orders;
 public sealed class AccountLimitTests
 {
     private readonly SimulatedCluster _cluster = new(regions: 3, seed: 7);
-    private readonly OrderTrail _trail;
+    private readonly AuditLog _trail;
     private readonly AccountLimit _limit;
 
     public AccountLimitTests()
     {
         var documents = new DocumentPool(_cluster.NewProcess(), _cluster.Ids, _cluster.Time, _cluster.Options, NullLogger<DocumentPool>.Instance);
-        _trail = new OrderTrail(
-            documents, new TrailMemory(path: null, NullLogger<TrailMemory>.Instance), new OrderMeter(new TestMeters()), NullLogger<OrderTrail>.Instance);
+        _trail = new AuditLog(
+            documents, new AuditLogMemory(path: null, NullLogger<AuditLogMemory>.Instance), new AuditMeter(new TestMeters()), NullLogger<AuditLog>.Instance);
         _limit = new AccountLimit(_trail, Options.Create(new AdministrationOptions { AccountsPerHour = 3 }));
     }
 
@@ -51,7 +51,7 @@ public sealed class AccountLimitTests
     public async Task Earlier_pages_count_as_well()
     {
         await AddAsync(NewOrder("ann", "add", "s1", "s2", "s3"));
-        await AddAsync([.. Enumerable.Range(0, TrailPage.MaximumCount + 1).Select(number => NewOrder("bob", "add", $"b{number}"))]);
+        await AddAsync([.. Enumerable.Range(0, AuditPage.MaximumCount + 1).Select(number => NewOrder("bob", "add", $"b{number}"))]);
 
         Assert.True(await IsExceededAsync(NewOrder("ann", "add", "s4")));
     }
@@ -60,7 +60,7 @@ public sealed class AccountLimitTests
     public async Task Order_that_was_noted_down_late_hides_none_before_it()
     {
         await AddAsync(NewOrder("ann", "add", "s1", "s2", "s3"));
-        await AddAsync([.. Enumerable.Range(0, TrailPage.MaximumCount).Select(number => NewOrder("bob", "add", $"b{number}"))]);
+        await AddAsync([.. Enumerable.Range(0, AuditPage.MaximumCount).Select(number => NewOrder("bob", "add", $"b{number}"))]);
         await AddAsync(NewOrder("bob", "add", "b0") with { At = _cluster.Time.GetUtcNow() - AccountLimit.Window, IsLate = true }, NewOrder("bob", "add", "b1"));
 
         Assert.True(await IsExceededAsync(NewOrder("ann", "add", "s4")));

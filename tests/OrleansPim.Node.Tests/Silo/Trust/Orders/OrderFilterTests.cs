@@ -3,8 +3,8 @@ using System.Net.Http.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Silo.Administration;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Tests.Silo.Trust.Orders;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Clustering.Documents;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
 
@@ -12,15 +12,15 @@ public sealed class OrderNotesTests : IDisposable
 {
     private readonly SimulatedCluster _cluster = new(regions: 3, seed: 7);
     private readonly TemporaryFolder _folder = new();
-    private readonly OrderTrail _trail;
-    private readonly AccountTrail _accounts;
+    private readonly AuditLog _trail;
+    private readonly AccountAuditLog _accounts;
 
     public OrderNotesTests()
     {
         var documents = new DocumentPool(_cluster.NewProcess(), _cluster.Ids, _cluster.Time, _cluster.Options, NullLogger<DocumentPool>.Instance);
-        _trail = new OrderTrail(
-            documents, new TrailMemory(path: null, NullLogger<TrailMemory>.Instance), new OrderMeter(new TestMeters()), NullLogger<OrderTrail>.Instance);
-        _accounts = new AccountTrail(documents);
+        _trail = new AuditLog(
+            documents, new AuditLogMemory(path: null, NullLogger<AuditLogMemory>.Instance), new AuditMeter(new TestMeters()), NullLogger<AuditLog>.Instance);
+        _accounts = new AccountAuditLog(documents);
     }
 
     private string Waiting => Path.Combine(_folder.Path, "orders.waiting");
@@ -96,16 +96,16 @@ public sealed class OrderNotesTests : IDisposable
     [Fact]
     public async Task What_was_done_first_to_an_account_is_pushed_out_by_nothing()
     {
-        for (var number = 0; number <= AccountTrail.MaximumCount; number++)
+        for (var number = 0; number <= AccountAuditLog.MaximumCount; number++)
             await _cluster.DriveAsync(_accounts.AddAsync(NewOrder($"{number}"), CancellationToken.None));
 
         var told = await _cluster.DriveAsync(_accounts.ReadAsync("eve", CancellationToken.None));
 
-        Assert.Equal((AccountTrail.MaximumCount, "0", $"{AccountTrail.MaximumCount}"), (told.Count, told[0].What, told[^1].What));
+        Assert.Equal((AccountAuditLog.MaximumCount, "0", $"{AccountAuditLog.MaximumCount}"), (told.Count, told[0].What, told[^1].What));
     }
 
     private static Order NewOrder(string what) =>
         new(Guid.CreateVersion7(), default, "ann", OperatorRole.Support, what, "POST /", "a call", ["eve"]) { IsTold = true };
 
-    private OrderNotes NewNotes(string? path) => new(_trail, _accounts, new WaitingOrders(path), _cluster.Time, NullLogger<OrderNotes>.Instance);
+    private AuditWriter NewNotes(string? path) => new(_trail, _accounts, new WaitingOrders(path), _cluster.Time, NullLogger<AuditWriter>.Instance);
 }

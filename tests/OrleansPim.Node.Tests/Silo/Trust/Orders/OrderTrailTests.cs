@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Clustering.Documents;
-using OrleansPim.Silo.Trust;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
 
@@ -12,7 +13,7 @@ public sealed class OrderTrailTests
 {
     private readonly SimulatedCluster _cluster = new(regions: 3, seed: 7);
     private readonly DocumentPool _documents;
-    private readonly OrderTrail _trail;
+    private readonly AuditLog _trail;
 
     public OrderTrailTests()
     {
@@ -45,25 +46,25 @@ public sealed class OrderTrailTests
     [Fact]
     public async Task Order_whose_place_another_process_took_is_on_the_next_page()
     {
-        await _cluster.DriveAsync(_trail.AddAsync([.. Enumerable.Range(1, TrailPage.MaximumCount - 1).Select(number => NewOrder($"{number}"))], CancellationToken.None));
-        OrderTrail[] trails = [_trail, NewTrail(NewDocuments()), NewTrail(NewDocuments())];
+        await _cluster.DriveAsync(_trail.AddAsync([.. Enumerable.Range(1, AuditPage.MaximumCount - 1).Select(number => NewOrder($"{number}"))], CancellationToken.None));
+        AuditLog[] trails = [_trail, NewTrail(NewDocuments()), NewTrail(NewDocuments())];
         foreach (var region in _cluster.Faults)
             region.Latency = TimeSpan.FromMilliseconds(10);
 
         await _cluster.DriveAsync(Task.WhenAll(trails.Select((trail, number) => trail.AddAsync([NewOrder($"late {number}")], CancellationToken.None))));
 
-        Assert.Equal(TrailPage.MaximumCount + 2, (await VerifyAsync(_trail)).Newest.Number);
+        Assert.Equal(AuditPage.MaximumCount + 2, (await VerifyAsync(_trail)).Newest.Number);
     }
 
     /// <summary>Its first attempt filled the page, and nobody heard of that.</summary>
     [Fact]
     public async Task Order_that_is_the_last_of_a_full_page_is_noted_down_once()
     {
-        var orders = Enumerable.Range(1, TrailPage.MaximumCount).Select(number => NewOrder($"{number}")).ToList();
+        var orders = Enumerable.Range(1, AuditPage.MaximumCount).Select(number => NewOrder($"{number}")).ToList();
         await _cluster.DriveAsync(_trail.AddAsync(orders, CancellationToken.None));
         await AddAsync(orders[^1]);
 
-        Assert.Equal(TrailPage.MaximumCount, (await VerifyAsync(_trail)).Newest.Number);
+        Assert.Equal(AuditPage.MaximumCount, (await VerifyAsync(_trail)).Newest.Number);
     }
 
     [Fact]
@@ -91,7 +92,7 @@ public sealed class OrderTrailTests
     {
         await AddAsync(NewOrder("one"));
         var mark = (await VerifyAsync(_trail)).Newest;
-        await TamperAsync(_ => TrailPage.Empty.Add([NewOrder("another")]).Page);
+        await TamperAsync(_ => AuditPage.Empty.Add([NewOrder("another")]).Page);
 
         Assert.Equal(["Order 1, or one before it, is another than was seen before."], (await VerifyAsync(NewTrail(NewDocuments()), mark)).Problems);
         Assert.Single((await VerifyAsync(_trail)).Problems);
@@ -109,13 +110,13 @@ public sealed class OrderTrailTests
     }
 
     /// <summary>Longer than before, so that its length tells nothing; on the same page as the last order that was seen, and on another one.</summary>
-    [Theory, InlineData(3), InlineData(TrailPage.MaximumCount)]
+    [Theory, InlineData(3), InlineData(AuditPage.MaximumCount)]
     public async Task History_that_was_written_anew_is_noticed_by_the_next_order(int orders)
     {
         using var meters = new TestMeters();
-        var trail = new OrderTrail(_documents, new TrailMemory(path: null, NullLogger<TrailMemory>.Instance), new OrderMeter(meters), NullLogger<OrderTrail>.Instance);
+        var trail = new AuditLog(_documents, new AuditLogMemory(path: null, NullLogger<AuditLogMemory>.Instance), new AuditMeter(meters), NullLogger<AuditLog>.Instance);
         await _cluster.DriveAsync(trail.AddAsync([NewOrder("one")], CancellationToken.None));
-        await TamperAsync(_ => TrailPage.Empty.Add([.. Enumerable.Range(0, orders).Select(number => NewOrder($"another {number}"))]).Page);
+        await TamperAsync(_ => AuditPage.Empty.Add([.. Enumerable.Range(0, orders).Select(number => NewOrder($"another {number}"))]).Page);
 
         foreach (var order in new[] { "two", "three" })
             await _cluster.DriveAsync(trail.AddAsync([NewOrder(order)], CancellationToken.None));
@@ -128,13 +129,13 @@ public sealed class OrderTrailTests
     private DocumentPool NewDocuments() =>
         new(_cluster.NewProcess(), _cluster.Ids, _cluster.Time, _cluster.Options, NullLogger<DocumentPool>.Instance);
 
-    private static OrderTrail NewTrail(DocumentPool documents) =>
-        new(documents, new TrailMemory(path: null, NullLogger<TrailMemory>.Instance), new OrderMeter(new TestMeters()), NullLogger<OrderTrail>.Instance);
+    private static AuditLog NewTrail(DocumentPool documents) =>
+        new(documents, new AuditLogMemory(path: null, NullLogger<AuditLogMemory>.Instance), new AuditMeter(new TestMeters()), NullLogger<AuditLog>.Instance);
 
     private Task AddAsync(Order order) => _cluster.DriveAsync(_trail.AddAsync([order], CancellationToken.None));
 
-    private Task<TrailFindings> VerifyAsync(OrderTrail trail, TrailMark? known = null) => _cluster.DriveAsync(trail.VerifyAsync(known, CancellationToken.None));
+    private Task<TrailFindings> VerifyAsync(AuditLog trail, AuditCheckpoint? known = null) => _cluster.DriveAsync(trail.VerifyAsync(known, CancellationToken.None));
 
-    private Task<TrailPage?> TamperAsync(Func<TrailPage, TrailPage> change) => _cluster.DriveAsync(
-        new SharedDocument<TrailPage>(_documents, "trust/orders/newest", TrailPage.Empty).ChangeAsync(change, CancellationToken.None));
+    private Task<AuditPage?> TamperAsync(Func<AuditPage, AuditPage> change) => _cluster.DriveAsync(
+        new SharedDocument<AuditPage>(_documents, "trust/orders/newest", AuditPage.Empty).ChangeAsync(change, CancellationToken.None));
 }

@@ -1,6 +1,6 @@
 using OrleansPim.Client;
 using OrleansPim.Contracts.Errors;
-using OrleansPim.Silo.Trust.Orders;
+using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Tests.Silo.Trust.Orders;
 

@@ -1,0 +1,65 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Security.Approvals;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Lets a second person approve what hurts many or cannot be undone.</summary>
+internal static class ApprovalEndpoints
+{
+    public static void MapApprovals(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/approvals", ListAsync).Needs(OperatorRole.Viewer);
+        routes.MapGet("/approvals/{approval}/subscribers", ListSubscribersAsync).Needs(OperatorRole.Operator);
+        routes.MapPost("/approvals/{approval}", ApproveAsync).Needs(OperatorRole.Owner, new OrderText("approve order {approval}") { IsApproval = true });
+    }
+
+    private static async Task<Ok<IReadOnlyList<ApprovalFigures>>> ListAsync(ApprovalStore approvals, CancellationToken cancellationToken) =>
+        TypedResults.Ok<IReadOnlyList<ApprovalFigures>>([.. (await approvals.ListAsync(cancellationToken)).Select(Describe)]);
+
+    private static async Task<Results<Ok<ApprovalSubscribers>, ProblemHttpResult>> ListSubscribersAsync(
+        string approval, ApprovalStore approvals, ListedSubscribers subscribers, CancellationToken cancellationToken) =>
+        await FindAsync(approvals, approval, cancellationToken) is { } request
+            ? TypedResults.Ok(await subscribers.ReadAsync(request, cancellationToken))
+            : Unknown(approval);
+
+    private static async Task<Results<Ok<ApprovalFigures>, ProblemHttpResult>> ApproveAsync(
+        string approval, HttpContext http, ApprovalStore approvals, ListedSubscribers subscribers, CancellationToken cancellationToken)
+    {
+        var caller = Caller.Of(http);
+        if (caller == Caller.WithNodeToken)
+        {
+            return TypedResults.Problem(
+                "An approval needs an owner with a name, and a token of their own: nobody knows who has the node's own token.", statusCode: StatusCodes.Status403Forbidden);
+        }
+
+        if (await FindAsync(approvals, approval, cancellationToken) is not { } request)
+            return Unknown(approval);
+        if (await subscribers.ReadAsync(request, cancellationToken) is { Unnamed: > 0 } list)
+        {
+            return TypedResults.Problem(
+                $"Not everybody on its list was named yet ({list.Subscribers.Count} of {request.List?.Digest.Count}), so nobody can look at it. Have {request.By} give the command again, and let it run to its end.",
+                statusCode: StatusCodes.Status412PreconditionFailed);
+        }
+
+        return await approvals.ApproveAsync(approval, caller.Name, cancellationToken) is { } approved
+            ? TypedResults.Ok(Describe(approved))
+            : TypedResults.Problem("Nobody approves an order of their own: it needs the role owner and another person.", statusCode: StatusCodes.Status403Forbidden);
+    }
+
+    private static async Task<ApprovalRequest?> FindAsync(ApprovalStore approvals, string id, CancellationToken cancellationToken) =>
+        (await approvals.ListAsync(cancellationToken)).FirstOrDefault(one => one.Id == id);
+
+    private static ProblemHttpResult Unknown(string id) => TypedResults.Problem(
+        $"No order {id} waits for a second person. It may be over: have it given again.", statusCode: StatusCodes.Status404NotFound);
+
+    private static ApprovalFigures Describe(ApprovalRequest request) => new(
+        request.Id, request.By, request.What, request.Whom, request.Why, request.At, request.EndsAt, request.ApprovedBy)
+    {
+        FirstApprovedBy = request.FirstApprovedBy,
+        Subscribers = request.List?.Digest.Count,
+        SomeSubscribers = request.List?.Some ?? [],
+    };
+}

@@ -1,0 +1,42 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Vault;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Shows what was ordered, and proves that nobody changed the list.</summary>
+internal static class AuditEndpoints
+{
+    public static void MapAuditLog(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/orders", ListAsync).Needs(OperatorRole.Operator);
+        routes.MapGet("/orders/verification", VerifyAsync).Needs(OperatorRole.Operator);
+    }
+
+    private static async Task<Ok<OrderPage>> ListAsync(long? page, AuditLog trail, CancellationToken cancellationToken)
+    {
+        if (page < 1)
+            throw new InvalidException(InvalidReason.Limit, "Pages count from 1.");
+        var read = await trail.ReadAsync(page, cancellationToken);
+        return TypedResults.Ok(new OrderPage([.. read.Entries.Reverse().Select(Describe)], read.Pages > 0 ? read.Pages : null));
+    }
+
+    private static async Task<Ok<TrailReport>> VerifyAsync(string? known, AuditLog trail, HttpContext http, CancellationToken cancellationToken)
+    {
+        var mark = string.IsNullOrEmpty(known) ? null : AuditCheckpoint.Find(known)
+            ?? throw new InvalidException(InvalidReason.Limit, "This is no NUMBER:HASH as an earlier verification told.");
+        var findings = await trail.VerifyAsync(mark, cancellationToken);
+
+        // A node that is alone has a copy to which nobody can write who can write to the regions.
+        if (http.RequestServices.GetService<VaultKeeper>()?.State.Orders is { } cut)
+            findings = findings with { Problems = [.. findings.Problems, cut] };
+        return TypedResults.Ok(new TrailReport(findings.Problems.Count == 0, findings.Newest.Number, findings.Newest.ToString(), findings.Problems));
+    }
+
+    private static OrderFigures Describe(AuditEntry entry) => entry.Read() is { } order
+        ? new OrderFigures(entry.Number, order.At, order.By, NeededRole.NameOf(order.Role), order.What, order.Request, order.Why, order.For, order.IsLate)
+        : new OrderFigures(entry.Number, default, "?", "?", "somebody changed it: run pim audit verify", entry.Text, Why: null, [], IsLate: false);
+}

@@ -1,0 +1,96 @@
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Adds the subscribers of a list, part by part, and reissues their links, for operators.</summary>
+/// <remarks>All parts name the same list, and so are one order. The key is in the body, which the trail does not keep.</remarks>
+internal static class NewSubscribersEndpoint
+{
+    private static readonly RoundPace Pace = new(SubscriberListEndpoints.MaximumParallel, SubscriberListEndpoints.Patience);
+
+    public static void MapNewSubscribers(this IEndpointRouteBuilder routes)
+    {
+        routes.MapPost("/subscribers", AddAsync).Needs(OperatorRole.Operator, new OrderText("add the subscribers of the list {list}") { IsRoutine = true });
+        routes.MapPost("/reissue-links", ReissueAsync)
+            .Needs(OperatorRole.Operator, new OrderText("make a new link for the account, if it has never had a device") { IsTold = true, HurtsMany = true });
+    }
+
+    private static Task<Ok<SubscriberOutcome<FirstSecret>[]>> ReissueAsync(
+        [FromBody] string[] ids, int days, SubscriberRound round, PimClient client, CancellationToken cancellationToken)
+    {
+        if (days < 1 || days > LinkRequest.MaximumLifetime.Days)
+            throw new InvalidException(InvalidReason.Limit, $"A link works for 1 to {LinkRequest.MaximumLifetime.Days} days.");
+        return SubscriberListEndpoints.TreatAsync(ids, round, ReissueOneAsync, SubscriberListEndpoints.MaximumParallel, cancellationToken);
+
+        async Task<FirstSecret?> ReissueOneAsync(string id, CancellationToken stop) =>
+            (await client.Subscriber(SubscriberId.Parse(id)).Access.ReissueLinkAsync(TimeSpan.FromDays(days), stop)).Link is { } link
+                ? new FirstSecret(Password: null, link.Path, link.Until)
+                : null;
+    }
+
+    private static async Task<Ok<SubscriberOutcome<FirstSecret>[]>> AddAsync(
+        string list, NewSubscribers part, SubscriberRound round, PimClient client, CancellationToken cancellationToken)
+    {
+        Check(list, part);
+        var device = SubscriberEndpoints.Device(part.Device ?? SubscriberEndpoints.DefaultDevice);
+        var profiles = part.Subscribers.ToDictionary(one => one.Id, one => one.Profile, StringComparer.Ordinal);
+        return TypedResults.Ok(await round.AskAsync(
+            [.. part.Subscribers.Select(one => one.Id)],
+            Pace,
+            (id, stop) => AddOneAsync(client, id, NewRequest(part, id, device, profiles[id]), stop),
+            static (id, failure) => new SubscriberOutcome<FirstSecret>(id, Report: null, failure),
+            cancellationToken));
+    }
+
+    private static void Check(string list, NewSubscribers part)
+    {
+        var mistake = part switch
+        {
+            _ when list.Length is 0 or > Order.MaximumLength => $"The name of a list has 1 to {Order.MaximumLength} characters.",
+            not { Key.Length: >= NewSubscribers.MinimumKeyLength, Run: > 0 } => $"A list has a key of {NewSubscribers.MinimumKeyLength} characters at least, and its runs count from 1.",
+            not { Subscribers.Count: > 0 and <= SubscriberList.MaximumLimit } => $"A part of a list has 1 to {SubscriberList.MaximumLimit} subscribers.",
+            _ when part.Subscribers.Select(one => one?.Id).OfType<string>().Distinct().Count() < part.Subscribers.Count => "Each subscriber of a list has an id, and is on it once.",
+            _ when part.LinkDays < 1 || part.LinkDays > LinkRequest.MaximumLifetime.Days => $"A link works for 1 to {LinkRequest.MaximumLifetime.Days} days.",
+            _ => null,
+        };
+        if (mistake is not null)
+            throw new InvalidException(InvalidReason.Limit, mistake);
+    }
+
+    // Who asked for a link cannot have a password made with the same key.
+    private static ProvisionRequest NewRequest(NewSubscribers part, string id, DeviceId device, SubscriberProfile? profile) => new()
+    {
+        RequestId = new RequestId(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{part.Key}\n{part.LinkDays is null}\n{id}")).AsSpan(0, 16))),
+        Device = device,
+        Profile = profile,
+        LinkLifetime = part.LinkDays is { } days ? TimeSpan.FromDays(days) : null,
+        Run = part.Run,
+    };
+
+    private static async Task<SubscriberOutcome<FirstSecret>> AddOneAsync(PimClient client, string id, ProvisionRequest request, CancellationToken cancellationToken)
+    {
+        var subscriber = client.Subscriber(SubscriberId.Parse(id));
+        var result = await subscriber.ProvisionAsync(request, cancellationToken);
+        if (!result.Created)
+            return new SubscriberOutcome<FirstSecret>(id, Report: null, Failure: null);
+
+        // A silo of an older release knows neither links nor profiles, and makes the subscriber without them.
+        if (request.LinkLifetime is not null && result.Link is null)
+            return new SubscriberOutcome<FirstSecret>(id, Report: null, "A silo of an older release has made no link: finish the upgrade first.");
+        if (!result.HasProfile && request.Profile?.Trimmed() is { } profile && profile != SubscriberProfile.Empty)
+            await subscriber.SetProfileAsync(new RequestIdSource().Next(), DeviceId.Administration, profile, cancellationToken);
+        return new SubscriberOutcome<FirstSecret>(id, new FirstSecret(result.Credential?.Password, result.Link?.Path, result.Link?.Until), Failure: null);
+    }
+}

@@ -1,0 +1,87 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Who may do what, for owners.</summary>
+internal static class OperatorEndpoints
+{
+    /// <summary>How long a token works if nobody says it, in days.</summary>
+    public const int DefaultDays = 90;
+
+    /// <summary>The longest that a token works, in days.</summary>
+    public const int MaximumDays = 366;
+
+    public static void MapOperators(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/operators", ListAsync).Needs(OperatorRole.Viewer);
+        routes.MapPost("/operators/{name}", AddAsync).Needs(OperatorRole.Owner, new OrderText("give {name} a token with the role {role}") { IsGrave = NamesOwner });
+        routes.MapPost("/operators/{name}/spare", AddSpareAsync).Needs(OperatorRole.Owner, new OrderText("make the spare token {name}") { IsGrave = OrderText.Always });
+        routes.MapDelete("/operators/{name}", RevokeAsync).Needs(OperatorRole.Owner, new OrderText("revoke the token of {name}"));
+        routes.MapPost("/token", RenewToken).Needs(OperatorRole.Owner, new OrderText("change the node's own token"));
+    }
+
+    // The new one is not shown: it is for whoever may read the node's folder.
+    private static Results<NoContent, ProblemHttpResult> RenewToken(BearerToken token) => token.TryRenew()
+        ? TypedResults.NoContent()
+        : TypedResults.Problem(
+            "The settings say which token it is. Put a new one into Pim:Admin:Token of all silos and of the vault's process, and restart one after the other: the others serve meanwhile.",
+            statusCode: StatusCodes.Status412PreconditionFailed);
+
+    private static bool NamesOwner(HandlerArguments arguments) => NeededRole.Find(arguments.Find<string>("role")) == OperatorRole.Owner;
+
+    private static async Task<Ok<IReadOnlyList<OperatorFigures>>> ListAsync(OperatorStore operators, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var (now, list) = (time.GetUtcNow(), await operators.GetAsync(cancellationToken));
+        return TypedResults.Ok<IReadOnlyList<OperatorFigures>>(
+        [
+            .. list.Entries.Select(one => new OperatorFigures(
+                one.Name, one.IsSpare ? OperatorFigures.Spare : NeededRole.NameOf(one.Role), one.IsValid(now), one.NamedAt, one.NamedBy, one.EndsAt, one.RevokedAt)
+            {
+                OpenedAt = one.OpenedAt,
+            }),
+
+            // Who has no token here can be revoked all the same, and so has to be seen.
+            .. list.SignedIn.Where(one => now < one.CountsUntil || one.RevokedAt is not null).Select(one => new OperatorFigures(
+                one.Name, NeededRole.NameOf(OperatorRole.Owner), one.RevokedAt is null, one.RememberedAt, OperatorFigures.Company, one.CountsUntil, one.RevokedAt)),
+        ]);
+    }
+
+    private static async Task<Results<Created<OperatorAdded>, ProblemHttpResult>> AddAsync(
+        string name, string role, int? days, HttpContext http, OperatorStore operators, CancellationToken cancellationToken)
+    {
+        Check(name);
+        if (NeededRole.Find(role) is not { } known)
+            throw new InvalidException(InvalidReason.Limit, $"There is no role '{role}'; there are {string.Join(", ", Enum.GetValues<OperatorRole>().Select(NeededRole.NameOf))}.");
+        var validity = days ?? DefaultDays;
+        if (validity is < 1 or > MaximumDays)
+            throw new InvalidException(InvalidReason.Limit, $"A token works for 1 to {MaximumDays} days.");
+        var token = await operators.AddAsync(name, known, Caller.Of(http).Name, TimeSpan.FromDays(validity), cancellationToken);
+        return Answer(name, role, token, validity);
+    }
+
+    private static async Task<Results<Created<OperatorAdded>, ProblemHttpResult>> AddSpareAsync(
+        string name, HttpContext http, OperatorStore operators, CancellationToken cancellationToken)
+    {
+        Check(name);
+        return Answer(name, OperatorFigures.Spare, await operators.AddSpareAsync(name, Caller.Of(http).Name, cancellationToken), days: 0);
+    }
+
+    private static void Check(string name)
+    {
+        if (!OperatorName.IsValid(name))
+            throw new InvalidException(InvalidReason.Limit, $"A name has 1 to {OperatorName.MaximumLength} characters from a-z 0-9 . _ @ - and is not {OperatorName.OfNodeToken}.");
+    }
+
+    private static Results<Created<OperatorAdded>, ProblemHttpResult> Answer(string name, string role, string? token, int days) => token is null
+        ? TypedResults.Problem($"{name} has a token already. Revoke it first, or choose another name.", statusCode: StatusCodes.Status409Conflict)
+        : TypedResults.Created("/admin/operators", new OperatorAdded(name, role, token, days));
+
+    private static async Task<Results<NoContent, ProblemHttpResult>> RevokeAsync(string name, OperatorStore operators, CancellationToken cancellationToken) =>
+        await operators.RevokeAsync(name, cancellationToken)
+            ? TypedResults.NoContent()
+            : TypedResults.Problem($"Nobody is called {name}.", statusCode: StatusCodes.Status404NotFound);
+}

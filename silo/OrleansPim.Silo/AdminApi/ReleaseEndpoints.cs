@@ -1,0 +1,77 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Which releases of the service wrote to whom, and the way back from a bad one, for operators.</summary>
+internal static class ReleaseEndpoints
+{
+    public static void MapReleases(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/releases", ListAsync).Needs(OperatorRole.Viewer);
+        var order = new OrderText("undo what release {release} changed") { Words = DescribeRevert, IsTold = true, HurtsMany = true, IsForLists = true };
+        routes.MapPost("/subscribers/{id}/revert", RevertAsync).Needs(OperatorRole.Operator, order);
+        routes.MapPost("/revert", RevertManyAsync).Needs(OperatorRole.Operator, order);
+    }
+
+    private static string DescribeRevert(HttpRequest request)
+    {
+        var since = request.Query["since"].ToString() is { Length: > 0 } from ? $" since {from}" : "";
+        var until = request.Query["until"].ToString() is { Length: > 0 } to ? $" until {to}" : "";
+        return $"undo what release {request.Query["release"]} changed{since}{until}";
+    }
+
+    private static async Task<Ok<ReleasePage>> ListAsync(
+        string? since, string? after, int? limit, SubscriberListing subscribers, SubscriberRound round, TimeProvider time, PimClient client, CancellationToken cancellationToken)
+    {
+        var size = limit ?? SubscriberList.DefaultLimit;
+        if (size is < 1 or > SubscriberList.MaximumLimit)
+            throw new InvalidException(InvalidReason.Limit, $"limit must be 1 to {SubscriberList.MaximumLimit}.");
+        var earliest = ReadTime(since, time);
+        var page = await subscribers.ListAsync(
+            string.IsNullOrEmpty(after) ? null : SubscriberListing.Key(SubscriberId.Parse(after).Value), size, cancellationToken);
+        var answers = await round.AskAsync(
+            page.Subscribers, (id, stop) => AskAsync(client, id, earliest, stop), static (id, detail) => new SubscriberReleases(id, [], detail), cancellationToken);
+        return TypedResults.Ok(new ReleasePage(answers, page.After));
+    }
+
+    private static DateTimeOffset? ReadTime(string? text, TimeProvider time) => string.IsNullOrEmpty(text) ? null : OrderedMoment.ReadTime(text, time);
+
+    private static async Task<SubscriberReleases> AskAsync(PimClient client, string id, DateTimeOffset? since, CancellationToken cancellationToken)
+    {
+        var releases = await client.Subscriber(SubscriberId.Parse(id)).GetReleasesAsync(since, cancellationToken);
+        return new SubscriberReleases(
+            id,
+            [.. releases.Select(one => new ReleaseFigures(one.Release, one.Entries, one.FirstSequence, one.FirstAt, one.LastSequence, one.LastAt))],
+            Detail: null);
+    }
+
+    private static async Task<Ok<RevertReport>> RevertAsync(
+        string id, string release, string? since, string? until, TimeProvider time, PimClient client, CancellationToken cancellationToken) =>
+        TypedResults.Ok(await RevertOneAsync(client, id, Read(release, since, until, time), cancellationToken));
+
+    private static Task<Ok<SubscriberOutcome<RevertReport>[]>> RevertManyAsync(
+        [FromBody] string[] ids, string release, string? since, string? until, SubscriberRound round, TimeProvider time, PimClient client, CancellationToken cancellationToken)
+    {
+        var request = Read(release, since, until, time);
+        return SubscriberListEndpoints.TreatAsync(
+            ids, round, async (id, stop) => (RevertReport?)await RevertOneAsync(client, id, request, stop), SubscriberListEndpoints.MaximumParallel, cancellationToken);
+    }
+
+    private static RevertRequest Read(string release, string? since, string? until, TimeProvider time) =>
+        new() { Release = release, Since = ReadTime(since, time), Until = ReadTime(until, time) };
+
+    private static async Task<RevertReport> RevertOneAsync(PimClient client, string id, RevertRequest request, CancellationToken cancellationToken)
+    {
+        var result = await client.Subscriber(SubscriberId.Parse(id)).RevertReleaseAsync(request, cancellationToken);
+        return new RevertReport(id, request.Release, result.Before, result.Sequence, result.Restored);
+    }
+}

@@ -1,0 +1,74 @@
+using System.Globalization;
+using System.Text.Json;
+using OrleansPim.Client;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Replication;
+using OrleansPim.Silo.Security.Audit;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>What an operator wants back, as a request names it.</summary>
+/// <param name="To">A sequence or a time.</param>
+/// <param name="OnlyMissing">Whether only what is missing comes back.</param>
+/// <param name="OnlyRestores">Whether only what restores have done since is undone.</param>
+/// <param name="Collection">Only this collection, as kind and name.</param>
+/// <param name="Item">Only this item of it.</param>
+/// <param name="Again">Whether it is done anew although the same was done a moment ago.</param>
+/// <param name="Time">What time it is.</param>
+/// <param name="Ids">Names an order that is done anew.</param>
+internal sealed record RestoreQuery(string To, bool? OnlyMissing, bool? OnlyRestores, string? Collection, string? Item, bool? Again, TimeProvider Time, IIdSource Ids)
+{
+    /// <summary>The request for one subscriber.</summary>
+    /// <exception cref="InvalidException">It makes no sense.</exception>
+    public async Task<RestoreRequest> ReadAsync(SubscriberClient subscriber, CancellationToken cancellationToken)
+    {
+        var collection = Collection is null ? (CollectionId?)null : ReadCollection(Collection);
+        if (Item is not null && (collection is null || !ItemName.IsValid(Item)))
+            throw new InvalidException(InvalidReason.Argument, "An item has a name such as x.vcf, and needs its collection.");
+        var sequence = long.TryParse(To, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : await subscriber.FindSequenceAsync(OrderedMoment.ReadTime(To, Time), cancellationToken);
+        if (sequence == 0)
+            throw new InvalidException(InvalidReason.NotFound, "There was nothing yet at that time.");
+        return new RestoreRequest
+        {
+            Sequence = sequence,
+            Collection = collection,
+            Item = Item is null ? null : new ItemName(Item),
+            Order = Again == true ? new RequestId(Ids.NextId()) : null,
+            OnlyRestores = OnlyRestores == true,
+
+            // Of one item a silo of an older release knows nothing: it does no harm then.
+            OnlyMissing = OnlyMissing == true || Item is not null,
+        };
+    }
+
+    /// <summary>What is ordered, in words.</summary>
+    public static string Describe(HttpRequest request)
+    {
+        var (query, place) = (request.Query, request.Query["collection"].ToString());
+        var what = query["item"].ToString() is { Length: > 0 } ? "one item" : place.Length > 0 ? place : "everything";
+        if (OrderText.IsSet(request, "onlyRestores"))
+            return $"undo what restores have done to {what} since {query["to"]}";
+        return OrderText.IsSet(request, "onlyMissing") ? $"bring back what is missing of {what} since {query["to"]}" : $"make {what} as it was at {query["to"]}";
+    }
+
+    /// <summary>Reads a collection that is named as kind and name.</summary>
+    /// <exception cref="InvalidException">It is none.</exception>
+    public static CollectionId ReadCollection(string text)
+    {
+        var parts = text.Split('/', 2);
+        foreach (var kind in Enum.GetValues<CollectionKind>())
+        {
+            var id = new CollectionId(kind, parts.Length > 1 ? parts[1] : string.Empty);
+            if (JsonNamingPolicy.CamelCase.ConvertName(kind.ToString()) == parts[0] && id.IsValid)
+                return id;
+        }
+
+        throw new InvalidException(
+            InvalidReason.Argument,
+            "A collection is named as kind and name, such as addressBook/contacts, calendar/calendar or photos/2026; pim subscriber show lists them.");
+    }
+}

@@ -1,0 +1,173 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Http.HttpResults;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Collections;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.State;
+using OrleansPim.Replication;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Subscribers and their devices, for operators.</summary>
+internal static class SubscriberEndpoints
+{
+    /// <summary>The first device's label when nobody gives one.</summary>
+    public const string DefaultDevice = "phone";
+
+    public static void MapSubscribers(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/subscribers", ListAsync).Needs(OperatorRole.Support);
+        routes.MapGet("/subscribers/{id}", GetAsync).Needs(OperatorRole.Support);
+        routes.MapPost("/subscribers/{id}", AddAsync).Needs(OperatorRole.Operator, new OrderText("add the subscriber"));
+        routes.MapPut("/subscribers/{id}/profile", SetProfileAsync).Needs(OperatorRole.Support, AccountOrders.Profile);
+        routes.MapPost("/subscribers/{id}/restore", RestoreEndpoints.RestoreAsync).Needs(OperatorRole.Support, AccountOrders.Restore);
+        routes.MapGet("/subscribers/{id}/restore", RestoreEndpoints.PreviewAsync).Needs(OperatorRole.Support);
+        routes.MapPost("/subscribers/{id}/undelete", RestoreEndpoints.UndeleteAsync).Needs(OperatorRole.Support, AccountOrders.Undelete);
+        routes.MapPost("/subscribers/{id}/accept-loss", AcceptLossAsync).Needs(OperatorRole.Operator, new OrderText("accept the loss of what is missing") { IsTold = true, IsGrave = OrderText.Always });
+        routes.MapPost("/subscribers/{id}/devices/{device}", AddDeviceAsync).Needs(OperatorRole.Support, AccountOrders.AddDevice);
+        routes.MapDelete("/subscribers/{id}/devices/{device}", RevokeDeviceAsync).Needs(OperatorRole.Support, AccountOrders.RevokeDevice);
+        routes.MapPost("/subscribers/{id}/devices/{device}/return", ReturnDeviceAsync).Needs(OperatorRole.Support, AccountOrders.ReturnDevice);
+    }
+
+    private static async Task<Ok<SubscriberList>> ListAsync(
+        string? after, int? limit, SubscriberListing listing, CancellationToken cancellationToken)
+    {
+        var size = limit ?? SubscriberList.DefaultLimit;
+        if (size is < 1 or > SubscriberList.MaximumLimit)
+            throw new InvalidException(InvalidReason.Limit, $"limit must be 1 to {SubscriberList.MaximumLimit}.");
+        BlobKey? start = string.IsNullOrEmpty(after) ? null : SubscriberListing.Key(SubscriberId.Parse(after).Value);
+        return TypedResults.Ok(await listing.ListAsync(start, size, cancellationToken));
+    }
+
+    private static async Task<Ok<SubscriberFigures>> GetAsync(string id, PimClient client, CancellationToken cancellationToken)
+    {
+        var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        return TypedResults.Ok(Figures(info));
+    }
+
+    private static async Task<Results<Created<SubscriberAdded>, ProblemHttpResult>> AddAsync(
+        string id, string? device, PimClient client, CancellationToken cancellationToken)
+    {
+        var subscriber = SubscriberId.Parse(id);
+        var result = await client.Subscriber(subscriber).ProvisionAsync(Device(device ?? DefaultDevice), cancellationToken);
+        return result is { Created: true, Credential: { } credential }
+            ? Added(subscriber, credential)
+            : TypedResults.Problem($"Subscriber {subscriber} exists already; it was left as it is.", statusCode: StatusCodes.Status409Conflict);
+    }
+
+    private static async Task<NoContent> SetProfileAsync(string id, SubscriberProfile profile, PimClient client, IIdSource ids, CancellationToken cancellationToken)
+    {
+        await client.Subscriber(SubscriberId.Parse(id)).SetProfileAsync(new RequestId(ids.NextId()), DeviceId.Administration, profile, cancellationToken);
+        return TypedResults.NoContent();
+    }
+
+    private static async Task<Ok<AcceptedLoss>> AcceptLossAsync(string id, string? history, PimClient client, CancellationToken cancellationToken)
+    {
+        var subscriber = client.Subscriber(SubscriberId.Parse(id));
+        var hold = history is null ? await subscriber.AcceptLossAsync(cancellationToken) : await subscriber.AcceptLossAsync(history, cancellationToken);
+        return TypedResults.Ok(ToReport(id, hold));
+    }
+
+    /// <summary>What was given up with a hold that has ended.</summary>
+    public static AcceptedLoss ToReport(string id, SubscriberHold hold) => new(id, hold.Sequence, hold.Witnessed, hold.MayBeMissing) { Detail = hold.Detail };
+
+    private static async Task<Results<Created<SubscriberAdded>, ProblemHttpResult>> AddDeviceAsync(
+        string id, string device, PimClient client, CancellationToken cancellationToken)
+    {
+        var subscriber = SubscriberId.Parse(id);
+        var label = Device(device);
+        DeviceOrigin.SetStaff();
+        var result = await client.Subscriber(subscriber).AddDeviceAsync(label, cancellationToken);
+        return result.Credential is { } credential
+            ? Added(subscriber, credential)
+            : TypedResults.Problem(Refusal(subscriber, label, result.Refusal), statusCode: StatusCodes.Status409Conflict);
+    }
+
+    private static async Task<Results<NoContent, ProblemHttpResult>> RevokeDeviceAsync(
+        string id, string device, HttpContext http, PimClient client, LastUseNote lastUse, CancellationToken cancellationToken)
+    {
+        var subscriber = SubscriberId.Parse(id);
+        var label = Device(device);
+        var info = await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        if (!await client.Subscriber(subscriber).RevokeDeviceAsync(label, cancellationToken))
+            return TypedResults.Problem($"Subscriber {subscriber} has no device {label}.", statusCode: StatusCodes.Status404NotFound);
+        if (info.Devices.FirstOrDefault(one => one.Id == label) is { LastUsedAt: { } at })
+            await lastUse.AddAsync(http, subscriber, label, at);
+        return TypedResults.NoContent();
+    }
+
+    private static async Task<Results<NoContent, ProblemHttpResult>> ReturnDeviceAsync(
+        string id, string device, PimClient client, CancellationToken cancellationToken)
+    {
+        var subscriber = SubscriberId.Parse(id);
+        var label = Device(device);
+        var refusal = await client.Subscriber(subscriber).ReturnDeviceAsync(label, cancellationToken);
+        var isReplaced = refusal == Contracts.Changes.RefusalReason.NotAllowed
+            && await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken) is { DeletedAt: null };
+        return refusal switch
+        {
+            null => TypedResults.NoContent(),
+            _ when isReplaced => TypedResults.Problem(
+                $"Device {label} was the own password of subscriber {subscriber}, and was replaced or revoked too long ago. Send a link for a new one.",
+                statusCode: StatusCodes.Status409Conflict),
+            Contracts.Changes.RefusalReason.ItemMissing => TypedResults.Problem(
+                $"No device {label} of subscriber {subscriber} was revoked, as far as the history reaches. Add it anew.", statusCode: StatusCodes.Status404NotFound),
+            Contracts.Changes.RefusalReason.PreconditionFailed => TypedResults.Problem(
+                $"Device {label} of subscriber {subscriber} is let in already.", statusCode: StatusCodes.Status409Conflict),
+            var reason => TypedResults.Problem(Refusal(subscriber, label, reason), statusCode: StatusCodes.Status409Conflict),
+        };
+    }
+
+    private static Created<SubscriberAdded> Added(SubscriberId subscriber, DeviceCredential credential) => TypedResults.Created(
+        $"/admin/subscribers/{Uri.EscapeDataString(subscriber.Value)}",
+        new SubscriberAdded(subscriber.Value, credential.Device.Value, credential.Password));
+
+    private static string Refusal(SubscriberId subscriber, DeviceId device, Contracts.Changes.RefusalReason? reason) =>
+        reason switch
+        {
+            Contracts.Changes.RefusalReason.LimitReached => $"Subscriber {subscriber} has {SubscriberLimits.Devices} devices, and may not have more; revoke one first.",
+            Contracts.Changes.RefusalReason.NotAllowed => $"The account of subscriber {subscriber} is deleted: pim subscriber return {subscriber}",
+            _ => $"Subscriber {subscriber} has a device {device} already; revoke it first, or choose another label.",
+        };
+
+    /// <summary>Reads a device's label.</summary>
+    /// <exception cref="InvalidException">It is none.</exception>
+    public static DeviceId Device(string text) => DeviceId.IsValid(text)
+        ? new DeviceId(text)
+        : throw new InvalidException(InvalidReason.DeviceId, $"A device has 1 to {DeviceId.MaximumLength} characters from a-z 0-9 . _ -");
+
+    private static SubscriberFigures Figures(SubscriberInfo info) => new(
+        info.Id.Value,
+        info.CreatedAt,
+        info.Sequence,
+        info.Epoch,
+        info.Collections.Sum(collection => (long)collection.ItemCount),
+        info.Bytes,
+        info.Segments,
+        [.. info.Collections.Select(Figures)],
+        [.. info.Devices.Select(Figures)],
+        [.. info.MassDeletions.Select(Figures)])
+    {
+        DeletedAt = info.DeletedAt,
+        Profile = info.Profile,
+        Restore = info.Restore is { } restore ? new RestoreFigures(restore.Since, restore.Done, restore.Total) : null,
+    };
+
+    private static DeviceFigures Figures(DeviceInfo device) =>
+        new(device.Id.Value, device.CreatedAt, device.LastUsedAt) { ByStaff = device.IsByStaff, StaffOriginAt = device.StaffOriginAt };
+
+    private static MassDeletionFigures Figures(MassDeletion deletion) => new(
+        deletion.Device.Value, NameOf(deletion.Collection.Kind), deletion.Collection.Name, deletion.At, deletion.Items, deletion.OutOf, deletion.Before);
+
+    private static string NameOf(CollectionKind kind) => JsonNamingPolicy.CamelCase.ConvertName(kind.ToString());
+
+    private static CollectionFigures Figures(CollectionInfo collection) => new(
+        NameOf(collection.Id.Kind), collection.Id.Name, collection.ItemCount, collection.Sequence);
+}

@@ -1,0 +1,72 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Does one thing to each subscriber of a list, for operators.</summary>
+/// <remarks>
+/// The answer has an outcome for each of them, in order: one who cannot be helped does not stop the others. Who needs nothing any more is left
+/// alone, so a list that broke off is finished by sending it again.
+/// </remarks>
+internal static class SubscriberListEndpoints
+{
+    /// <summary>How many subscribers are treated at a time: each waits for the regions most of the time.</summary>
+    public const int MaximumParallel = 128;
+
+    /// <summary>How long one subscriber may take.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    public static void MapSubscriberLists(this IEndpointRouteBuilder routes)
+    {
+        routes.MapPost("/accept-loss", AcceptLossAsync).Needs(OperatorRole.Operator, new OrderText("accept the loss of what is missing") { IsTold = true, CanRehearse = true, IsGrave = OrderText.Always });
+        routes.MapPost("/restore", RestoreAsync).Needs(OperatorRole.Operator, new OrderText("make everything as it was at {to}") { Words = RestoreQuery.Describe, IsTold = true, HurtsMany = true, IsForLists = true, CanRehearse = true });
+    }
+
+    private static Task<Ok<SubscriberOutcome<AcceptedLoss>[]>> AcceptLossAsync(
+        [FromBody] string[] ids, bool? dryRun, SubscriberRound round, PimClient client, CancellationToken cancellationToken) =>
+        TreatAsync(ids, round, async (id, stop) =>
+        {
+            var subscriber = client.Subscriber(SubscriberId.Parse(id));
+            if (await subscriber.GetStandingAsync(stop) is { Exists: true, Hold: null })
+                return null;
+            var hold = dryRun == true ? await subscriber.PreviewLossAsync(stop) : await subscriber.AcceptLossAsync(stop);
+            return SubscriberEndpoints.ToReport(id, hold);
+        }, MaximumParallel, cancellationToken);
+
+    private static Task<Ok<SubscriberOutcome<RestoreReport>[]>> RestoreAsync(
+        [FromBody] string[] ids, [AsParameters] RestoreQuery query, bool? dryRun, SubscriberRound round, PimClient client, CancellationToken cancellationToken) =>
+        TreatAsync(ids, round, async (id, stop) =>
+        {
+            var subscriber = client.Subscriber(SubscriberId.Parse(id));
+            var request = await query.ReadAsync(subscriber, stop) with { OnlyOnce = true };
+            var result = dryRun == true ? await subscriber.PreviewRestoreAsync(request, stop) : await subscriber.RestoreAsync(request, stop);
+            return result.Sequence == result.Before ? null : RestoreEndpoints.ToReport(id, request.Sequence, result);
+        }, MaximumParallel, cancellationToken);
+
+    /// <summary>Treats all of them.</summary>
+    /// <param name="ids">For whom.</param>
+    /// <param name="round">Asks a few at a time.</param>
+    /// <param name="treat">Treats one; <see langword="null"/> if nothing had to be done.</param>
+    /// <param name="parallel">How many at a time.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public static async Task<Ok<SubscriberOutcome<T>[]>> TreatAsync<T>(
+        string[] ids, SubscriberRound round, Func<string, CancellationToken, Task<T?>> treat, int parallel, CancellationToken cancellationToken)
+        where T : class
+    {
+        if (ids.Length is < 1 or > SubscriberList.MaximumLimit)
+            throw new InvalidException(InvalidReason.Limit, $"A list has 1 to {SubscriberList.MaximumLimit} subscribers.");
+        return TypedResults.Ok(await round.AskAsync(
+            ids,
+            new RoundPace(parallel, Patience),
+            async (id, stop) => new SubscriberOutcome<T>(id, await treat(id, stop), Failure: null),
+            static (id, failure) => new SubscriberOutcome<T>(id, Report: null, failure),
+            cancellationToken));
+    }
+}

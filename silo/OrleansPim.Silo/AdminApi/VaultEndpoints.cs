@@ -1,0 +1,187 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers;
+using OrleansPim.Silo.Vault;
+using OrleansPim.Vault.Forks;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Recovery;
+using OrleansPim.Vault.Restoring;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>The vault, for operators.</summary>
+internal static class VaultEndpoints
+{
+    private const int MaximumReasonLength = 1_000;
+
+    private static readonly OrderText AcceptingForks = new("let the vault go on from what the regions have: {reason}") { CanRehearse = true, IsGrave = OrderText.Always };
+
+    /// <summary>A whole history is in memory for each.</summary>
+    private const int ParallelRestores = 8;
+
+    /// <summary>How it is, that it is brought up to date, and what is disputed.</summary>
+    public static IEndpointRouteBuilder MapVault(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/vault", static (VaultKeeper keeper) => TypedResults.Ok(Describe(keeper, keeper.State))).Needs(OperatorRole.Viewer);
+        var locking = new OrderText("lock the keys and secrets in the vault with another recovery key")
+        {
+            // Where it is refused anyway, nobody is asked.
+            IsGrave = static arguments => arguments.Http.RequestServices.GetRequiredService<VaultLock>().CanChange,
+        };
+        routes.MapGet("/vault/recovery-key", ProposeKey).Needs(OperatorRole.Owner).WithMetadata(new OrderAhead(locking));
+        routes.MapPut("/vault/recovery-key", LockAsync).Needs(OperatorRole.Owner, locking);
+        routes.MapPost("/vault/runs", RunAsync).Needs(OperatorRole.Operator, new OrderText("bring the vault up to date") { Words = DescribeRun });
+        routes.MapGet("/vault/forks/{id}", InspectAsync).Needs(OperatorRole.Viewer);
+        routes.MapPost("/vault/forks", AcceptAsync).Needs(OperatorRole.Operator, AcceptingForks);
+        return routes;
+    }
+
+    /// <summary>What comes back from it into the process that serves everybody.</summary>
+    public static void MapVaultRestores(this IEndpointRouteBuilder routes)
+    {
+        routes.MapPost("/vault/restores/{id}", RestoreAsync).Needs(OperatorRole.Support, new OrderText("make everything as the vault had it at {to}") { Words = DescribeRestore, IsTold = true, HurtsMany = true, IsForLists = true, CanRehearse = true });
+        routes.MapPost("/vault/restores", RestoreManyAsync).Needs(OperatorRole.Operator, new OrderText("make everything as the vault had it at {to}") { Words = DescribeRestore, IsTold = true, HurtsMany = true, IsForLists = true, CanRehearse = true });
+    }
+
+    /// <summary>Says why there is none, where there is none.</summary>
+    public static void MapNoVault(this IEndpointRouteBuilder routes)
+    {
+        // The vault's own process does it, but cannot note it down or have it approved.
+        routes.MapPost("/vault/forks", static ([FromBody] string[] ids, string reason, bool? dryRun) => NoVault()).Needs(OperatorRole.Operator, AcceptingForks);
+        routes.MapGet("/vault/recovery-key", static Results<Ok<RecoveryKeyReport>, ProblemHttpResult> (bool? orForSettings, HttpContext http) =>
+            orForSettings == true ? NewKey(http, isForSettings: true) : NoVault()).Needs(OperatorRole.Owner);
+        routes.Map("/vault/{**path}", NoVault).Needs(OperatorRole.Viewer);
+    }
+
+    private static ProblemHttpResult NoVault() => TypedResults.Problem(
+        "This process keeps no vault: in a cluster, ask the one with the role 'vault' (--url); a node with the role 'all' keeps one unless Pim:Vault:Enabled is false.",
+        statusCode: StatusCodes.Status412PreconditionFailed);
+
+    /// <summary>Names the way by which people come back where no process both reads the vault and writes the regions.</summary>
+    public static void MapDirectRestores(this IEndpointRouteBuilder routes)
+    {
+        routes.MapPost("/vault/restores/{id}", static (string id) => NameDirect(id)).Needs(OperatorRole.Support);
+        routes.MapPost("/vault/restores", static () => NameDirect("ID")).Needs(OperatorRole.Operator);
+    }
+
+    private static ProblemHttpResult NameDirect(string id) => TypedResults.Problem(
+        $"Silos of a cluster cannot read the vault, and the vault's process cannot write the regions. Where the environment names both, as Pim__Vault__... and Pim__Regions__..., one command does it: pim vault restore {id} --direct",
+        statusCode: StatusCodes.Status412PreconditionFailed);
+
+    // Nothing of it is kept before somebody says that it was noted down.
+    private static Ok<RecoveryKeyReport> ProposeKey(bool? orForSettings, HttpContext http, VaultLock vault)
+    {
+        if (orForSettings != true)
+            vault.Check();
+        return NewKey(http, isForSettings: !vault.CanChange);
+    }
+
+    private static Ok<RecoveryKeyReport> NewKey(HttpContext http, bool isForSettings)
+    {
+        http.Response.Headers.CacheControl = "no-store";
+        var key = RecoveryKey.New();
+        return TypedResults.Ok(new RecoveryKeyReport(key.Id, key.Text) { ForSettings = isForSettings });
+    }
+
+    private static async Task<Ok<VaultReport>> LockAsync([FromBody] RecoveryKeyReport key, VaultKeeper keeper, VaultLock vault, CancellationToken cancellationToken)
+    {
+        var parsed = RecoveryKey.TryParse(key.Text) ?? throw new InvalidException(InvalidReason.Limit, "A recovery key has eight groups of five digits and letters.");
+        return TypedResults.Ok(Describe(keeper, await vault.ChangeAsync(parsed).WaitAsync(cancellationToken)));
+    }
+
+    // What is under way goes on if the operator does not wait for it.
+    private static async Task<Ok<VaultReport>> RunAsync(bool? begin, VaultKeeper keeper, CancellationToken cancellationToken) =>
+        TypedResults.Ok(Describe(keeper, await keeper.RunAsync(begin == true).WaitAsync(cancellationToken)));
+
+    private static string DescribeRun(HttpRequest request) =>
+        OrderText.IsSet(request, "begin") ? "bring the vault up to date, and begin a new one if it is gone" : "bring the vault up to date";
+
+    private static string DescribeRestore(HttpRequest request) =>
+        OrderedMoment.DescribeVaultRestore(request.Query["to"], OrderText.IsSet(request, "onlyMissing"));
+
+    private static async Task<Ok<RestoreReport>> RestoreAsync(
+        string id, string? to, bool? onlyMissing, bool? dryRun, TimeProvider time, IGrainFactory grains, CancellationToken cancellationToken) =>
+        TypedResults.Ok(await RestoreOneAsync(grains, id, OrderedMoment.Read(to, time), onlyMissing == true, dryRun == true, cancellationToken));
+
+    private static async Task<Ok<SubscriberOutcome<RestoreReport>[]>> RestoreManyAsync(
+        [FromBody] string[] ids, string? to, bool? onlyMissing, bool? dryRun, SubscriberRound round, TimeProvider time, IGrainFactory grains, VaultCatalog vault, CancellationToken cancellationToken)
+    {
+        var moment = OrderedMoment.Read(to, time);
+        try
+        {
+            await vault.PrepareAsync(ids, cancellationToken);
+            return await SubscriberListEndpoints.TreatAsync(ids, round, async (id, stop) =>
+            {
+                var report = await RestoreOneAsync(grains, id, moment, onlyMissing == true, dryRun == true, stop);
+                return report.Restored + report.Removed == 0 ? null : report;
+            }, ParallelRestores, cancellationToken);
+        }
+        catch (Exception exception) when (exception is VaultRefusedException or VaultUnavailableException)
+        {
+            throw new UnavailableException(exception.Message);
+        }
+        finally
+        {
+            vault.Forget();
+        }
+    }
+
+    private static async Task<RestoreReport> RestoreOneAsync(
+        IGrainFactory grains, string id, HistoryMoment moment, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken)
+    {
+        var (last, result) = await grains.GetGrain<IVaultRestoreGrain>(SubscriberId.Parse(id).Value)
+            .RestoreAsync(moment.Sequence, moment.Time, onlyMissing, isDryRun, cancellationToken);
+        return RestoreEndpoints.ToReport(id, last, result);
+    }
+
+    private static async Task<Results<Ok<VaultForkReport>, ProblemHttpResult>> InspectAsync(string id, VaultKeeper keeper, CancellationToken cancellationToken) =>
+        await FindAsync(keeper, SubscriberId.Parse(id), cancellationToken) is { } report
+            ? TypedResults.Ok(report)
+            : TypedResults.Problem($"What the regions have of {id} continues what the vault has: there is no fork.", statusCode: StatusCodes.Status404NotFound);
+
+    private static Task<Ok<SubscriberOutcome<VaultForkReport>[]>> AcceptAsync(
+        [FromBody] string[] ids, string reason, bool? dryRun, HttpContext http, SubscriberRound round, VaultKeeper keeper, CancellationToken cancellationToken)
+    {
+        if (string.IsNullOrWhiteSpace(reason) || reason.Length > MaximumReasonLength)
+            throw new InvalidException(InvalidReason.Limit, $"A reason has 1 to {MaximumReasonLength} characters.");
+        return SubscriberListEndpoints.TreatAsync(ids, round, async (id, stop) =>
+        {
+            var subscriber = SubscriberId.Parse(id);
+            var report = await FindAsync(keeper, subscriber, stop);
+            if (report is not null && dryRun != true)
+                await keeper.AcceptForkAsync(subscriber, $"{reason} ({Caller.Of(http).Name})", stop);
+            return report;
+        }, parallel: 1, cancellationToken);
+    }
+
+    private static async Task<VaultForkReport?> FindAsync(VaultKeeper keeper, SubscriberId id, CancellationToken cancellationToken) =>
+        await keeper.InspectForkAsync(id, cancellationToken) is { } fork
+            ? new VaultForkReport(id.Value, fork.Common, fork.CommonAt, ToReport(fork.Vault), ToReport(fork.Regions), fork.OnlyInVault, fork.OnlyInRegions, fork.Changed)
+            : null;
+
+    private static VaultForkSide ToReport(ForkSide side) => new(side.Entries, side.First, side.Last, side.Writers);
+
+    /// <summary>How a vault is.</summary>
+    public static VaultReport Describe(VaultKeeper keeper, VaultState state) => new(
+        keeper.Place, state.CompleteAt, Round(keeper.Behind), state.Packs, state.Bytes, state.Subscribers, state.Error, state.Damaged, state.Forked, state.Postponed)
+    {
+        RecoveryKey = keeper.RecoveryKey,
+        Unsealed = state.Unsealed,
+        Gone = state.IsGone,
+        Orders = state.Orders,
+        Rehearsed = state.Rehearsals?.Last,
+        SecondsSinceRehearsal = Round(keeper.SinceRehearsal),
+        EverybodyRehearsed = state.Rehearsals?.CompleteSince is not null,
+        SecondsOfRound = Round(keeper.RehearsedWithin),
+        Accepted = state.Accepted.ToDictionary(fork => fork.Key, fork => $"{fork.Value.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC: {fork.Value.Reason}"),
+        Differing = state.Rehearsals?.Differing ?? new Dictionary<string, string>(),
+    };
+
+    private static double Round(TimeSpan time) => Math.Round(time.TotalSeconds, 1);
+}

@@ -1,0 +1,93 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Replication.Verification;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Reads one subscriber whole, for operators.</summary>
+internal static class VerificationEndpoint
+{
+    public static void MapVerification(this IEndpointRouteBuilder routes)
+    {
+        routes.MapGet("/subscribers/{id}/verification", VerifyAsync).Needs(OperatorRole.Support);
+        routes.MapGet("/subscribers/{id}/garbage", FindGarbageAsync).Needs(OperatorRole.Operator);
+        routes.MapPost("/subscribers/{id}/garbage", CollectGarbageAsync)
+            .Needs(OperatorRole.Operator, new OrderText("collect garbage {grace}") { IsRoutine = true, IsGrave = HasShortGrace });
+    }
+
+    // Whoever makes something worthless and collects it at once leaves no way back.
+    private static bool HasShortGrace(HandlerArguments arguments) => arguments.Find<double?>("grace") < SubscriberGarbage.DefaultGrace.TotalSeconds;
+
+    private static async Task<Ok<CollectionReport>> CollectGarbageAsync(
+        string id, double? grace, SubscriberGarbage garbage, PimClient client, CancellationToken cancellationToken)
+    {
+        var subscriber = SubscriberId.Parse(id);
+        if (grace is not (null or (>= 0 and <= CollectionReport.MaximumGrace)))
+            throw new InvalidException(InvalidReason.Limit, $"The grace is 0 to {CollectionReport.MaximumGrace} seconds.");
+
+        // What only the lost changes name looks like garbage, and is all that could bring them back with their head.
+        var standing = await client.Subscriber(subscriber).GetStandingAsync(cancellationToken);
+        if (standing.Hold is { } hold)
+            throw new UnavailableException($"The subscriber is held ({hold.Reason}), and nothing is deleted that may bring back what is missing.");
+        if (standing.IsLeaving)
+            await client.Subscriber(subscriber).DeleteAccountAsync(cancellationToken);
+        RegionTraffic.AttributeTo(TrafficCause.Gc);
+        var collected = await garbage.CollectAsync(
+            subscriber, standing.Sequence ?? 0, grace is { } seconds ? TimeSpan.FromSeconds(seconds) : SubscriberGarbage.DefaultGrace, cancellationToken);
+        return TypedResults.Ok(new CollectionReport(
+            subscriber.Value,
+            collected.Condemned,
+            collected.Deleted.Copies,
+            collected.Deleted.Bytes,
+            collected.Waiting,
+            [.. collected.Failures.Select(failure => $"{failure.Key}: {failure.Value}")]));
+    }
+
+    private static async Task<Ok<GarbageReport>> FindGarbageAsync(string id, SubscriberGarbage garbage, CancellationToken cancellationToken)
+    {
+        RegionTraffic.AttributeTo(TrafficCause.Gc);
+        var subscriber = SubscriberId.Parse(id);
+        var found = await garbage.FindAsync(subscriber, cancellationToken);
+        return TypedResults.Ok(new GarbageReport(
+            subscriber.Value,
+            [.. found.GroupBy(blob => blob.Key.Value.Split('/')[0]).Select(kind => new GarbageKind(kind.Key, kind.Count(), kind.Sum(blob => blob.Value)))]));
+    }
+
+    private static async Task<Ok<VerificationReport>> VerifyAsync(
+        string id, SubscriberVerification verification, CancellationToken cancellationToken)
+    {
+        RegionTraffic.AttributeTo(TrafficCause.Scrub);
+        var subscriber = SubscriberId.Parse(id);
+        var findings = await verification.RunAsync(subscriber, cancellationToken);
+        return TypedResults.Ok(new VerificationReport(
+            subscriber.Value,
+            findings.ProblemCount == 0,
+            findings.Entries,
+            [.. findings.Blobs.Select(kind => new VerifiedKind(kind.Key, kind.Value.Blobs, kind.Value.Bytes, ReplicasOf(findings, kind.Key)))],
+            findings.ProblemCount,
+            findings.Problems));
+    }
+
+    private static List<VerifiedReplicas> ReplicasOf(VerificationFindings findings, string kind) =>
+    [
+        .. from replica in findings.Replicas
+           where replica.Key.Kind == kind
+           group replica by replica.Key.Region into region
+           let counts = region.ToDictionary(replica => replica.Key.Finding, replica => replica.Value)
+           select new VerifiedReplicas(
+               region.Key,
+               counts.GetValueOrDefault(ReplicaFinding.Intact),
+               counts.GetValueOrDefault(ReplicaFinding.Missing),
+               counts.GetValueOrDefault(ReplicaFinding.Damaged),
+               counts.GetValueOrDefault(ReplicaFinding.Behind),
+               counts.GetValueOrDefault(ReplicaFinding.Unavailable)),
+    ];
+}

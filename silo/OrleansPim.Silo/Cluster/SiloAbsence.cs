@@ -1,0 +1,24 @@
+using System.Globalization;
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway;
+
+namespace OrleansPim.Silo.Cluster;
+
+/// <summary>Answers phones with 503 as long as the gateway has not found its first silo.</summary>
+internal static class SiloAbsence
+{
+    /// <summary>Puts it before everything else.</summary>
+    public static void UseSiloAbsence(this WebApplication application)
+    {
+        var started = application.Lifetime.ApplicationStarted;
+        var retryAfter = ((long)application.Services.GetRequiredService<IOptions<GatewayOptions>>().Value.RetryAfter.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+        application.Use(next => context =>
+        {
+            if (started.IsCancellationRequested)
+                return next(context);
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            context.Response.Headers.RetryAfter = retryAfter;
+            return context.Response.WriteAsync("Not available now; your data is safe. Please try again later.\n", context.RequestAborted);
+        });
+    }
+}

@@ -1,0 +1,33 @@
+namespace OrleansPim.Silo.Cluster;
+
+/// <summary>Knows whether any silo is connected, and tells the log when that changes.</summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed partial class SiloContact(ILogger<SiloContact> logger, NamedSilos? silos = null) : IClusterConnectionStatusObserver
+{
+    private volatile int _count;
+
+    /// <summary>How many silos are connected.</summary>
+    public int Count => _count;
+
+    /// <inheritdoc/>
+    public void NotifyGatewayCountChanged(int currentNumberOfGateways, int previousNumberOfGateways, bool connectionRecovered)
+    {
+        _count = currentNumberOfGateways;
+        if (connectionRecovered)
+            LogBack(currentNumberOfGateways);
+    }
+
+    /// <inheritdoc/>
+    public void NotifyClusterConnectionLost()
+    {
+        _count = 0;
+        silos?.Doubt();
+        LogLost(silos?.Names ?? "its cluster's silos");
+    }
+
+    [LoggerMessage(5013, LogLevel.Error, "No silo is connected any more, so phones get 503 until one of {Names} answers. Look whether silos run, and whether this gateway may reach them.")]
+    private partial void LogLost(string names);
+
+    [LoggerMessage(5014, LogLevel.Information, "Silos are connected again: {Count}.")]
+    private partial void LogBack(int count);
+}

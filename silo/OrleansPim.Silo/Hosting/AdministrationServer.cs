@@ -1,0 +1,263 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.Extensions.Options;
+using OpenTelemetry.Metrics;
+using OrleansPim.Client;
+using OrleansPim.Clustering.Membership;
+using OrleansPim.Gateway.Mail;
+using OrleansPim.Grains.Verification;
+using OrleansPim.Replication;
+using OrleansPim.Replication.Recovery;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Silo.AdminApi;
+using OrleansPim.Silo.Cluster;
+using OrleansPim.Silo.Desk;
+using OrleansPim.Silo.Faults;
+using OrleansPim.Silo.Faults.Drills;
+using OrleansPim.Silo.Monitoring;
+using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Security.Approvals;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Security.SignIn;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Certificates;
+using OrleansPim.Silo.StatusPage;
+using OrleansPim.Silo.Subscribers;
+using OrleansPim.Silo.Subscribers.Search;
+using OrleansPim.Silo.Vault;
+
+namespace OrleansPim.Silo.Hosting;
+
+/// <summary>The listener of operators: administration, status page, metrics and health, on an address and with a credential of its own.</summary>
+/// <remarks>
+/// A web application of its own beside the gateway's, so that no route of one can ever be reached through the other. It starts
+/// before the silo and stops after it: the process can be asked how it is while it starts and while it drains. One of a cluster starts it before it
+/// waits for its regions: that wait may need an operator.
+/// </remarks>
+internal sealed class AdministrationServer(IServiceProvider node, IOptions<AdministrationOptions> options, NodeSettings settings) : IHostedService, IAsyncDisposable
+{
+    private WebApplication? _application;
+
+    /// <summary>Where it listens, once started.</summary>
+    public Uri? Address => _application is null ? null : new Uri(_application.Urls.First());
+
+    /// <inheritdoc/>
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (_application is not null)
+            return Task.CompletedTask;
+        _application = Build();
+        return _application.StartAsync(cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (_application is null)
+            return;
+        await _application.StopAsync(cancellationToken);
+        await DisposeAsync();
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        if (_application is { } application)
+            await application.DisposeAsync();
+    }
+
+    /// <summary>All that it answers, once started.</summary>
+    internal IReadOnlyList<Endpoint> Endpoints => _application?.Services.GetRequiredService<EndpointDataSource>().Endpoints ?? [];
+
+    private NodeRole Role => node.GetRequiredService<IOptions<NodeOptions>>().Value.Role;
+
+    private bool HoldsLedgers => Role.HoldsLedgers();
+
+    private WebApplication Build()
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.AddServerHeader = false);
+        if (options.Value.Certificate.IsSet)
+        {
+            builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
+                kestrel.UseCertificate(() => node.GetRequiredService<CertificateWatch>().Find(CertificateUse.Administration)));
+        }
+
+        builder.WebHost.UseUrls(options.Value.Url);
+        builder.Services.AddRouting();
+        builder.Services.AddProblemDetails();
+
+        // The signals belong to the node's own host, which stops this application in its turn.
+        builder.Services.AddSingleton<IHostLifetime, NoSignals>();
+        Share<ILoggerFactory>(builder.Services);
+        Share<Readiness>(builder.Services);
+        return settings.KnowsRegions ? Complete(builder) : BuildWithoutRegions(builder);
+    }
+
+    // It cannot tell whose token it is, and what faces the internet should order nothing.
+    private WebApplication BuildWithoutRegions(WebApplicationBuilder builder)
+    {
+        var application = builder.Build();
+        application.UseExceptionHandler();
+        application.UseStatusCodePages();
+        application.MapStatusPage(node.GetRequiredService<GatewayStatus>().Read);
+        application.MapHealth();
+        MapMetrics(application);
+        application.MapFallback("/admin/{**path}", static () => Refuse("This gateway knows no regions, and so nobody's token: ask a silo's administration."));
+        return application;
+    }
+
+    private void MapMetrics(WebApplication application)
+    {
+        node.GetRequiredService<ReadyGauge>();
+        application.MapPrometheusScrapingEndpoint("/metrics", node.GetRequiredService<MeterProvider>(), configureBranchedPipeline: null, optionsName: null);
+    }
+
+    private WebApplication Complete(WebApplicationBuilder builder)
+    {
+        Share<RegionReporter>(builder.Services);
+        if (HoldsLedgers)
+        {
+            Share<RegionSet>(builder.Services);
+            Share<RegionSupervisor>(builder.Services);
+            Share<RegionScrubber>(builder.Services);
+            Share<RegionReplacer>(builder.Services);
+            Share<RegionSealer>(builder.Services);
+            Share<OlderSilos>(builder.Services);
+            Share<UpgradeWatch>(builder.Services);
+            Share<RegionRecoverer>(builder.Services);
+            Share<RecoveryRound>(builder.Services);
+            Share<RecoveryReporter>(builder.Services);
+            Share<SubscriberVerification>(builder.Services);
+            Share<SubscriberGarbage>(builder.Services);
+            Share<ReplicaAudit>(builder.Services);
+            Share<FaultInjector>(builder.Services);
+            Share<ClockFault>(builder.Services);
+            Share<DrillNotice>(builder.Services);
+            Share<ApprovalWatch>(builder.Services);
+        }
+
+        if (node.GetService<VaultKeeper>() is { } keeper)
+            builder.Services.AddSingleton(keeper).AddSingleton(node.GetRequiredService<VaultCatalog>()).AddSingleton(node.GetRequiredService<VaultLock>());
+        Share<StatusReader>(builder.Services);
+        Share<SubscriberRound>(builder.Services);
+        if (Role != NodeRole.Vault)
+            ShareSubscribers(builder.Services);
+        Share<TimeProvider>(builder.Services);
+        ShareTrust(builder.Services);
+        node.GetRequiredService<SingleSignOn>().AddTo(builder.Services);
+
+        var gate = node.GetRequiredService<OperatorGate>();
+        var application = builder.Build();
+        application.UseExceptionHandler();
+        application.UseStatusCodePages();
+        application.UseWhen(
+            context => context.Request.Path.StartsWithSegments("/admin"),
+            branch => branch.Use(next => context => gate.InvokeAsync(context, next)));
+        application.MapStatusPage(node.GetRequiredService<StatusReader>().Read);
+        application.MapHealth();
+        MapMetrics(application);
+        var administration = application.MapGroup("/admin").AddEndpointFilter<ProblemFilter>();
+        if (Role == NodeRole.Vault)
+            MapVaultAlone(administration.AddEndpointFilter<ApprovedElsewhereFilter>());
+        else
+            MapAdministration(administration.AddEndpointFilter<OrderFilter>());
+        if (Role != NodeRole.Vault)
+            application.MapDesk(gate);
+        return application;
+    }
+
+    // Orders are noted down in the regions, which this process only reads; what it is told to accept, the vault itself keeps with the name.
+    private static void MapVaultAlone(RouteGroupBuilder administration)
+    {
+        administration.MapRegions();
+        administration.MapVault().MapDirectRestores();
+        administration.MapFallback("{**path}", static () => Refuse("A vault's process does not do this: ask a silo's administration.")).Needs(OperatorRole.Viewer);
+    }
+
+    private void MapAdministration(RouteGroupBuilder administration)
+    {
+        administration.MapOperators();
+        administration.MapAuditLog();
+        administration.MapApprovals();
+        administration.MapSubscribers();
+        administration.MapNewSubscribers();
+        administration.MapSearch();
+        administration.MapAccounts();
+        administration.MapSubscriberLists();
+        administration.MapRegions();
+        administration.MapImpact();
+        administration.MapReleases();
+        administration.MapProcesses();
+        if (HoldsLedgers)
+        {
+            if (node.GetService<VaultKeeper>() is not null)
+            {
+                administration.MapVault().MapVaultRestores();
+            }
+            else
+            {
+                administration.MapNoVault();
+                administration.MapDirectRestores();
+            }
+
+            administration.MapVerification();
+            administration.MapRepair();
+            administration.MapUpgrade();
+            administration.MapRecovery();
+            administration.MapReplicas();
+            administration.MapFaults();
+        }
+        else
+        {
+            // "Not found" would be taken for a region or subscriber that is not there.
+            administration.MapFallback("{**path}", static () => Refuse("A gateway does not do this: ask a silo's administration.")).Needs(OperatorRole.Viewer);
+        }
+
+        administration.MapDrills();
+    }
+
+    private void ShareSubscribers(IServiceCollection services)
+    {
+        Share<PimClient>(services);
+        Share<SubscriberListing>(services);
+        Share<SubscriberSearch>(services);
+        Share<ImpactSurvey>(services);
+        Share<DrillRecord>(services);
+        Share<IGrainFactory>(services);
+        Share<BearerToken>(services);
+        Share<MailSender>(services);
+        Share<IOptions<MailOptions>>(services);
+        services.AddDesk();
+    }
+
+    private void ShareTrust(IServiceCollection services)
+    {
+        Share<BearerToken>(services);
+        Share<OperatorStore>(services);
+        Share<AuditLog>(services);
+        Share<AuditWriter>(services);
+        Share<LastUseNote>(services);
+        Share<AccountLimit>(services);
+        Share<AuditMeter>(services);
+        Share<ApprovalStore>(services);
+        Share<ListedSubscribers>(services);
+        Share<IIdSource>(services);
+    }
+
+    private static ProblemHttpResult Refuse(string reason) => TypedResults.Problem(reason, statusCode: StatusCodes.Status412PreconditionFailed);
+
+    /// <summary>Passes an object of the node on; the node disposes it.</summary>
+    private void Share<T>(IServiceCollection services)
+        where T : class => services.AddSingleton(node.GetRequiredService<T>());
+
+    private sealed class NoSignals : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}

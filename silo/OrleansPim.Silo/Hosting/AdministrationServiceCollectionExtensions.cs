@@ -1,0 +1,58 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway;
+using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Silo.AdminApi;
+using OrleansPim.Silo.Diagnoses;
+using OrleansPim.Silo.Faults.Drills;
+using OrleansPim.Silo.Monitoring;
+using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Security;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.StatusPage;
+using OrleansPim.Silo.Subscribers;
+
+namespace OrleansPim.Silo.Hosting;
+
+/// <summary>Adds the listener for operators, and all that it tells them.</summary>
+internal static class AdministrationServiceCollectionExtensions
+{
+    public static void AddAdministration(this IServiceCollection services, NodeSettings settings)
+    {
+        services.AddSingleton(_ => settings.Administration.Token is { Length: > 0 } token
+            ? new BearerToken(token)
+            : BearerToken.InFile(NodeFiles.AdministrationToken(settings.Node)));
+        services.AddSecurity(settings.Node);
+        services.AddSingleton<Readiness>();
+        services.AddSingleton<SignReader>();
+        services.AddSingleton<DiagnosisWatch>();
+        services.AddHostedService(node => node.GetRequiredService<DiagnosisWatch>());
+        services.AddSingleton<RegionReporter>();
+        services.AddSingleton<SubscriberListing>();
+        services.AddSingleton<HeadListing>();
+        services.AddSingleton<SubscriberRound>();
+        services.AddSearch();
+        services.AddSingleton<ImpactSurvey>();
+        services.AddSingleton<RecoveryRound>();
+        services.AddSingleton<RecoveryReporter>();
+        services.AddSingleton<DrillRecord>();
+        services.AddSingleton<AdministrationServer>();
+        services.AddHostedService(node => node.GetRequiredService<AdministrationServer>());
+        services.AddSingleton<CommitMeter>();
+        services.AddSingleton<NodeHistory>();
+        services.AddSingleton<StatusReader>();
+        services.AddHostedService(node => node.GetRequiredService<NodeHistory>());
+
+        // A gateway holds no ledgers.
+        if (!settings.Node.Role.HoldsLedgers())
+            return;
+        services.AddSingleton(node => new SubscriberVerification(node.GetRequiredService<LedgerSettings>()));
+        services.AddSingleton(node => new SubscriberGarbage(node.GetRequiredService<LedgerSettings>())
+        {
+            HistoryLimit = node.GetRequiredService<IOptions<GatewayOptions>>().Value.SubscriberQuota,
+        });
+    }
+}

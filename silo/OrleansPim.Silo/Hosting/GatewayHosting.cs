@@ -1,0 +1,53 @@
+using Microsoft.AspNetCore.Hosting.Server;
+using OrleansPim.Gateway;
+using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Certificates;
+using OrleansPim.Silo.Settings.Secrets;
+using OrleansPim.Silo.StatusPage;
+
+namespace OrleansPim.Silo.Hosting;
+
+/// <summary>Adds the front end of phones, and the port on which it listens.</summary>
+internal static class GatewayHosting
+{
+    /// <summary>Tries the ports of the role, and listens for phones where it serves them.</summary>
+    public static void AddListener(this WebApplicationBuilder builder, NodeSettings settings)
+    {
+        if (!settings.Node.Role.RunsOnce())
+            ListenPort.Try("Pim:Admin:Url", settings.Administration.Url);
+        if (!settings.Node.Role.ServesPhones())
+        {
+            builder.Services.AddSingleton<IServer, NoListener>();
+            return;
+        }
+
+        ListenPort.Try("Pim:Gateway:Url", settings.Gateway.Url);
+        builder.WebHost.UseUrls(settings.Gateway.Url).ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            if (settings.Gateway.Certificate.IsSet)
+                kestrel.UseCertificate(() => kestrel.ApplicationServices.GetRequiredService<CertificateWatch>().Find(CertificateUse.Phones));
+        });
+    }
+
+    /// <summary>Adds the front end of phones, which signs sync tokens with a key that outlives the process.</summary>
+    public static void AddGateway(this IServiceCollection services, NodeSettings settings) => services.AddPimGateway(gateway =>
+    {
+        if (string.IsNullOrEmpty(gateway.SyncTokenKey))
+            gateway.SyncTokenKey = SecretFile.ReadOrCreate(NodeFiles.SyncTokenKey(settings.Node));
+    });
+
+    /// <summary>Adds a gateway that knows no regions. It listens before it has found a silo, and says 503 until then.</summary>
+    public static void AddGatewayAlone(this WebApplicationBuilder builder, NodeSettings settings)
+    {
+        builder.Services.Configure<HostOptions>(host => host.ServicesStartConcurrently = true);
+        builder.Services.AddSingleton<Readiness>();
+        builder.Services.AddSingleton<GatewayStatus>();
+        builder.Services.AddSingleton<AdministrationServer>();
+        builder.Services.AddHostedService(node => node.GetRequiredService<AdministrationServer>());
+        builder.AddOrleansClient(settings);
+        builder.Services.AddGateway(settings);
+        builder.Services.AddHostedService<ProcessBeat>();
+    }
+}

@@ -1,0 +1,120 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Settings.Secrets;
+using OrleansPim.Silo.Vault;
+
+namespace OrleansPim.Silo.Hosting;
+
+/// <summary>The first thing that a node does: look at its regions, and decide whether it may start, and as what.</summary>
+/// <remarks>
+/// The memory of a first start is written last, after every store and the configuration exist. So a first start that broke off is
+/// simply begun again; it finds what it made before, and nothing was acknowledged in between.
+/// </remarks>
+internal sealed partial class RegionStart(
+    LossWatch watch,
+    RegionSupervisor supervisor,
+    NodeMemoryFile file,
+    RegionNotes notes,
+    VaultMemory vault,
+    RecordKeyFile recordKey,
+    IOptions<NodeOptions> options,
+    TimeProvider time,
+    ILogger<RegionStart> logger)
+{
+    // The first request to a distant store also makes connections and asks for a token, and may take longer than a look lasts.
+    private const int LooksBeforeRefusal = 3;
+
+    /// <summary>Looks, decides, and forms the regions if this is the first start.</summary>
+    /// <exception cref="StartRefusedException">The node must not start; the message says why and what to do.</exception>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        if (vault.FindBrokenRestore() is { } broken)
+            throw new StartRefusedException(NodeExitCode.DataMissing, broken);
+        var names = options.Value.Regions.Select(region => region.Name).ToList();
+        var memory = file.Read();
+        if (memory is not null && memory.MayBeReplaced(names) && await IsReplacedAsync(names, cancellationToken))
+            file.Write(memory = memory with { Regions = names });
+        var decision = await DecideAsync(memory, names, cancellationToken);
+        switch (decision.Action)
+        {
+            case StartAction.Refuse:
+                var advice = decision.IsAllLost ? await vault.FindWayBackAsync(cancellationToken) : null;
+                throw new StartRefusedException(NodeExitCode.DataMissing, advice is null ? decision.Reason : $"{decision.Reason}{Environment.NewLine}{advice}");
+            case StartAction.Form when await vault.FindWayBackAsync(cancellationToken) is { } wayBack:
+                throw new StartRefusedException(NodeExitCode.DataMissing, $"There is no data here, but this is no first start. {wayBack}");
+            case StartAction.Form:
+                LogForming(decision.Reason);
+                recordKey.Keep();
+                await FormAsync(cancellationToken);
+                break;
+            default:
+                LogResuming(decision.Reason);
+                await supervisor.InspectAsync(cancellationToken);
+                await notes.CompareAsync(cancellationToken);
+                break;
+        }
+
+        // Nothing could be served, and waiting would not help: only a person has the right key.
+        if (supervisor.KeyObstacle is { } obstacle)
+        {
+            var wayBack = recordKey.IsMissing && supervisor.MissingKey is { } key ? await vault.BringBackAsync(key, recordKey, cancellationToken) : null;
+            throw new StartRefusedException(NodeExitCode.WrongSetting, wayBack ?? $"The regions cannot be read. {obstacle}");
+        }
+
+        // Remembered, they would be held against the right ones.
+        if (supervisor.SettingsFault is { } fault)
+            throw new StartRefusedException(NodeExitCode.WrongSetting, $"Pim:Regions: {fault}");
+        recordKey.Keep();
+        if (memory is null)
+            file.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()));
+    }
+
+    // The settings name another region than before: only the regions themselves can tell whether one took another's place.
+    private async Task<bool> IsReplacedAsync(List<string> names, CancellationToken cancellationToken)
+    {
+        for (var look = 1; look <= LooksBeforeRefusal; look++)
+        {
+            await supervisor.InspectAsync(cancellationToken);
+            if (supervisor.Configuration is { } known)
+                return known.Incarnations.Keys.Select(region => region.Value).ToHashSet().SetEquals(names);
+        }
+
+        return false;
+    }
+
+    private async Task<StartDecision> DecideAsync(NodeMemory? memory, List<string> names, CancellationToken cancellationToken)
+    {
+        for (var look = 1; ; look++)
+        {
+            var findings = await watch.LookAsync(cancellationToken);
+            var decision = StartDecision.Decide(memory, names, findings);
+            if (decision.Action != StartAction.Refuse || !findings.Contains(StoreFinding.Unreadable) || look == LooksBeforeRefusal)
+                return decision;
+        }
+    }
+
+    private async Task FormAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await supervisor.FormAsync(cancellationToken);
+        }
+        catch (Exception exception) when (exception is RegionUnavailableException or ReplicationException)
+        {
+            throw new StartRefusedException(
+                NodeExitCode.Failed, $"The regions could not be formed: {exception.Message} Nothing was served yet; start again once that is resolved.", exception);
+        }
+    }
+
+    [LoggerMessage(5001, LogLevel.Information, "First start: {Reason}")]
+    private partial void LogForming(string reason);
+
+    [LoggerMessage(5002, LogLevel.Information, "Later start: {Reason}")]
+    private partial void LogResuming(string reason);
+}

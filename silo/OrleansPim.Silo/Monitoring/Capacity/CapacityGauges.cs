@@ -1,0 +1,35 @@
+using System.Diagnostics.Metrics;
+using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Monitoring.Metrics;
+
+namespace OrleansPim.Silo.Monitoring.Capacity;
+
+/// <summary>Shows how many subscribers there are, what they take, and how long the room lasts. What is not known has no series, and is never 0.</summary>
+internal sealed class CapacityGauges
+{
+    private readonly CapacityWatch _watch;
+
+    public CapacityGauges(IMeterFactory meters, CapacityWatch watch)
+    {
+        _watch = watch;
+        var meter = meters.Create(RegionGauges.MeterName);
+        meter.CreateObservableGauge("pim.subscribers", () => Count(census => census.Subscribers), description: "Subscribers in the regions, at the last census.");
+        meter.CreateObservableGauge(
+            "pim.quota.near", () => Count(census => census.NearQuota), description: "Subscribers whose contents take over nine tenths of the quota.");
+        meter.CreateObservableGauge(
+            "pim.quota.largest_ratio", () => Count(census => (double)census.LargestBytes / census.Quota), description: "The share of the quota that the largest subscriber's contents take.");
+        meter.CreateObservableGauge("pim.room.used", () => Measure(place => place.Bytes), "By", "What lies in a region or in the vault.");
+        meter.CreateObservableGauge("pim.room.free", () => Measure(place => place.FreeBytes), "By", "What its disk and its capacity leave.");
+        meter.CreateObservableGauge(
+            "pim.room.left", () => Measure(place => place.DaysLeft * TimeSpan.SecondsPerDay ?? double.PositiveInfinity), "s", "When it is full, if it goes on growing so.");
+        meter.CreateObservableGauge("pim.room.short", () => Measure(place => place.IsShort ? 1 : 0), description: "1 while a person has to give it more room.");
+    }
+
+    private IEnumerable<Measurement<double>> Count(Func<CensusReport, double> value) => _watch.Report.Census is { } census ? [new Measurement<double>(value(census))] : [];
+
+    private IEnumerable<Measurement<double>> Measure(Func<PlaceReport, double?> value) =>
+        from place in _watch.Report.Places
+        let measured = value(place)
+        where measured is not null
+        select new Measurement<double>(measured.Value, new KeyValuePair<string, object?>("place", place.Name));
+}

@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Options;
+using OrleansPim.Client.Administration;
+using OrleansPim.Gateway;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Settings;
+
+namespace OrleansPim.Silo.Monitoring.Capacity;
+
+/// <summary>Counts each region again and again, the more rarely the more it holds, so that whoever looks only reads the last count.</summary>
+/// <remarks>Readers may be many, counts are one at a time.</remarks>
+internal sealed partial class CensusTaker(
+    RegionSet regions, NodeSettings settings, IOptions<GatewayOptions> gateway, TimeProvider time, ILogger<CensusTaker> logger) : BackgroundService
+{
+    /// <summary>So many blobs of a region are listed a second on average, however many there are.</summary>
+    private const double BlobsPerSecond = 100;
+
+    /// <summary>The shortest wait between two counts of folders, and the wait after one that could not be made.</summary>
+    private static readonly TimeSpan FolderGap = TimeSpan.FromSeconds(5);
+
+    /// <summary>The same where each listing is paid for.</summary>
+    private static readonly TimeSpan ContainerGap = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan LongestGap = TimeSpan.FromDays(1);
+
+    private readonly ConcurrentDictionary<RegionName, long> _bytes = new();
+    private volatile CensusReport? _report;
+
+    /// <summary>Who is in the regions; <see langword="null"/> before the first count.</summary>
+    public CensusReport? Report => _report;
+
+    /// <summary>What a region held at its last whole count; <see langword="null"/> before the first.</summary>
+    public long? BytesOf(RegionName region) => _bytes.TryGetValue(region, out var bytes) ? bytes : null;
+
+    /// <summary>The wait after a count of so many blobs.</summary>
+    public static TimeSpan GapAfter(long blobs, bool arePaidFor) =>
+        TimeSpan.FromSeconds(Math.Clamp(blobs / BlobsPerSecond, (arePaidFor ? ContainerGap : FolderGap).TotalSeconds, LongestGap.TotalSeconds));
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        for (var gap = FolderGap; ;)
+        {
+            await Task.Delay(gap, time, stoppingToken);
+            gap = await CountAsync(stoppingToken) is { } fullest ? GapAfter(fullest.Blobs, settings.Node.Regions.Any(region => region.Azure is not null)) : FolderGap;
+        }
+    }
+
+    private async Task<RegionCensus?> CountAsync(CancellationToken cancellationToken)
+    {
+        RegionTraffic.AttributeTo(TrafficCause.Survey);
+        var (quota, startedAt, counts) = (gateway.Value.SubscriberQuota, time.GetTimestamp(), new List<RegionCensus>());
+
+        // One without a vote may hold anything, or nothing.
+        foreach (var region in regions.Regions.Where(region => region.Standing.HasVote))
+        {
+            try
+            {
+                var census = new RegionCensus(quota);
+                await census.TakeAsync(region.Store, time, cancellationToken);
+                _bytes[region.Name] = census.Bytes;
+                counts.Add(census);
+            }
+            catch (Exception exception) when (exception is RegionUnavailableException or TimeoutException)
+            {
+                // Its last count stands; what ails it is told by its diagnosis.
+                LogUncounted(region.Name, exception.Message);
+            }
+        }
+
+        if (counts.MaxBy(census => (census.Subscribers, census.Blobs)) is not { } fullest)
+            return null;
+        var seconds = Math.Round(time.GetElapsedTime(startedAt).TotalSeconds / counts.Count, 3);
+        _report = new CensusReport(time.GetUtcNow(), seconds, fullest.Subscribers, quota, fullest.NearQuota, fullest.LargestBytes) { Nearest = fullest.Nearest };
+        return fullest;
+    }
+
+    [LoggerMessage(5521, LogLevel.Debug, "Region {Region} was not counted: {Reason}")]
+    private partial void LogUncounted(RegionName region, string reason);
+}

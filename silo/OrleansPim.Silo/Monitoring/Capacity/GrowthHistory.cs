@@ -1,0 +1,75 @@
+using System.Text.Json;
+
+namespace OrleansPim.Silo.Monitoring.Capacity;
+
+/// <summary>One sample an hour of each place, for a week; also in a file of the data folder, so that a restart does not forget how things grow.</summary>
+/// <remarks>Not thread-safe. Without the file only the forecast begins anew.</remarks>
+internal sealed partial class GrowthHistory
+{
+    /// <summary>How far back it reaches: a week has every kind of day.</summary>
+    public static readonly TimeSpan Length = TimeSpan.FromDays(7);
+
+    private static readonly TimeSpan Interval = TimeSpan.FromHours(1);
+
+    private readonly string? _path;
+    private readonly ILogger _logger;
+    private readonly Dictionary<string, List<RoomSample>> _places;
+
+    /// <summary>Reads what was kept.</summary>
+    /// <param name="path">The file; <see langword="null"/> for a process without a folder.</param>
+    /// <param name="logger">Hears if the file cannot be used.</param>
+    public GrowthHistory(string? path, ILogger logger)
+    {
+        (_path, _logger) = (path, logger);
+        _places = Read();
+    }
+
+    /// <summary>Takes a sample, if it is time for one.</summary>
+    /// <returns>The oldest one that is kept of the place.</returns>
+    public RoomSample Add(string place, RoomSample sample)
+    {
+        var samples = _places.GetValueOrDefault(place) ?? (_places[place] = []);
+
+        // What lies in the future is of a clock that was wrong.
+        samples.RemoveAll(one => one is null || one.At > sample.At || sample.At - one.At > Length);
+        if (samples.Count > 0 && sample.At - samples[^1].At < Interval)
+            return samples[0];
+        samples.Add(sample);
+        if (samples.Count > 1)
+            Write();
+        return samples[0];
+    }
+
+    private Dictionary<string, List<RoomSample>> Read()
+    {
+        try
+        {
+            return (File.Exists(_path) ? JsonSerializer.Deserialize<Dictionary<string, List<RoomSample>>>(File.ReadAllBytes(_path), JsonSerializerOptions.Web) : null) ?? [];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
+        {
+            LogForgets(_logger, _path, exception.Message);
+            return [];
+        }
+    }
+
+    private void Write()
+    {
+        if (_path is null)
+            return;
+        try
+        {
+            // Silos on one machine may share the folder.
+            var draft = $"{_path}.{Environment.ProcessId}";
+            File.WriteAllBytes(draft, JsonSerializer.SerializeToUtf8Bytes(_places, JsonSerializerOptions.Web));
+            File.Move(draft, _path, overwrite: true);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogForgets(_logger, _path, exception.Message);
+        }
+    }
+
+    [LoggerMessage(5520, LogLevel.Warning, "{Path} cannot be used, so the forecast of room begins anew with each start. {Reason}")]
+    private static partial void LogForgets(ILogger logger, string? path, string reason);
+}

@@ -1,0 +1,38 @@
+using System.Diagnostics.Metrics;
+using OpenTelemetry.Metrics;
+
+namespace OrleansPim.Silo.Monitoring.Metrics;
+
+/// <summary>Registers what <c>/metrics</c> shows.</summary>
+internal static class MetricsServiceCollectionExtensions
+{
+    /// <summary>The most label combinations of one instrument, so that no instrument can fill a Prometheus: the operations on six stores by outcome need 168.</summary>
+    private const int MaximumSeriesOfInstrument = 200;
+
+    /// <summary>Upper bounds in seconds for every duration of ours: fine around an embedded store's commit, coarse up to a store that hangs.</summary>
+    private static readonly double[] DurationBuckets = [.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10];
+
+    public static IServiceCollection AddNodeMetrics(this IServiceCollection services)
+    {
+        services.AddSingleton<ReadyGauge>();
+        services.AddSingleton<RegionGauges>();
+        services.AddSingleton<ReplicationGauges>();
+        services.AddSingleton<LossGauges>();
+        services.AddOpenTelemetry().WithMetrics(metrics => metrics
+            .AddMeter("OrleansPim*")
+            .AddMeter("Microsoft.Orleans")
+            .AddMeter("System.Runtime")
+            .AddView(Stream)
+            .AddPrometheusExporter(exporter =>
+            {
+                // Labels come only from small fixed sets; the scope's name would be one more on every series.
+                exporter.ScopeInfoEnabled = false;
+                exporter.TargetInfoEnabled = false;
+            }));
+        return services;
+    }
+
+    private static MetricStreamConfiguration Stream(Instrument instrument) => instrument is Histogram<double> { Unit: "s" }
+        ? new ExplicitBucketHistogramConfiguration { Boundaries = DurationBuckets, CardinalityLimit = MaximumSeriesOfInstrument }
+        : new MetricStreamConfiguration { CardinalityLimit = MaximumSeriesOfInstrument };
+}

@@ -1,0 +1,19 @@
+using System.Diagnostics.Metrics;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.Monitoring.Health;
+
+namespace OrleansPim.Silo.Monitoring.Metrics;
+
+/// <summary>Shows whether the process does its work, from its first moment on: one that waits for its regions answers Prometheus, and has no other figure.</summary>
+internal sealed class ReadyGauge
+{
+    public ReadyGauge(IMeterFactory meters, Readiness readiness)
+    {
+        var meter = meters.Create(RegionGauges.MeterName);
+        meter.CreateObservableGauge(
+            "pim.ready",
+            () => readiness.Obstacles().Count == 0 ? 1 : 0,
+            description: "1 while the process has started and, unless it is a gateway, can use a quorum of regions.");
+        meter.CreateObservableGauge("pim.blob.format", () => (int)RegionSet.NewestBlobFormat, description: "The newest blob format that this release reads.");
+    }
+}

@@ -1,0 +1,111 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Client.Administration;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Seals;
+using OrleansPim.Silo.Diagnoses;
+using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Settings;
+
+namespace OrleansPim.Silo.Monitoring;
+
+/// <summary>Tells operators how the regions are.</summary>
+/// <remarks>
+/// Thread-safe; touches no store, but asks what the supervisor's last inspection found. A gateway compares nothing: it tells whether regions
+/// answer and vote, and leaves it to the silos to find what they lack.
+/// </remarks>
+internal sealed class RegionReporter(
+    RegionSet regions,
+    ConfiguredRegions stores,
+    RegionSupervisor supervisor,
+    RegionScrubber scrubber,
+    RegionReplacer replacer,
+    RegionSealer sealer,
+    DiagnosisWatch diagnoses,
+    NodeHistory history,
+    TimeProvider time,
+    IOptions<NodeOptions> options)
+{
+    /// <summary>The regions now.</summary>
+    public RegionsReport Report()
+    {
+        var reports = supervisor.Statuses.Select(Report).ToList();
+        var voting = Voting();
+        var incomplete = scrubber.Losses?.Incomplete ?? 0;
+        return new RegionsReport(
+            regions.Quorum.Replicas,
+            regions.Quorum.Size,
+            voting,
+            voting >= regions.Quorum.Size,
+            incomplete == 0 && reports.All(report => report is { Available: true, HasVote: true, Complete: true, Rebuild: null }),
+            reports)
+        {
+            Replacement = ReportReplacement(),
+
+            // Who has not read the configuration does not know of seals, which is not to say that there are none.
+            Seals = supervisor.Configuration is null || supervisor.KeyObstacle is not null ? null : ReportSeals(),
+            SettingsFault = supervisor.SettingsFault ?? supervisor.KeyObstacle,
+            RecoveringSince = regions.Recovery?.Since,
+            Restoring = RecoveryReporter.ProgressOf(regions.Recovery),
+            Incomplete = incomplete,
+            CommitsNothing = NodeHistory.IsStandstill(history.Samples, time.GetUtcNow()),
+        };
+    }
+
+    /// <summary>How many regions answer and have a vote.</summary>
+    public int Voting() => supervisor.Statuses.Count(status => status.IsAvailable && status.Region.Standing.HasVote);
+
+    /// <summary>The regions that are not healthy.</summary>
+    public IReadOnlyList<SickRegion> FindSick() =>
+        [.. diagnoses.Diagnoses.Where(diagnosis => diagnosis.Kind != DiagnosisKind.Healthy).Select(diagnosis => new SickRegion(diagnosis.Region.Value, Report(diagnosis)))];
+
+    private static DiagnosisReport Report(RegionDiagnosis diagnosis) => new(diagnosis.Kind.Name(), diagnosis.Since, diagnosis.Reason, diagnosis.Step);
+
+    private SealReport ReportSeals()
+    {
+        var status = sealer.Status;
+        var stage = status.Stage switch { SealStage.Demanded => SealReport.Sealed, SealStage.Sealing => SealReport.Sealing, _ => SealReport.Unsealed };
+        return new SealReport(stage, status.IsRunning, status.Done) { Failure = status.Failure };
+    }
+
+    private ReplacementReport? ReportReplacement()
+    {
+        if (replacer.Status is { } status)
+        {
+            return new ReplacementReport(status.Change.Old.Value, status.Change.New.Value, status.Stage.ToString().ToLowerInvariant(), status.IsRunning)
+            {
+                Done = status.Rebuild?.Done ?? status.Relabelled,
+                Total = status.Rebuild?.Total ?? status.Records,
+                Failure = status.Failure,
+            };
+        }
+
+        return supervisor.Configuration?.Change is { } change
+            ? new ReplacementReport(change.Old.Value, change.New.Value, ReplacementReport.Elsewhere, false)
+            {
+                Failure = "It was begun and does not go on in this process. If no other process does it, order it again.",
+            }
+            : null;
+    }
+
+    private RegionReport Report(RegionStatus status)
+    {
+        var standing = status.Region.Standing;
+        return new RegionReport(
+            status.Region.Name.Value,
+            status.IsAvailable,
+            standing.HasVote,
+            !options.Value.Role.HoldsLedgers() || scrubber.IsComplete(status.Region),
+            standing.Incarnation == default ? null : standing.Incarnation.ToString(),
+            standing.HasVote || status.Reason.Length > 0 ? status.Reason : standing.Reason,
+            status.Rebuild is { } rebuild ? rebuild.Total - rebuild.Done : null,
+            status.Rebuild is { } progress ? new RebuildReport(progress.Done, progress.Total, progress.StartedAt) : null)
+        {
+            Quarantined = standing.IsQuarantined,
+            Verified = status.IsVerified,
+            Diagnosis = Report(diagnoses.Of(status.Region.Name)),
+            Signature = stores.CredentialOf(status.Region.Name)?.Describe(),
+        };
+    }
+}

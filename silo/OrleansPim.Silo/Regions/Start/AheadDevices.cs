@@ -1,0 +1,104 @@
+using System.Text.Json;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Silo.Settings;
+
+namespace OrleansPim.Silo.Regions.Start;
+
+/// <summary>The devices that had seen more than was brought back: each tells it once, and an operator asks later.</summary>
+/// <remarks>Kept in the data folder, a line for each. Thread-safe; never fails: who cannot be written down is remembered until the node stops.</remarks>
+internal sealed partial class AheadDevices(NodeOptions options, TimeProvider time, ILogger<AheadDevices> logger)
+{
+    /// <summary>No more are remembered: a report of more than these is read by nobody.</summary>
+    private const int MaximumCount = 100_000;
+
+    /// <summary>What is older was seen to, or never will be.</summary>
+    private static readonly TimeSpan MaximumAge = TimeSpan.FromDays(90);
+
+    private readonly Lock _turn = new();
+    private readonly string _path = NodeFiles.AheadDevices(options);
+    private Dictionary<string, IReadOnlyList<AheadDevice>>? _devices;
+
+    /// <summary>The devices of one subscriber.</summary>
+    public IReadOnlyList<AheadDevice> Of(string subscriber)
+    {
+        lock (_turn)
+            return Load().TryGetValue(subscriber, out var devices) ? devices : [];
+    }
+
+    /// <summary>Remembers one; a device comes once for each of its collections, and the furthest counts.</summary>
+    public void Note(SubscriberId subscriber, DeviceId? device, long seen, long common)
+    {
+        var one = new AheadDevice(subscriber.Value, device?.Value ?? string.Empty, seen, common, time.GetUtcNow());
+        lock (_turn)
+        {
+            if (!TryAdd(Load(), one))
+                return;
+            try
+            {
+                // Into the system's cache: nobody waits for a disk.
+                File.AppendAllText(_path, JsonSerializer.Serialize(one) + "\n");
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                LogNotWritten(_path, exception);
+            }
+        }
+    }
+
+    private static bool TryAdd(Dictionary<string, IReadOnlyList<AheadDevice>> devices, AheadDevice one)
+    {
+        var known = devices.GetValueOrDefault(one.Subscriber) ?? [];
+        if (known.Any(other => other.Device == one.Device && other.Seen >= one.Seen) || (known.Count == 0 && devices.Count >= MaximumCount))
+            return false;
+        devices[one.Subscriber] = [.. known.Where(other => other.Device != one.Device), one];
+        return true;
+    }
+
+    private Dictionary<string, IReadOnlyList<AheadDevice>> Load()
+    {
+        if (_devices is not null)
+            return _devices;
+        _devices = new Dictionary<string, IReadOnlyList<AheadDevice>>(StringComparer.Ordinal);
+        try
+        {
+            foreach (var line in File.Exists(_path) ? File.ReadLines(_path) : [])
+            {
+                if (TryRead(line) is { } one && time.GetUtcNow() - one.At < MaximumAge)
+                    TryAdd(_devices, one);
+            }
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogNotRead(_path, exception);
+        }
+
+        return _devices;
+    }
+
+    // The machine may have died while the last line was written.
+    private static AheadDevice? TryRead(string line)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<AheadDevice>(line);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    [LoggerMessage(5310, LogLevel.Warning, "A device that had seen more than was brought back could not be written down in {Path}; 'pim impact' forgets it when the node stops.")]
+    private partial void LogNotWritten(string path, Exception exception);
+
+    [LoggerMessage(5311, LogLevel.Warning, "{Path} cannot be read: 'pim impact' does not know which devices had seen more than was brought back.")]
+    private partial void LogNotRead(string path, Exception exception);
+}
+
+/// <summary>A device that had seen more than was brought back.</summary>
+/// <param name="Subscriber">Whose.</param>
+/// <param name="Device">Its id; empty if that is not known.</param>
+/// <param name="Seen">The newest change that it had seen.</param>
+/// <param name="Common">The newest of those changes that is there.</param>
+/// <param name="At">When it came.</param>
+internal sealed record AheadDevice(string Subscriber, string Device, long Seen, long Common, DateTimeOffset At);

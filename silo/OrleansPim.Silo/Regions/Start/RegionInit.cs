@@ -1,0 +1,90 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+
+namespace OrleansPim.Silo.Regions.Start;
+
+/// <summary><c>pim region init</c>: makes the regions of a deployment that is new.</summary>
+/// <remarks>
+/// Harmless for one that is formed. What is missing there was lost, and may still be restored as long as nothing takes its place: it is made anew only
+/// by an order that names it, without a vote until it is rebuilt.
+/// </remarks>
+internal sealed class RegionInit(
+    RegionStart start, LossWatch watch, NodeMemoryFile memory, RegionSet regions, ConfiguredRegions configured, RegionSupervisor supervisor, IOptions<NodeOptions> options)
+{
+    /// <summary>Makes and forms.</summary>
+    /// <param name="console">Where a person reads what was done.</param>
+    /// <param name="cancellationToken">Stops it; it may be begun again.</param>
+    /// <exception cref="StartRefusedException">It must not, or cannot; the message says what to do.</exception>
+    public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
+    {
+        await supervisor.InspectAsync(cancellationToken);
+        var findings = await watch.LookAsync(cancellationToken);
+        var isKnown = memory.Read() is not null || supervisor.KnowsDeployment || findings.Contains(StoreFinding.Inhabited);
+        var places = options.Value.Regions.Select((region, index) => new InitDecision.Place(region.Name, findings[index], region.Azure is null)).ToList();
+        if (InitDecision.FindObstacle(isKnown, places, [.. options.Value.Recreate], regions.Quorum.Size) is { } obstacle)
+            throw new StartRefusedException(NodeExitCode.DataMissing, obstacle);
+
+        await start.RunAsync(cancellationToken);
+        foreach (var region in regions.Regions.Where(region => options.Value.Recreate.Contains(region.Name.Value)))
+            await CreateAsync(region, cancellationToken);
+        if (configured.Standby is { } standby)
+            await CreateAsync(standby, cancellationToken);
+        await supervisor.InspectAsync(cancellationToken);
+        foreach (var status in supervisor.Statuses)
+        {
+            var standing = status.Region.Standing;
+            await console.WriteLineAsync($"{status.Region.Name}: {(standing.HasVote ? "votes" : $"no vote yet. {standing.Reason}")}");
+        }
+    }
+
+    private static async Task CreateAsync(Region region, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await region.Store.CreateAsync(cancellationToken);
+        }
+        catch (RegionUnavailableException exception)
+        {
+            throw new StartRefusedException(
+                NodeExitCode.Failed, $"The store of region {region.Name} could not be made: {exception.Message} Resolve that, then run it again.", exception);
+        }
+    }
+}
+
+/// <summary>Decides whether <c>pim region init</c> may go on: it makes regions for a new deployment, and none in the place of one that was lost.</summary>
+/// <remarks>Pure.</remarks>
+internal static class InitDecision
+{
+    /// <summary>One region, and what lies in its place.</summary>
+    /// <param name="Name">Its name.</param>
+    /// <param name="Finding">What was found.</param>
+    /// <param name="HealsByItself">Whether silos make it anew and refill it, as they do with a folder.</param>
+    internal readonly record struct Place(string Name, StoreFinding Finding, bool HealsByItself);
+
+    /// <summary>Decides.</summary>
+    /// <param name="isKnown">Whether any region, or an earlier start of this node, knows a deployment.</param>
+    /// <param name="places">The regions.</param>
+    /// <param name="recreated">The regions that an operator orders to be made anew.</param>
+    /// <param name="quorum">How many regions decide.</param>
+    /// <returns>Why not, and what to do; <see langword="null"/> if it may.</returns>
+    public static string? FindObstacle(bool isKnown, IReadOnlyList<Place> places, IReadOnlyCollection<string> recreated, int quorum)
+    {
+        if (recreated.FirstOrDefault(name => !places.Any(place => place.Name == name)) is { } stranger)
+            return $"No region is called {stranger}: the settings name {string.Join(", ", places.Select(place => place.Name))}.";
+        if (places.Where(place => recreated.Contains(place.Name) && place.Finding != StoreFinding.Missing).Select(place => place.Name).FirstOrDefault() is { } there)
+            return $"Region {there} is there, or does not answer now. Only one that is gone is made anew; a region that is there is rebuilt with `pim region quarantine {there}` and `pim region rebuild {there}`.";
+        var missing = places.Where(place => place.Finding == StoreFinding.Missing && !recreated.Contains(place.Name)).ToList();
+        if (!isKnown || missing.Count == 0 || (missing.TrueForAll(place => place.HealsByItself) && places.Count - missing.Count - recreated.Count >= quorum))
+            return null;
+        var names = string.Join(" and ", missing.Select(place => place.Name));
+        return $"This deployment exists, but {names} {(missing.Count == 1 ? "is" : "are")} missing, and nothing was made in {(missing.Count == 1 ? "its" : "their")} place. "
+            + "Bring back what was deleted: mount the disk, or restore the container (az storage container list --include-deleted, az storage container restore), "
+            + "which cannot be done any more once another one has its name. "
+            + $"Only if a region is gone for good: `pim region init --recreate {missing[0].Name}` makes that one anew, and it is refilled from the others.";
+    }
+}

@@ -1,0 +1,152 @@
+using System.Text.Json;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Recovery;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.Settings;
+
+namespace OrleansPim.Silo.Regions.Start;
+
+/// <summary>Notes down in the data folder how far the regions had come, and finds out at a start when all of them went back in time together.</summary>
+/// <remarks>
+/// The regions find each other out, but not when older copies of all of them are put back: something apart from them has to. Then a recovery begins
+/// before anybody is answered. A process without a folder of its own notes nothing, and leaves it to others.
+/// </remarks>
+internal sealed partial class RegionNotes(
+    RegionRecoverer recoverer, RegionSet regions, NodeOptions options, TimeProvider time, ILogger<RegionNotes> logger) : BackgroundService
+{
+    /// <summary>How often they are noted down: what was put back from a copy that is younger than this may go unseen.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
+
+    private readonly RegionNotesFile _file = new(NodeFiles.RegionNotes(options));
+    private bool _isCompared;
+    private bool _hasFailed;
+
+    /// <summary>Compares, where a quorum votes; nobody may be answered before.</summary>
+    public async Task CompareAsync(CancellationToken cancellationToken)
+    {
+        while (!_isCompared && options.Role.HoldsLedgers() && recoverer.See() is { } now)
+        {
+            if (Read() is not { } noted || !noted.IsAheadOf(now, regions.Quorum.Size))
+            {
+                _isCompared = true;
+                return;
+            }
+
+            LogWentBack(_file.Path, noted.Version, now.Version);
+            try
+            {
+                await recoverer.BeginAsync(RecoveryCause.WentBack, cancellationToken);
+                _isCompared = true;
+            }
+            catch (ReplicationException exception)
+            {
+                LogNotBegun(exception.Message);
+                await Task.Delay(RetryDelay, time, cancellationToken);
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            await CompareAsync(stoppingToken);
+            Note();
+
+            // Where no quorum voted at the start, it is compared as soon as one does.
+            await Task.Delay(_isCompared ? Interval : RetryDelay, time, stoppingToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken);
+        Note();
+    }
+
+    private void Note()
+    {
+        if (_isCompared && recoverer.See() is { } now)
+            Write(now);
+    }
+
+    private DeploymentSighting? Read()
+    {
+        try
+        {
+            return _file.Read();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
+        {
+            LogUnreadable(_file.Path, exception.Message);
+            return null;
+        }
+    }
+
+    private void Write(DeploymentSighting now)
+    {
+        if (!Directory.Exists(options.DataPath))
+            return;
+        try
+        {
+            _file.Write(now);
+            _hasFailed = false;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            if (!_hasFailed)
+                LogNotNoted(_file.Path, exception.Message);
+            _hasFailed = true;
+        }
+    }
+
+    [LoggerMessage(5040, LogLevel.Error,
+        "All regions went back in time: {Path} knows version {Noted} of their configuration or higher counters, and they show version {Found}. A recovery begins: everybody is held until released, see `pim recover`.")]
+    private partial void LogWentBack(string path, long noted, long found);
+
+    [LoggerMessage(5041, LogLevel.Error, "Nobody is served: the recovery could not begin, and is tried again. {Reason}")]
+    private partial void LogNotBegun(string reason);
+
+    [LoggerMessage(5042, LogLevel.Warning, "{Path} cannot be read, so older copies of all regions would not be noticed at this start: {Reason}")]
+    private partial void LogUnreadable(string path, string reason);
+
+    [LoggerMessage(5043, LogLevel.Warning, "How far the regions have come cannot be noted down in {Path}; older copies of all regions may not be noticed at the next start: {Reason}")]
+    private partial void LogNotNoted(string path, string reason);
+}
+
+/// <summary>Keeps a <see cref="DeploymentSighting"/> in the data folder, apart from the regions.</summary>
+/// <param name="path">The file.</param>
+internal sealed class RegionNotesFile(string path)
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+
+    /// <summary>The file's full path.</summary>
+    public string Path { get; } = path;
+
+    /// <summary>What was noted down.</summary>
+    /// <returns>The note; <see langword="null"/> if there is none.</returns>
+    /// <exception cref="IOException">It cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">It must not be read.</exception>
+    /// <exception cref="JsonException">It is damaged.</exception>
+    public DeploymentSighting? Read() => File.Exists(Path) ? JsonSerializer.Deserialize<DeploymentSighting>(File.ReadAllBytes(Path), Json) : null;
+
+    /// <summary>Replaces the note, atomically and durably.</summary>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">It must not be written.</exception>
+    public void Write(DeploymentSighting sighting)
+    {
+        // Silos on one machine may share the folder.
+        var draft = $"{Path}.{Environment.ProcessId}";
+        using (var stream = new FileStream(draft, FileMode.Create, FileAccess.Write, FileShare.None))
+        {
+            JsonSerializer.Serialize(stream, sighting, Json);
+            stream.Flush(flushToDisk: true);
+        }
+
+        File.Move(draft, Path, overwrite: true);
+    }
+}

@@ -1,0 +1,68 @@
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair;
+
+namespace OrleansPim.Silo.Regions.Start;
+
+/// <summary>The first thing that a process of a cluster does: wait until a quorum of regions votes, and everybody is known. It never makes a region.</summary>
+internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor supervisor, RegionNotes notes, TimeProvider time, ILogger<RegionWait> logger)
+{
+    /// <summary>The wait between two looks.</summary>
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
+
+    /// <summary>Waits; says what is in the way whenever that changes.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        var said = "";
+        await supervisor.InspectAsync(cancellationToken);
+        while (!supervisor.HasQuorum || IsRestored)
+        {
+            var obstacles = supervisor.SettingsFault ?? Describe();
+            if (obstacles != said)
+                Say(said = obstacles);
+            await Task.Delay(RetryDelay, time, cancellationToken);
+            await supervisor.InspectAsync(cancellationToken);
+        }
+
+        await notes.CompareAsync(cancellationToken);
+        LogReady(supervisor.Statuses.Count(status => status.Region.Standing.HasVote), regions.Quorum.Replicas);
+    }
+
+    // Whoever is not back yet would be unknown, and phones would ask for another password. Once everybody is known, the cause is another one.
+    private bool IsRestored => regions.Recovery?.Cause == RecoveryCause.Restored;
+
+    private void Say(string obstacles)
+    {
+        if (supervisor.HasQuorum && regions.Recovery is { } recovery)
+            LogRestored(recovery.Since);
+        else if (supervisor.SettingsFault is not null)
+            LogWrongSettings(obstacles);
+        else if (supervisor.KnowsDeployment)
+            LogWaiting(regions.Quorum.Size, regions.Quorum.Replicas, obstacles);
+        else
+            LogNothing(obstacles);
+    }
+
+    private string Describe() => supervisor.HasQuorum ? "restored" : string.Join(" ", supervisor.Statuses.Where(status => !status.Region.Standing.HasVote)
+        .Select(status => $"{status.Region.Name}: {(status.Reason.Length > 0 ? status.Reason : status.Region.Standing.Reason)}"));
+
+    [LoggerMessage(5020, LogLevel.Error,
+        "Nothing is served: {Needed} of {Regions} regions have to vote, and too few do. It is tried again until they do. "
+        + "Bring back what is missing: restore a deleted container, mount a missing disk. Only a region that is gone for good is made anew, with `pim region init --recreate NAME`. {Obstacles}")]
+    private partial void LogWaiting(int needed, int regions, string obstacles);
+
+    [LoggerMessage(5022, LogLevel.Error,
+        "Nothing is served: no region that answers knows a deployment. It is tried again until one does. "
+        + "If regions were deleted, restore them first: a deleted container cannot be restored any more once another one has its name. "
+        + "Only if this deployment is new, and never held anything, make its regions with `pim region init`. {Obstacles}")]
+    private partial void LogNothing(string obstacles);
+
+    [LoggerMessage(5023, LogLevel.Error, "Nothing is served: the settings are wrong. {Fault}")]
+    private partial void LogWrongSettings(string fault);
+
+    [LoggerMessage(5024, LogLevel.Warning,
+        "Nothing is served yet: a restore from the vault has begun at {Since}, and the regions do not know everybody yet. If `pim vault restore --all` broke off, run it again: it goes on where it was.")]
+    private partial void LogRestored(DateTimeOffset since);
+
+    [LoggerMessage(5021, LogLevel.Information, "{Voting} of {Regions} regions vote.")]
+    private partial void LogReady(int voting, int regions);
+}

@@ -1,0 +1,71 @@
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Silo.Regions.Start;
+
+/// <summary>Looks into one region store, without changing it.</summary>
+internal static class StoreProbe
+{
+    /// <summary>The prefix under which every provisioned subscriber is recorded, apart from its data.</summary>
+    public const string ExistencePrefix = "existence/";
+
+    /// <summary>How long a store may take before it counts as unreadable.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>Looks.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="time">Measures <see cref="Timeout"/>.</param>
+    /// <param name="cancellationToken">Stops the look.</param>
+    /// <returns>What was found; a store's failure is never thrown.</returns>
+    public static async Task<StoreFinding> LookAsync(IRegionStore store, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(Timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            if (await HoldsAnyAsync(store, ExistencePrefix, either.Token))
+                return StoreFinding.Inhabited;
+            return await HoldsAnyAsync(store, string.Empty, either.Token) ? StoreFinding.Formed : StoreFinding.Empty;
+        }
+        catch (RegionUnavailableException exception)
+        {
+            return exception.Reason == RegionFailure.Missing ? StoreFinding.Missing : StoreFinding.Unreadable;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return StoreFinding.Unreadable;
+        }
+    }
+
+    private static async Task<bool> HoldsAnyAsync(IRegionStore store, string prefix, CancellationToken cancellationToken)
+    {
+        BlobKey? after = null;
+        do
+        {
+            var page = await store.ListAsync(prefix, after, limit: 1, cancellationToken);
+            if (page.Blobs.Count > 0)
+                return true;
+            after = page.After;
+        }
+        while (after is not null);
+        return false;
+    }
+}
+
+/// <summary>What a start found in the place of one region store.</summary>
+internal enum StoreFinding
+{
+    /// <summary>Nothing: neither folder nor file, or no container.</summary>
+    Missing,
+
+    /// <summary>A store that works and holds nothing at all.</summary>
+    Empty,
+
+    /// <summary>A store that holds the cluster's own records, and no subscriber.</summary>
+    Formed,
+
+    /// <summary>A store that knows of at least one subscriber.</summary>
+    Inhabited,
+
+    /// <summary>The store could not tell: locked, corrupt, full, slow.</summary>
+    Unreadable,
+}

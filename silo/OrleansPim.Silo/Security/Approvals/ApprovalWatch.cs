@@ -1,0 +1,65 @@
+using System.Diagnostics.Metrics;
+using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Security.Roles;
+
+namespace OrleansPim.Silo.Security.Approvals;
+
+/// <summary>Tells the other owners that an order waits for one of them: on the status page, in <c>pim status</c>, in the log and by a metric.</summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed partial class ApprovalWatch : PeriodicWatch
+{
+    /// <summary>Time between two looks.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
+
+    private readonly ApprovalStore _approvals;
+    private readonly OperatorStore _operators;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private volatile ApprovalNotice? _notice;
+
+    public ApprovalWatch(ApprovalStore approvals, OperatorStore operators, IMeterFactory meters, TimeProvider time, ILogger<ApprovalWatch> logger)
+        : base(Interval, time)
+    {
+        (_approvals, _operators, _time, _logger) = (approvals, operators, time, logger);
+        meters.Create(RegionGauges.MeterName).CreateObservableGauge(
+            "pim.orders.unapproved", () => _notice?.Waiting.Count ?? 0, description: "Orders that wait for a second owner.");
+        meters.Create(RegionGauges.MeterName).CreateObservableGauge(
+            "pim.operators.spares_open", () => _notice?.OpenSpares.Count ?? 0, description: "Spare tokens that were used, and still work.");
+    }
+
+    /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
+    public ApprovalNotice? Notice => _notice;
+
+    /// <inheritdoc/>
+    public override async Task LookAsync(CancellationToken cancellationToken)
+    {
+        var (now, operators) = (_time.GetUtcNow(), await _operators.GetAsync(cancellationToken));
+        var waiting = operators.HasOwner(now) ? (await _approvals.ListAsync(cancellationToken)).Where(one => one.ApprovedBy is null).ToList() : [];
+        var spares = operators.Entries.Where(one => one.OpenedAt is not null && one.IsValid(now)).Select(one => one.Name).ToList();
+        var known = _notice?.Waiting.Select(one => one.Id).ToHashSet(StringComparer.Ordinal) ?? [];
+        foreach (var spare in spares.Except(_notice?.OpenSpares ?? []))
+            LogOpened(spare);
+        _notice = new ApprovalNotice(operators.AsksForTwo(now), waiting) { OpenSpares = spares };
+        foreach (var request in waiting.Where(one => !known.Contains(one.Id)))
+            LogWaits(request.Id, request.By, request.EndsAt);
+    }
+
+    [LoggerMessage(5413, LogLevel.Error, "The spare token {Name} was used: somebody opened its envelope. pim audit list says for what. Revoke it with pim operator revoke, and seal another.")]
+    private partial void LogOpened(string name);
+
+    [LoggerMessage(5410, LogLevel.Warning, "Order {Id} of {By} waits for a second owner until {EndsAt:u}. Another owner reads what will happen with pim approve.")]
+    private partial void LogWaits(string id, string by, DateTimeOffset endsAt);
+
+    [LoggerMessage(5411, LogLevel.Debug, "Whether orders wait for a second owner cannot be told now: {Reason}")]
+    protected override partial void LogUnknown(string reason);
+}
+
+/// <summary>What people should know without asking.</summary>
+/// <param name="NeedsTwo">Whether orders that hurt many need a second owner; otherwise one person can do everything.</param>
+/// <param name="Waiting">The orders that wait for one.</param>
+internal sealed record ApprovalNotice(bool NeedsTwo, IReadOnlyList<ApprovalRequest> Waiting)
+{
+    /// <summary>The spare tokens that were used, and still work.</summary>
+    public IReadOnlyList<string> OpenSpares { get; init; } = [];
+}

@@ -1,0 +1,30 @@
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Silo.Security.Roles;
+
+namespace OrleansPim.Silo.Security.Audit;
+
+/// <summary>Tells subscribers what operators did to their accounts, through whichever silo.</summary>
+internal sealed class AccountOrdersGrain(AccountAuditLog accounts) : Grain, IAccountOrdersGrain
+{
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<AccountOrder>> GetAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var orders = await accounts.ReadAsync(this.GetPrimaryKeyString(), cancellationToken);
+            return [.. orders.Select(order => new AccountOrder(order.At, order.What, NeededRole.NameOf(order.Role))
+            {
+                Why = order.Why,
+                Kind = order.Kind,
+                Device = order.Device,
+                LastUsedAt = order.LastUsedAt,
+            })];
+        }
+        catch (ReplicationException exception)
+        {
+            throw ReplicationErrors.ToPim(exception);
+        }
+    }
+}

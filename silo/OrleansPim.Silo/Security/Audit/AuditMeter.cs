@@ -1,0 +1,30 @@
+using System.Diagnostics.Metrics;
+using OrleansPim.Silo.Monitoring.Metrics;
+
+namespace OrleansPim.Silo.Security.Audit;
+
+/// <summary>Counts what operators do to accounts, so that somebody is called when it becomes many.</summary>
+/// <remarks>Thread-safe. All counts are shown from the start on: one that begins with its first event hides it from a rate.</remarks>
+internal sealed class AuditMeter
+{
+    private long _accounts;
+    private long _beyondLimit;
+    private long _cuts;
+
+    public AuditMeter(IMeterFactory meters)
+    {
+        var meter = meters.Create(RegionGauges.MeterName);
+        meter.CreateObservableCounter("pim.orders.accounts", () => Interlocked.Read(ref _accounts), description: "Accounts to which operators' orders did something.");
+        meter.CreateObservableCounter("pim.orders.beyond_limit", () => Interlocked.Read(ref _beyondLimit), description: "Orders of people who had helped as many subscribers within an hour as they may.");
+        meter.CreateObservableCounter("pim.orders.cuts", () => Interlocked.Read(ref _cuts), description: "How often the trail of orders ended earlier than it was seen before.");
+    }
+
+    /// <summary>An order does something to so many accounts.</summary>
+    public void AddAccounts(int count) => Interlocked.Add(ref _accounts, count);
+
+    /// <summary>Somebody went beyond the limit.</summary>
+    public void AddBeyondLimit() => Interlocked.Increment(ref _beyondLimit);
+
+    /// <summary>The trail is shorter than it was.</summary>
+    public void AddCut() => Interlocked.Increment(ref _cuts);
+}

@@ -1,0 +1,63 @@
+namespace OrleansPim.Silo.Security.Audit;
+
+/// <summary>Orders that follow one another: the newest ones, or a full page, which never changes again.</summary>
+/// <param name="Pages">How many full pages come before.</param>
+/// <param name="First">The number of its first entry.</param>
+/// <param name="Before">The hash of the entry before that.</param>
+/// <param name="Entries">The orders.</param>
+internal sealed record AuditPage(long Pages, long First, string Before, IReadOnlyList<AuditEntry> Entries)
+{
+    /// <summary>The most entries of a page.</summary>
+    public const int MaximumCount = 128;
+
+    /// <summary>A page with more characters than these takes no further entry.</summary>
+    public const int FullLength = 128 * 1024;
+
+    /// <summary>No order was ever given.</summary>
+    public static AuditPage Empty { get; } = new(0, 1, string.Empty, []);
+
+    /// <summary>The number of the newest entry; 0 if there is none.</summary>
+    public long Last => First + Entries.Count - 1;
+
+    /// <summary>The hash of the newest entry.</summary>
+    public string LastHash => Entries.Count > 0 ? Entries[^1].Hash : Before;
+
+    /// <summary>The hash of one of its entries, or of the one before; <see langword="null"/> of any other.</summary>
+    public string? HashOf(long number) => number == First - 1 ? Before : Entries.FirstOrDefault(entry => entry.Number == number)?.Hash;
+
+    /// <summary>Whether a new page has to be begun.</summary>
+    public bool IsFull => Entries.Count >= MaximumCount || Entries.Sum(entry => (long)entry.Text.Length) >= FullLength;
+
+    /// <summary>Adds orders until the page is full; those that are there already are not added again.</summary>
+    /// <returns>The page, and how many of the orders are in it now.</returns>
+    public (AuditPage Page, int Count) Add(IReadOnlyList<Order> orders)
+    {
+        var (page, known) = (this, Entries.Select(entry => entry.Read()?.Id).ToHashSet());
+        for (var count = 0; count < orders.Count; count++)
+        {
+            // What is on a full page already, because its first attempt succeeded unheard, needs no room.
+            if (!known.Add(orders[count].Id))
+                continue;
+            if (page.IsFull)
+                return (page, count);
+            page = page with { Entries = [.. page.Entries, AuditEntry.After(page.LastHash, page.Last + 1, orders[count])] };
+        }
+
+        return (page, orders.Count);
+    }
+
+    /// <summary>The new page after this full one.</summary>
+    public AuditPage Next() => new(Pages + 1, Last + 1, LastHash, []);
+
+    /// <summary>What is wrong with it, given what it should go on from.</summary>
+    public IEnumerable<string> Check(long first, string before)
+    {
+        if (First != first || Before != before)
+            yield return $"Orders from {Math.Min(First, first)} on were cut out or exchanged.";
+        for (var (index, hash) = (0, Before); index < Entries.Count; hash = Entries[index++].Hash)
+        {
+            if (Entries[index].Number != First + index || !Entries[index].Follows(hash))
+                yield return $"Order {First + index} was changed.";
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using System.Globalization;
+using OrleansPim.Client;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Vault.Restoring;
+
+namespace OrleansPim.Silo.Security.Audit;
+
+/// <summary>The moment to which an operator orders somebody back, as it was typed.</summary>
+internal static class OrderedMoment
+{
+    /// <summary>Reads a time that an operator typed.</summary>
+    /// <exception cref="InvalidException">It is none, or has not come yet.</exception>
+    public static DateTimeOffset ReadTime(string text, TimeProvider clock)
+    {
+        var time = RestoreTime.Read(text)
+            ?? throw new InvalidException(InvalidReason.Limit, "This is neither a sequence nor a time such as 2026-03-01T12:00:00Z.");
+        return RestoreTime.Refuse(time, clock.GetUtcNow()) is { } refusal ? throw new InvalidException(InvalidReason.Limit, refusal) : time;
+    }
+
+    /// <summary>What an operator means by a sequence, a time or nothing.</summary>
+    public static HistoryMoment Read(string? to, TimeProvider clock)
+    {
+        if (string.IsNullOrEmpty(to))
+            return new HistoryMoment(null, null);
+        return long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var sequence)
+            ? new HistoryMoment(sequence, null)
+            : new HistoryMoment(null, ReadTime(to, clock));
+    }
+
+    /// <summary>A restore from the vault to that moment, in words.</summary>
+    public static string DescribeVaultRestore(string? to, bool onlyMissing)
+    {
+        var when = string.IsNullOrEmpty(to) ? "last" : $"at {to}";
+        return onlyMissing ? $"bring back what is missing of what the vault had {when}" : $"make everything as the vault had it {when}";
+    }
+}

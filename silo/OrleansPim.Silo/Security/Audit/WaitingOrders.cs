@@ -1,0 +1,61 @@
+using System.Text.Json;
+
+namespace OrleansPim.Silo.Security.Audit;
+
+/// <summary>Orders that could not be noted down on the quorum, in a file of this process until they can.</summary>
+/// <param name="path">The file; <see langword="null"/> if the process has no folder of its own.</param>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class WaitingOrders(string? path)
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
+
+    private readonly Lock _gate = new();
+
+    /// <summary>Adds one; it is on the disk when this returns.</summary>
+    /// <exception cref="IOException">It is not.</exception>
+    /// <exception cref="UnauthorizedAccessException">It is not.</exception>
+    public void Add(Order order)
+    {
+        if (path is null)
+            throw new IOException("This process has no data folder.");
+        lock (_gate)
+        {
+            using var file = new FileStream(path, FileMode.Append, FileAccess.Write);
+
+            // Whatever was cut off before it ends here.
+            file.Write([(byte)'\n', .. JsonSerializer.SerializeToUtf8Bytes(order, Json), (byte)'\n']);
+            file.Flush(flushToDisk: true);
+        }
+    }
+
+    /// <summary>All of them, oldest first. Half a line is what was cut off with the process: its order was never done.</summary>
+    public IReadOnlyList<Order> Read()
+    {
+        lock (_gate)
+            return path is null || !File.Exists(path) ? [] : [.. File.ReadAllLines(path).Select(Find).OfType<Order>()];
+    }
+
+    /// <summary>Removes the file if everything in it is noted down on the quorum now; otherwise the next time does.</summary>
+    public void Remove(IReadOnlyList<Order> noted)
+    {
+        lock (_gate)
+        {
+            var left = Read().Where(order => noted.All(one => one.Id != order.Id)).ToList();
+            if (left.Count > 0)
+                return;
+            File.Delete(path!);
+        }
+    }
+
+    private static Order? Find(string line)
+    {
+        try
+        {
+            return line.Length == 0 ? null : JsonSerializer.Deserialize<Order>(line, Json);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using OrleansPim.Clustering.Hosting;
+using OrleansPim.Silo.Security.Approvals;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Security.SignIn;
+using OrleansPim.Silo.Settings;
+
+namespace OrleansPim.Silo.Security;
+
+/// <summary>Adds what knows who may do what.</summary>
+internal static class SecurityServiceCollectionExtensions
+{
+    public static void AddSecurity(this IServiceCollection services, NodeOptions node)
+    {
+        services.AddDocuments();
+        services.AddSingleton<OperatorStore>();
+        services.AddSingleton<OperatorGate>();
+        services.AddSingleton<SingleSignOn>();
+        services.AddSingleton<ApprovalStore>();
+
+        // A process that is told all its secrets may have no folder.
+        var folder = Directory.Exists(node.DataPath) ? node.DataPath : null;
+        services.AddSingleton(provider => new AuditLogMemory(NodeFiles.SeenOrders(folder), provider.GetRequiredService<ILogger<AuditLogMemory>>()));
+        services.AddSingleton(new WaitingOrders(NodeFiles.WaitingOrders(folder)));
+        services.AddSingleton<AuditLog>();
+        services.AddSingleton<ListedSubscribers>();
+        services.AddSingleton<AccountAuditLog>();
+        services.AddSingleton<AccountLimit>();
+        services.AddSingleton<AuditMeter>();
+        services.AddSingleton<AuditWriter>();
+        services.AddSingleton<RefusedAttempts>();
+        services.AddSingleton<LastUseNote>();
+        services.AddHostedService(provider => provider.GetRequiredService<AuditWriter>());
+        if (!node.Role.HoldsLedgers())
+            return;
+        services.AddSingleton<ApprovalWatch>();
+        services.AddHostedService(provider => provider.GetRequiredService<ApprovalWatch>());
+    }
+}

@@ -1,0 +1,37 @@
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+
+namespace OrleansPim.Silo.Settings.Certificates;
+
+/// <summary>Adds the certificates that the settings name, and what uses them.</summary>
+internal static class CertificateServiceCollectionExtensions
+{
+    public static void AddCertificates(this IServiceCollection services, NodeSettings settings)
+    {
+        foreach (var use in settings.Certificates)
+        {
+            services.AddSingleton(node => new LiveCertificate(use, node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<LiveCertificate>>()));
+        }
+
+        services.AddSingleton<CertificateWatch>();
+        services.AddHostedService(node => node.GetRequiredService<CertificateWatch>());
+    }
+
+    /// <summary>Lets a listener whose address begins with <c>https://</c> use the newest certificate for each connection.</summary>
+    /// <param name="kestrel">The listener's server.</param>
+    /// <param name="find">The certificate; asked once the server is built.</param>
+    public static void UseCertificate(this KestrelServerOptions kestrel, Func<LiveCertificate> find)
+    {
+        var certificate = new Lazy<LiveCertificate>(find);
+        kestrel.ConfigureHttpsDefaults(https =>
+        {
+            https.ServerCertificateSelector = (_, _) => certificate.Value.Current.Leaf;
+
+            // The selector names the certificate alone, and phones need those between it and its authority as well.
+            https.OnAuthenticate = (_, tls) =>
+            {
+                tls.ServerCertificateSelectionCallback = null;
+                tls.ServerCertificateContext = certificate.Value.Current.Context;
+            };
+        });
+    }
+}

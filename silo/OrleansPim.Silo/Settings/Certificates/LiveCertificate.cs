@@ -1,0 +1,106 @@
+using System.Globalization;
+
+namespace OrleansPim.Silo.Settings.Certificates;
+
+/// <summary>One certificate of this process, which follows its files: whatever renews them needs no restart.</summary>
+/// <remarks>Readers may be many, looks are one at a time.</remarks>
+internal sealed partial class LiveCertificate
+{
+    private readonly CertificateUse _use;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private volatile LoadedCertificate _current;
+    private volatile string? _failure;
+    private string _used;
+    private string? _refused;
+    private bool _isWarned;
+
+    /// <summary>Reads the certificate for the first time.</summary>
+    /// <param name="use">What it is for, and its files.</param>
+    /// <param name="time">Tells whether it ends.</param>
+    /// <param name="logger">Hears of changes.</param>
+    /// <exception cref="CertificateException">It cannot be used.</exception>
+    public LiveCertificate(CertificateUse use, TimeProvider time, ILogger<LiveCertificate> logger)
+    {
+        (_use, _time, _logger) = (use, time, logger);
+        var files = CertificateFiles.Read(use.Files);
+        (_current, _used) = (files.Load(), files.Fingerprint);
+        Warn();
+    }
+
+    /// <summary>What it is for.</summary>
+    public string Purpose => _use.Purpose;
+
+    /// <summary>The newest that could be used.</summary>
+    public LoadedCertificate Current => _current;
+
+    /// <summary>What a person should know about it; <see langword="null"/> if nothing.</summary>
+    public string? Trouble
+    {
+        get
+        {
+            var (current, now) = (_current, _time.GetUtcNow());
+            if (_failure is { } failure)
+                return $"The new certificate of {_use.Setting} is not used. {failure}";
+            if (!current.EndsSoon(now))
+                return null;
+            var when = current.EndsAt.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
+            return current.EndsAt > now ? $"The certificate of {_use.Setting} ends on {when} UTC." : $"The certificate of {_use.Setting} ended on {when} UTC: whoever checks it refuses the connection.";
+        }
+    }
+
+    /// <summary>Reads the files again, and uses them if they changed.</summary>
+    public void Look()
+    {
+        var seen = "";
+        try
+        {
+            var files = CertificateFiles.Read(_use.Files);
+            seen = files.Fingerprint;
+            if (seen != _used)
+                Use(files);
+            else
+                _failure = _refused = null;
+        }
+        catch (CertificateException exception)
+        {
+            Refuse(seen, exception.Message);
+        }
+
+        Warn();
+    }
+
+    private void Use(CertificateFiles files)
+    {
+        var next = files.Load();
+        if (next.EndsAt <= _time.GetUtcNow() && _current.EndsAt > next.EndsAt)
+            throw new CertificateException($"{_use.Files.Path} ended already.");
+        (_current, _used, _failure, _refused) = (next, files.Fingerprint, null, null);
+        LogRenewed(_use.Setting, next.EndsAt);
+    }
+
+    // Certificate and key are two files, and may be caught in the middle of a change: only what is still so at the next look is wrong.
+    private void Refuse(string seen, string reason)
+    {
+        if (_refused == seen && _failure != reason)
+            LogRefused(_use.Setting, _failure = reason, _current.EndsAt);
+        _refused = seen;
+    }
+
+    private void Warn()
+    {
+        var endsSoon = _current.EndsSoon(_time.GetUtcNow());
+        if (endsSoon && !_isWarned)
+            LogEnds(_use.Setting, _current.EndsAt);
+        _isWarned = endsSoon;
+    }
+
+    [LoggerMessage(5050, LogLevel.Information, "The new certificate of {Setting} is used. It ends on {EndsAt:u}.")]
+    private partial void LogRenewed(string setting, DateTimeOffset endsAt);
+
+    [LoggerMessage(5051, LogLevel.Error, "The new certificate of {Setting} is not used. {Reason} The old one is used until its end on {EndsAt:u}.")]
+    private partial void LogRefused(string setting, string reason, DateTimeOffset endsAt);
+
+    [LoggerMessage(5052, LogLevel.Error, "The certificate of {Setting} ends on {EndsAt:u}. Put a new one into its file: it is used without a restart.")]
+    private partial void LogEnds(string setting, DateTimeOffset endsAt);
+}

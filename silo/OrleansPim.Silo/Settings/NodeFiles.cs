@@ -1,0 +1,64 @@
+namespace OrleansPim.Silo.Settings;
+
+/// <summary>Names the files that a node keeps in its data folder beside the regions.</summary>
+internal static class NodeFiles
+{
+    private static readonly HashSet<string> Names =
+    [
+        "admin.token", "admin.url", "sync-token.key", "record.key", "witness", "regions.seen", "node.json", "orders.seen", "orders.waiting", "recovery.keys",
+        "vault.seen", "growth.json", "vault-growth.json", "restore-access.tsv", "restore-locked-out.txt",
+    ];
+
+    /// <summary>The administration's token.</summary>
+    public static string AdministrationToken(NodeOptions options) => In(options, "admin.token");
+
+    /// <summary>Where the administration listens, for <c>pim</c>.</summary>
+    public static string AdministrationAddress(NodeOptions options) => In(options, "admin.url");
+
+    /// <summary>The key that sync tokens are signed with.</summary>
+    public static string SyncTokenKey(NodeOptions options) => In(options, "sync-token.key");
+
+    /// <summary>The key that seals what lies in the regions.</summary>
+    public static string RecordKey(NodeOptions options) => In(options, "record.key");
+
+    /// <summary>The recovery keys that lock what the vault has of keys and secrets, the newest first.</summary>
+    public static string RecoveryKeys(NodeOptions options) => In(options, "recovery.keys");
+
+    /// <summary>Where the node had its vault.</summary>
+    public static string SeenVault(NodeOptions options) => In(options, "vault.seen");
+
+    /// <summary>How far the ledgers were seen, beside the regions that hold them.</summary>
+    public static string Witness(NodeOptions options) => In(options, "witness");
+
+    /// <summary>How far the regions were seen.</summary>
+    public static string RegionNotes(NodeOptions options) => In(options, "regions.seen");
+
+    /// <summary>That a restore of everybody is under way.</summary>
+    public static string Restore(NodeOptions options) => In(options, "restore.json");
+
+    /// <summary>Who lacks something after a restore of everybody, and what.</summary>
+    public static string Incomplete(NodeOptions options) => In(options, "restore-incomplete.txt");
+
+    /// <summary>The shares, links and accounts that the last full restore closed.</summary>
+    public static string RestoredAccess(NodeOptions options) => In(options, "restore-access.tsv");
+
+    /// <summary>The accounts that had no device after the last full restore, one id on each line.</summary>
+    public static string LockedOut(NodeOptions options) => In(options, "restore-locked-out.txt");
+
+    /// <summary>Which devices had seen more than was brought back.</summary>
+    public static string AheadDevices(NodeOptions options) => In(options, "devices-ahead.jsonl");
+
+    /// <summary>How full the regions and the vault were in the last week; the vault's process may share its folder with silos.</summary>
+    public static string Growth(NodeOptions options) => In(options, options.Role == NodeRole.Vault ? "vault-growth.json" : "growth.json");
+
+    /// <summary>Whether a node keeps such a file in its data folder, beside its regions.</summary>
+    public static bool AreBesideRegions(string path) => Names.Contains(Path.GetFileName(path));
+
+    private static string In(NodeOptions options, string name) => Path.Combine(Path.GetFullPath(options.DataPath), name);
+
+    /// <summary>How far the node saw the orders reach; <see langword="null"/> without a folder.</summary>
+    public static string? SeenOrders(string? folder) => folder is null ? null : Path.Combine(folder, "orders.seen");
+
+    /// <summary>Orders that no quorum took yet; <see langword="null"/> without a folder.</summary>
+    public static string? WaitingOrders(string? folder) => folder is null ? null : Path.Combine(folder, "orders.waiting");
+}

@@ -1,0 +1,178 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings.Certificates;
+using OrleansPim.Silo.Settings.Secrets;
+
+namespace OrleansPim.Silo.Settings;
+
+/// <summary>The checked settings of a node, read before anything of it is built.</summary>
+/// <param name="Node">The data folder and the regions.</param>
+/// <param name="Replication">How long regions may take, and how they are watched.</param>
+/// <param name="Silo">Where Orleans listens.</param>
+/// <param name="Cluster">Which cluster a silo or gateway belongs to.</param>
+/// <param name="Gateway">Where phones reach the node.</param>
+/// <param name="Administration">Where operators reach it.</param>
+/// <param name="Traces">Where traces go.</param>
+/// <param name="Demo">Whom a first start provisions.</param>
+/// <param name="Vault">The copy apart from the regions.</param>
+internal sealed record NodeSettings(
+    NodeOptions Node,
+    ReplicationOptions Replication,
+    SiloEndpointOptions Silo,
+    ClusterNameOptions Cluster,
+    GatewayEndpointOptions Gateway,
+    AdministrationOptions Administration,
+    TracesOptions Traces,
+    DemoOptions Demo,
+    VaultOptions Vault)
+{
+    private static readonly string PlaceholderKey = Convert.ToBase64String(new byte[SecretFile.SecretLength]);
+
+    private const string SilosSetting = $"{GatewayEndpointOptions.Section}:Silos";
+
+    /// <summary>Reads and checks them all.</summary>
+    /// <exception cref="StartRefusedException">At least one is wrong; the message names each, one on a line.</exception>
+    public static NodeSettings Read(IConfiguration configuration)
+    {
+        CheckSilos(configuration);
+
+        // The key of sync tokens is made later, with the data folder; here only the other settings of the gateway are checked.
+        using var services = new ServiceCollection()
+            .AddNodeOptions(configuration)
+            .AddPimGateway(gateway => gateway.SyncTokenKey = gateway.SyncTokenKey is { Length: > 0 } key ? key : PlaceholderKey)
+            .BuildServiceProvider();
+        Check(services, configuration);
+        var settings = new NodeSettings(
+            Get<NodeOptions>(services), Get<ReplicationOptions>(services), Get<SiloEndpointOptions>(services), Get<ClusterNameOptions>(services),
+            Get<GatewayEndpointOptions>(services), Get<AdministrationOptions>(services), Get<TracesOptions>(services),
+            Get<DemoOptions>(services), Get<VaultOptions>(services));
+        if (settings.KeepsVault && settings.Vault.IsFolder)
+            VaultPath.Of(settings.Node, settings.Vault);
+        settings.CheckCertificates();
+        if (settings.Gateway.Proxies.Count > 0 && bool.TryParse(configuration["ForwardedHeaders_Enabled"], out var believesAll) && believesAll)
+        {
+            throw new StartRefusedException(
+                NodeExitCode.WrongSetting, "Pim:Gateway:Proxies is set, but ASPNETCORE_FORWARDEDHEADERS_ENABLED believes whoever reaches the gateway. Remove the second.");
+        }
+
+        return settings.Ports().Where(one => one.Port != 0).GroupBy(one => one.Port).FirstOrDefault(same => same.Count() > 1) is { } twice
+            ? throw new StartRefusedException(
+                NodeExitCode.WrongSetting, $"{string.Join(" and ", twice.Select(one => one.Setting))} have the same port; each needs one of its own.")
+            : settings;
+    }
+
+    /// <summary>Whether this process keeps a vault.</summary>
+    public bool KeepsVault => Node.Role == NodeRole.Vault || (Node.Role == NodeRole.All && Vault.Enabled);
+
+    /// <summary>Whether this process uses the regions; a gateway that is told where silos are does not.</summary>
+    public bool KnowsRegions => Node.Role != NodeRole.Gateway || Gateway.Silos.Count == 0;
+
+    /// <summary>Whether the settings let a gateway find silos without the regions.</summary>
+    public static bool NamesSilos(IConfiguration configuration) =>
+        nameof(NodeRole.Gateway).Equals(configuration[$"{NodeOptions.Section}:Role"], StringComparison.OrdinalIgnoreCase)
+        && configuration.GetSection(SilosSetting).GetChildren().Any();
+
+    private static void Check(IServiceProvider services, IConfiguration configuration)
+    {
+        var unknown = new SettingNames(services.GetServices<SettingSection>()).FindUnknown(configuration).ToList();
+        try
+        {
+            services.GetRequiredService<IStartupValidator>().Validate();
+        }
+        catch (Exception exception) when (SettingFailures.From(exception) is { } failures)
+        {
+            throw new StartRefusedException(NodeExitCode.WrongSetting, string.Join(Environment.NewLine, [.. unknown, .. failures]), exception);
+        }
+
+        if (unknown.Count > 0)
+            throw new StartRefusedException(NodeExitCode.WrongSetting, string.Join(Environment.NewLine, unknown));
+    }
+
+    // Only one way to the silos: whoever left the regions in has their credentials where they should not be.
+    private static void CheckSilos(IConfiguration configuration)
+    {
+        if (configuration[SilosSetting] is { Length: > 0 })
+            throw new StartRefusedException(NodeExitCode.WrongSetting, $"{SilosSetting} is a list: set {SilosSetting}:0, {SilosSetting}:1 and so on.");
+        if (NamesSilos(configuration) && configuration.GetSection($"{NodeOptions.Section}:Regions").GetChildren().Any())
+        {
+            throw new StartRefusedException(
+                NodeExitCode.WrongSetting, $"{SilosSetting} and Pim:Regions are both set, and a gateway finds silos by one of them. Remove Pim:Regions: this gateway needs no region, and no credential of one.");
+        }
+    }
+
+    /// <summary>Whether silos and gateways have to prove to each other who they are.</summary>
+    public bool UsesClusterTls => Node.Role is NodeRole.Silo or NodeRole.Gateway && Cluster.Certificate.IsSet;
+
+    /// <summary>The certificates that this process needs.</summary>
+    public IEnumerable<CertificateUse> Certificates
+    {
+        get
+        {
+            if (Node.Role.ServesPhones() && Gateway.Certificate.IsSet)
+                yield return new CertificateUse(CertificateUse.Phones, $"{GatewayEndpointOptions.Section}:Certificate", Gateway.Certificate);
+            if (!Node.Role.RunsOnce() && Administration.Certificate.IsSet)
+                yield return new CertificateUse(CertificateUse.Administration, $"{AdministrationOptions.Section}:Certificate", Administration.Certificate);
+            if (UsesClusterTls)
+                yield return new CertificateUse(CertificateUse.Cluster, $"{ClusterNameOptions.Section}:Certificate", Cluster.Certificate);
+        }
+    }
+
+    private void CheckCertificates()
+    {
+        foreach (var (listens, section, url, files) in new[]
+        {
+            (Node.Role.ServesPhones(), GatewayEndpointOptions.Section, Gateway.Url, Gateway.Certificate),
+            (!Node.Role.RunsOnce(), AdministrationOptions.Section, Administration.Url, Administration.Certificate),
+        })
+        {
+            var isHttps = new Uri(url).Scheme == Uri.UriSchemeHttps;
+            if (listens && isHttps != files.IsSet)
+            {
+                throw new StartRefusedException(NodeExitCode.WrongSetting, isHttps
+                    ? $"{section}:Url begins with https://, which needs {section}:Certificate:Path."
+                    : $"{section}:Certificate is set, but {section}:Url begins with http://: make it https://.");
+            }
+        }
+
+        if (Node.Role == NodeRole.All && Cluster.Certificate.IsSet)
+        {
+            throw new StartRefusedException(
+                NodeExitCode.WrongSetting, $"{ClusterNameOptions.Section}:Certificate is only for the roles silo and gateway; a node with the role all is reached from its own machine only.");
+        }
+
+        if (UsesClusterTls && string.IsNullOrEmpty(Cluster.Certificate.AuthorityPath))
+        {
+            throw new StartRefusedException(
+                NodeExitCode.WrongSetting, $"{ClusterNameOptions.Section}:Certificate:AuthorityPath is missing: it names the authority that other silos' and gateways' certificates have to come from.");
+        }
+
+        foreach (var use in Certificates)
+        {
+            try
+            {
+                CertificateFiles.Read(use.Files).Load();
+            }
+            catch (CertificateException exception)
+            {
+                throw new StartRefusedException(NodeExitCode.WrongSetting, $"{use.Setting}: {exception.Message}", exception);
+            }
+        }
+    }
+
+    private IEnumerable<(string Setting, int Port)> Ports()
+    {
+        if (Node.Role.ServesPhones())
+            yield return ("Pim:Gateway:Url", new Uri(Gateway.Url).Port);
+        if (!Node.Role.RunsOnce())
+            yield return ("Pim:Admin:Url", new Uri(Administration.Url).Port);
+        if (Node.Role.HoldsLedgers())
+        {
+            yield return ("Pim:Silo:Port", Silo.Port);
+            yield return ("Pim:Silo:GatewayPort", Silo.GatewayPort);
+        }
+    }
+
+    private static T Get<T>(IServiceProvider services)
+        where T : class => services.GetRequiredService<IOptions<T>>().Value;
+}

@@ -1,0 +1,49 @@
+using System.ComponentModel.DataAnnotations;
+using Microsoft.Extensions.Options;
+
+namespace OrleansPim.Silo.Settings;
+
+/// <summary>The company's own sign-in for operators, section <c>Pim:Admin:OpenId</c>.</summary>
+internal sealed class OpenIdOptions : IValidatableObject
+{
+    /// <summary>The section of the configuration.</summary>
+    public const string Section = "Pim:Admin:OpenId";
+
+    /// <summary>The address of the identity provider, below which <c>.well-known/openid-configuration</c> lies; none by default.</summary>
+    [IssuerUrl(ErrorMessage = "Pim:Admin:OpenId:Issuer must be an address that begins with https://, such as https://login.example/tenant; http:// only on this machine.")]
+    public string? Issuer { get; set; }
+
+    /// <summary>Whom tokens have to be made for: what the provider calls this service. Needed with <see cref="Issuer"/>, or tokens for any other service would do.</summary>
+    [StringLength(512, ErrorMessage = "Pim:Admin:OpenId:Audience must have at most 512 characters.")]
+    public string? Audience { get; set; }
+
+    /// <summary>The claim with the person's role, or several of them; default <c>roles</c>.</summary>
+    [Required(ErrorMessage = "Pim:Admin:OpenId:RoleClaim must name a claim.")]
+    public string RoleClaim { get; set; } = "roles";
+
+    /// <summary>The claim with the person's name; default <c>preferred_username</c>.</summary>
+    [Required(ErrorMessage = "Pim:Admin:OpenId:NameClaim must name a claim.")]
+    public string NameClaim { get; set; } = "preferred_username";
+
+    /// <summary>Whether there is such a sign-in.</summary>
+    public bool IsOn => !string.IsNullOrEmpty(Issuer);
+
+    /// <inheritdoc/>
+    public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) => IsOn && string.IsNullOrEmpty(Audience)
+        ? [new ValidationResult("Pim:Admin:OpenId:Audience is missing: without it, tokens for any other service of the same provider would do.")]
+        : [];
+}
+
+/// <summary>Checks <see cref="OpenIdOptions"/> at start.</summary>
+[OptionsValidator]
+internal sealed partial class OpenIdOptionsValidator : IValidateOptions<OpenIdOptions>;
+
+/// <summary>Accepts the address of an identity provider: nobody on the way may hand us other keys.</summary>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class IssuerUrlAttribute : ValidationAttribute
+{
+    /// <inheritdoc/>
+    public override bool IsValid(object? value) => value is null or ""
+        || (value is string text && Uri.TryCreate(text, UriKind.Absolute, out var url) && (url.Scheme == "https" || (url.Scheme == "http" && url.IsLoopback))
+            && url is { Query: "", Fragment: "", UserInfo: "" });
+}

@@ -1,0 +1,20 @@
+namespace OrleansPim.Silo.Settings;
+
+/// <summary>Whom the role <c>restore</c> brings back into regions that are served, section <c>Pim:Restore</c>; without a subscriber, everybody into new ones.</summary>
+internal sealed class PersonOptions
+{
+    /// <summary>The section of the configuration.</summary>
+    public const string Section = "Pim:Restore";
+
+    /// <summary>The subscriber's id; empty for everybody.</summary>
+    public string Subscriber { get; set; } = string.Empty;
+
+    /// <summary>As it was then: a time or a sequence; the newest in the vault by default.</summary>
+    public string? To { get; set; }
+
+    /// <summary>Whether only what is missing comes back.</summary>
+    public bool OnlyMissing { get; set; }
+
+    /// <summary>Whether it is only told what would be done.</summary>
+    public bool DryRun { get; set; }
+}

@@ -1,0 +1,73 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Stores.Azure;
+using OrleansPim.Stores.Sqlite.Native;
+
+namespace OrleansPim.Silo.Settings;
+
+/// <summary>Checks the regions as a whole: how many, and that no two share a name, a folder or an account.</summary>
+internal sealed class RegionOptionsValidator : IValidateOptions<NodeOptions>
+{
+    /// <summary>The network file system that a folder lies on; <see langword="null"/> if it lies on none.</summary>
+    public Func<string, string?> NetworkOf { get; init; } = NetworkFolder.SystemOf;
+
+    /// <inheritdoc/>
+    public ValidateOptionsResult Validate(string? name, NodeOptions options)
+    {
+        var failures = new List<string>();
+
+        // A gateway has the usual regions unless it is told where silos are.
+        if (options.Regions.Count is not (3 or 5) && (options.Role != NodeRole.Gateway || options.Regions.Count > 0))
+            failures.Add($"Pim:Regions must name three or five regions, but names {options.Regions.Count}.");
+        var regions = options.Regions.Select((region, index) => (Setting: $"Pim:Regions:{index}", Region: region)).ToList();
+        if (options.Standby is { } standby)
+            regions.Add(("Pim:Standby", standby));
+        for (var index = 0; index < regions.Count; index++)
+            Check(options, regions, index, failures);
+        return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);
+    }
+
+    private void Check(NodeOptions options, List<(string Setting, RegionOptions Region)> regions, int index, List<string> failures)
+    {
+        var (setting, region) = regions[index];
+        if (!RegionName.IsValid(region.Name))
+        {
+            failures.Add($"{setting}:Name must have 1 to {RegionName.MaximumLength} characters from a-z 0-9 - but is '{region.Name}'.");
+            return;
+        }
+
+        if (region.Capacity < 1024 * 1024)
+            failures.Add($"{setting}:Capacity is in bytes and must be at least 1048576, but is {region.Capacity}.");
+        if (region.Azure is { } azure)
+        {
+            failures.AddRange(AzureRegionStoreOptionsValidator.FailuresOf(azure).Select(failure => $"{setting}:Azure:{failure}"));
+            if (!string.IsNullOrEmpty(region.Path))
+                failures.Add($"{setting}:Path is only for an embedded store, but the region has {setting}:Azure.");
+        }
+        else if (options.Role != NodeRole.All && options.DataPath is { Length: > 0 } && NetworkOf(options.PathOf(region)) is { } network)
+        {
+            failures.Add(
+                $"{setting}:Path lies on a network file system ({network}), where one process at a time can use a region, and a cluster has several. Nothing was "
+                + "changed. If they all run on one machine, stop them, copy the folder to a local disk and name it here. Otherwise keep regions in Azure.");
+        }
+
+        foreach (var (otherSetting, other) in regions.Take(index))
+        {
+            if (other.Name == region.Name)
+                failures.Add($"{setting}:Name is '{region.Name}' like {otherSetting}:Name; names must differ.");
+            else if (IsSameFolder(options, other, region))
+                failures.Add($"{setting}:Path is the folder of {otherSetting}; one lost disk would lose two regions.");
+            else if (IsSameAccount(other, region))
+                failures.Add($"{setting}:Azure is in the account of {otherSetting}; one lost account would lose two regions.");
+        }
+    }
+
+    private static bool IsSameFolder(NodeOptions options, RegionOptions left, RegionOptions right) =>
+        left.Azure is null && right.Azure is null && options.DataPath is { Length: > 0 } && string.Equals(options.PathOf(left), options.PathOf(right), StringComparison.Ordinal);
+
+    private static bool IsSameAccount(RegionOptions left, RegionOptions right) =>
+        left.Azure is { } one && right.Azure is { } other && IsUsable(one) && IsUsable(other)
+        && string.Equals(AzureContainer.AccountOf(one), AzureContainer.AccountOf(other), StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsUsable(AzureRegionStoreOptions options) => !AzureRegionStoreOptionsValidator.FailuresOf(options).Any();
+}

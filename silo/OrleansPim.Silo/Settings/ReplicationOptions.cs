@@ -1,0 +1,88 @@
+using System.ComponentModel.DataAnnotations;
+using Microsoft.Extensions.Options;
+using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Seals;
+using OrleansPim.Silo.Settings.Validation;
+
+namespace OrleansPim.Silo.Settings;
+
+/// <summary>How long regions may take, and how they are watched, section <c>Pim:Replication</c>.</summary>
+internal sealed class ReplicationOptions
+{
+    /// <summary>The section of the configuration.</summary>
+    public const string Section = "Pim:Replication";
+
+    private static readonly RegisterOptions Register = new();
+    private static readonly SupervisorOptions Supervisor = new();
+
+    /// <summary>How long one region may take before it counts as unavailable; 50 ms to 60 s, default 2 s.</summary>
+    [Duration("00:00:00.050", "00:01:00", ErrorMessage = "Pim:Replication:ReplicaTimeout must be 00:00:00.050 to 00:01:00.")]
+    public TimeSpan ReplicaTimeout { get; set; } = Register.ReplicaTimeout;
+
+    /// <summary>The longest wait of a laggard lane between two tries; 100 ms to 60 s, default 5 s.</summary>
+    [Duration("00:00:00.100", "00:01:00", ErrorMessage = "Pim:Replication:LaneMaximumDelay must be 00:00:00.100 to 00:01:00.")]
+    public TimeSpan LaneMaximumDelay { get; set; } = Register.LaneMaximumDelay;
+
+    /// <summary>The time between two inspections of all markers; 100 ms to 60 s, default 1 s.</summary>
+    [Duration("00:00:00.100", "00:01:00", ErrorMessage = "Pim:Replication:InspectionInterval must be 00:00:00.100 to 00:01:00.")]
+    public TimeSpan InspectionInterval { get; set; } = Supervisor.InspectionInterval;
+
+    /// <summary>The time between two comparisons of all stores, besides those that have a cause; 1 min to 30 d, default 24 h.</summary>
+    [Duration("00:01:00", "30.00:00:00", ErrorMessage = "Pim:Replication:ScrubInterval must be 00:01:00 to 30.00:00:00.")]
+    public TimeSpan ScrubInterval { get; set; } = Supervisor.ScrubInterval;
+
+    /// <summary>Whether a quarantined store is remade and rebuilt by itself; default true.</summary>
+    public bool RebuildsByItself { get; set; } = Supervisor.RebuildsByItself;
+
+    /// <summary>Whether a new deployment is finalized from the start; default true. It has no effect on existing regions.</summary>
+    public bool FormsFinalized { get; set; } = Supervisor.FormsFinalized;
+
+    /// <summary>
+    /// The keys that seal what lies in the regions, each of 32 random characters or more: the first one seals, all of them prove. The same for all silos on the
+    /// same regions. Default none; a node that is alone then keeps one in its data folder.
+    /// </summary>
+    [RecordKeys(ErrorMessage = "Pim:Replication:RecordKeys: each key must have at least 32 random characters.")]
+    public IList<string> RecordKeys { get; } = [];
+
+    /// <summary>Ids of record keys that are lost for good: what is sealed with them is believed by its checksum. Default none.</summary>
+    [RecordKeyIds(ErrorMessage = "Pim:Replication:LostRecordKeys: each must be the id of a record key, 16 hexadecimal digits, as messages name it.")]
+    public IList<string> LostRecordKeys { get; } = [];
+
+    /// <summary>What the registers make of it.</summary>
+    public void Apply(RegisterOptions options)
+    {
+        options.ReplicaTimeout = ReplicaTimeout;
+        options.LaneMaximumDelay = LaneMaximumDelay;
+    }
+
+    /// <summary>What the supervision makes of it.</summary>
+    public SupervisorOptions ToSupervisor() => new()
+    {
+        InspectionInterval = InspectionInterval,
+        ScrubInterval = ScrubInterval,
+        RebuildsByItself = RebuildsByItself,
+        FormsFinalized = FormsFinalized,
+    };
+}
+
+/// <summary>Checks <see cref="ReplicationOptions"/> at start.</summary>
+[OptionsValidator]
+internal sealed partial class ReplicationOptionsValidator : IValidateOptions<ReplicationOptions>;
+
+/// <summary>A list of secrets that are long enough to be record keys.</summary>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class RecordKeysAttribute : ValidationAttribute
+{
+    /// <inheritdoc/>
+    public override bool IsValid(object? value) =>
+        value is IEnumerable<string> keys && keys.All(key => key.Trim().Length >= RecordKey.MinimumLength);
+}
+
+/// <summary>A list of ids of record keys.</summary>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class RecordKeyIdsAttribute : ValidationAttribute
+{
+    /// <inheritdoc/>
+    public override bool IsValid(object? value) => value is IEnumerable<string> ids && ids.All(id => RecordKeyId.TryParse(id, out _));
+}

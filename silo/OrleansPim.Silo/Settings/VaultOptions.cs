@@ -1,0 +1,61 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Silo.Settings.Validation;
+using OrleansPim.Stores.Azure;
+
+namespace OrleansPim.Silo.Settings;
+
+/// <summary>The vault of a node that is alone, section <c>Pim:Vault</c>.</summary>
+internal sealed class VaultOptions
+{
+    /// <summary>The section of the configuration.</summary>
+    public const string Section = "Pim:Vault";
+
+    /// <summary>Whether a node with the role <see cref="NodeRole.All"/> keeps one; default true.</summary>
+    public bool Enabled { get; set; } = true;
+
+    /// <summary>The vault's folder, not inside the data folder; default <c>vault</c> beside a data folder named <c>data</c>, and otherwise its name with <c>-vault</c>.</summary>
+    public string Path { get; set; } = string.Empty;
+
+    /// <summary>Where the administration of the process that keeps the vault of a cluster answers, for its silos, such as <c>http://vault:8081</c>; default none.</summary>
+    [ProcessUrl(ErrorMessage = "Pim:Vault:Url must be http://HOST:PORT or https://HOST:PORT, with nothing after the port.")]
+    public string? Url { get; set; }
+
+    /// <summary>Its container, <c>Pim:Vault:Azure:...</c>, in place of a folder; as a region's.</summary>
+    public AzureRegionStoreOptions? Azure { get; set; }
+
+    /// <summary>Its bucket, <c>Pim:Vault:S3:...</c>, in place of a folder.</summary>
+    public S3VaultOptions? S3 { get; set; }
+
+    /// <summary>Whether it lies in a folder.</summary>
+    public bool IsFolder => Azure is null && S3 is null;
+
+    /// <summary>The time between two runs; 10 s to 1 d, default 5 min.</summary>
+    [Duration("00:00:10", "1.00:00:00", ErrorMessage = "Pim:Vault:Interval must be 00:00:10 to 1.00:00:00.")]
+    public TimeSpan Interval { get; set; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>How far back everybody can go to every moment, before a pruning deletes; 30 d to 10 years, default 366 d.</summary>
+    [Duration("30.00:00:00", "3660.00:00:00", ErrorMessage = "Pim:Vault:Retention must be 30.00:00:00 to 3660.00:00:00.")]
+    public TimeSpan Retention { get; set; } = TimeSpan.FromDays(366);
+
+    /// <summary>
+    /// The recovery keys that lock the keys and secrets in the vault: the first one locks, all of them open. Default none; a node that is alone
+    /// then keeps in its data folder what <c>pim vault key</c> has made.
+    /// </summary>
+    public IList<string> RecoveryKeys { get; } = [];
+
+    /// <summary>Whether what other recovery keys lock is left out: somebody has forged it, and the storage keeps it. Default false, and whoever lacks the newest key is refused.</summary>
+    public bool IgnoreOtherKeys { get; set; }
+
+    /// <summary>
+    /// Whether files without a seal count as well: a former release wrote them, after this one had. Default false; a vault's process that was started once with true has listed
+    /// them, and needs it no more.
+    /// </summary>
+    public bool IncludeUnsealed { get; set; }
+
+    /// <summary>Whether a pruning only tells what it would delete; default false.</summary>
+    public bool DryRun { get; set; }
+}
+
+/// <summary>Checks <see cref="VaultOptions"/> at start.</summary>
+[OptionsValidator]
+internal sealed partial class VaultOptionsValidator : IValidateOptions<VaultOptions>;

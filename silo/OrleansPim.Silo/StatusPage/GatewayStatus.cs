@@ -1,0 +1,20 @@
+using OrleansPim.Silo.Cluster;
+using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Settings.Certificates;
+
+namespace OrleansPim.Silo.StatusPage;
+
+/// <summary>What the page of a gateway shows that knows no regions.</summary>
+internal sealed class GatewayStatus(SiloContact contact, Readiness readiness, CertificateWatch certificates, TimeProvider time)
+{
+    private static readonly SafetyView Nothing = new(0, 0, 0, 0, TimeSpan.Zero, 0, 0);
+
+    private readonly DateTimeOffset _began = time.GetUtcNow();
+
+    /// <summary>How the gateway is now.</summary>
+    public StatusView Read() => new(time.GetUtcNow(), _began, readiness.IsStarted, Quorum: 0, Voting: 0, [], Nothing, [], [], HoldsLedgers: false)
+    {
+        Silos = contact.Count,
+        Certificates = certificates.Troubles,
+    };
+}

@@ -1,0 +1,116 @@
+using System.Globalization;
+using System.Text.Json;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Verification;
+using OrleansPim.Silo.Monitoring;
+using OrleansPim.Silo.Regions.Start;
+
+namespace OrleansPim.Silo.Subscribers;
+
+/// <summary>Finds which subscribers are affected by what has happened to the regions: all of them are looked at, whoever has them in memory.</summary>
+/// <remarks>
+/// Thread-safe. Each subscriber is opened as for a phone, by whichever silo answers for it, so the report and the phones cannot disagree; what only that silo
+/// knows, such as the token that proved a loss, comes from it. A region that lacks a head is told from its listing. What is older
+/// than it should be in one region the scrub finds, not this: it is in the figures of the regions.
+/// </remarks>
+internal sealed class ImpactSurvey(
+    SubscriberListing subscribers, HeadListing heads, PimClient client, RegionReporter reporter, RegionScrubber scrubber, SubscriberRound round, AheadDevices ahead)
+{
+    // Somebody waits for it in an emergency, and reads that wait together share a transaction of the store.
+    private static readonly RoundPace Pace = SubscriberRound.Pace with { Parallel = 64 };
+
+    /// <summary>Looks at one page of subscribers.</summary>
+    /// <param name="after">Only ids above this one; <see langword="null"/> from the beginning.</param>
+    /// <param name="limit">1 to <see cref="ImpactPage.MaximumLimit"/>.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    /// <exception cref="UnavailableException">Too few regions answered to know who exists.</exception>
+    public async Task<ImpactPage> RunAsync(string? after, int limit, CancellationToken cancellationToken)
+    {
+        var page = await subscribers.ListAsync(after is null ? null : SubscriberListing.Key(after), limit, cancellationToken);
+        var missing = await heads.FindMissingAsync(page.Subscribers, cancellationToken);
+        var found = await round.AskAsync(
+            page.Subscribers,
+            Pace,
+            (id, stop) => ExamineAsync(id, MissingIn(id), stop),
+            (id, detail) => New(id, AffectedSubscriber.Unknown, MissingIn(id), detail),
+            cancellationToken);
+        return new ImpactPage(found.Length, [.. found.OfType<AffectedSubscriber>()], page.After, reporter.Report());
+
+        IReadOnlyList<string> MissingIn(string id) => missing.TryGetValue(id, out var regions) ? regions : [];
+    }
+
+    private async Task<AffectedSubscriber?> ExamineAsync(string id, IReadOnlyList<string> missingIn, CancellationToken cancellationToken)
+    {
+        var standing = await client.Subscriber(SubscriberId.Parse(id)).GetStandingAsync(cancellationToken);
+        if (standing.Hold is { } hold)
+            return Of(id, hold, missingIn);
+
+        var loss = scrubber.Losses?.Found.GetValueOrDefault(new LedgerId(id));
+        if (loss is { Needed.Count: > 0 })
+            return New(id, AffectedSubscriber.Incomplete, missingIn, LossAdvice.For(loss)) with { Sequence = standing.Sequence };
+
+        // A creation that broke off was promised to nobody, and lacks nothing.
+        if (standing is { Exists: true } && missingIn.Count > 0)
+            return New(id, AffectedSubscriber.UnderReplicated, missingIn, string.Empty) with { Sequence = standing.Sequence };
+        if (ahead.Of(id) is { Count: > 0 } devices)
+            return Of(id, devices, missingIn) with { Sequence = standing.Sequence };
+        return loss is null ? null : New(id, AffectedSubscriber.PastIncomplete, missingIn, LossAdvice.For(loss)) with { Sequence = standing.Sequence };
+    }
+
+    private static AffectedSubscriber Of(string id, IReadOnlyList<AheadDevice> devices, IReadOnlyList<string> missingIn)
+    {
+        var furthest = devices.MaxBy(device => device.Seen)!;
+        return New(
+            id, AffectedSubscriber.DeviceAhead, missingIn,
+            "A phone had seen more than was brought back. It keeps its copy, which has what is missing here: export it there, and import the file.") with
+        {
+            Since = furthest.At,
+            Witnessed = furthest.Seen,
+            MayBeMissing = furthest.Seen - furthest.Common,
+            Devices = [.. devices.Select(device => device.Device).Where(device => device.Length > 0)],
+        };
+    }
+
+    /// <summary>A held subscriber, as a report tells of it.</summary>
+    public static AffectedSubscriber Of(string id, SubscriberHold hold, IReadOnlyList<string> missingIn) =>
+        New(id, AffectedSubscriber.Held, missingIn, hold.Detail) with
+        {
+            Reason = JsonNamingPolicy.CamelCase.ConvertName(hold.Reason.ToString()),
+            Since = hold.Since,
+            Sequence = hold.Sequence,
+            Witnessed = hold.Witnessed,
+            MayBeMissing = hold.MayBeMissing,
+            Devices = [.. hold.Devices.Select(device => device.Value)],
+        };
+
+    /// <summary>One of whom nothing else is known.</summary>
+    public static AffectedSubscriber New(string id, string state, IReadOnlyList<string> missingIn, string detail) =>
+        new(id, state, null, null, null, null, null, [], missingIn, detail);
+}
+
+/// <summary>Says what is in no region any more, and what to do about it.</summary>
+internal static class LossAdvice
+{
+    /// <summary>For what one subscriber lacks.</summary>
+    public static string For(LedgerLoss loss)
+    {
+        var lost = loss.Needed.Count > 0 ? loss.Needed : loss.Past;
+        var more = lost.Count == 1 ? string.Empty : string.Create(CultureInfo.InvariantCulture, $" and {lost.Count - 1:N0} more");
+        return $"In no region any more: {lost[0].Value}{more}. If the store keeps deleted blobs, bring them back in one region. Otherwise {AdviceFor(loss)}.";
+    }
+
+    private static string AdviceFor(LedgerLoss loss)
+    {
+        if (loss.Needed.Count == 0)
+            return "all is served, and only restores to that time are refused";
+        return loss.Needed[0].Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal)
+            ? "photos and long items that need it are answered with 503 until a device stores them again, or deletes them"
+            : "the subscriber is held once it is opened again; pim subscriber accept-loss goes on from what is left";
+    }
+}

@@ -1,0 +1,58 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using OrleansPim.Contracts.Subscribers;
+
+namespace OrleansPim.Silo.Subscribers.Search;
+
+/// <summary>What a search knows of one subscriber. Immutable.</summary>
+/// <remarks>One array, since there may be millions: how many stamps there are, the stamps, and as lines of UTF-8 the id, the folded words and the phone number's digits.</remarks>
+internal readonly struct IndexEntry
+{
+    /// <summary>The stamp of a region that did not answer.</summary>
+    public const int NoStamp = 0;
+
+    private readonly byte[] _bytes;
+
+    private IndexEntry(ReadOnlySpan<int> stamps, ReadOnlySpan<byte> lines) => _bytes = [(byte)stamps.Length, .. MemoryMarshal.AsBytes(stamps), .. lines];
+
+    /// <summary>Who.</summary>
+    public string Id => Encoding.ASCII.GetString(IsNobody ? Text : Text[..Text.IndexOf((byte)'\n')]);
+
+    /// <summary>Whether it is what a creation left that broke off.</summary>
+    public bool IsNobody => !Text.Contains((byte)'\n');
+
+    /// <summary>All that is searched.</summary>
+    public ReadOnlySpan<byte> Text => _bytes.AsSpan(1 + (_bytes[0] * sizeof(int)));
+
+    /// <summary>Of the phone number.</summary>
+    public ReadOnlySpan<byte> Digits => Text[(Text.LastIndexOf((byte)'\n') + 1)..];
+
+    /// <summary>Makes one.</summary>
+    /// <param name="id">Who.</param>
+    /// <param name="profile">What was read; <see langword="null"/> if there is nobody.</param>
+    public static IndexEntry Of(string id, SubscriberProfile? profile)
+    {
+        if (profile is null)
+            return new IndexEntry([], Encoding.ASCII.GetBytes(id));
+        string[] words = [SearchText.Fold(profile.Name ?? ""), SearchText.FoldSpelledOut(profile.Name ?? ""), SearchText.Fold(profile.Email ?? "")];
+        return new IndexEntry([], Encoding.UTF8.GetBytes($"{id}\n{string.Join(' ', words.Distinct())}\n{SearchText.DigitsOf(profile.Phone ?? "")}"));
+    }
+
+    /// <summary>The same with what tells whether it has to be read again.</summary>
+    /// <param name="stamps">For each region a hash of the existence record's version, as it was listed before it was read; with none it is read again.</param>
+    public IndexEntry Stamped(ReadOnlySpan<int> stamps) => new(stamps, Text);
+
+    /// <summary>Whether no region that answers lists another version than when it was read.</summary>
+    public bool IsCurrent(ReadOnlySpan<int> stamps)
+    {
+        if (_bytes[0] != stamps.Length)
+            return false;
+        for (var region = 0; region < stamps.Length; region++)
+        {
+            if (stamps[region] != NoStamp && stamps[region] != MemoryMarshal.Read<int>(_bytes.AsSpan(1 + (region * sizeof(int)))))
+                return false;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,39 @@
+using OrleansPim.Client;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Format;
+
+namespace OrleansPim.Silo.Subscribers.Search;
+
+/// <summary>Reads profiles from the existence records, which costs the same for the largest subscriber as for a new one.</summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class ProfileSource(LedgerSettings settings, PimClient client)
+{
+    /// <summary>Reads one; where the record has no copy, the subscriber's grain is asked and writes it.</summary>
+    /// <returns>The profile; <see langword="null"/> if there is no such subscriber.</returns>
+    /// <exception cref="PimException">It cannot be told now.</exception>
+    public async Task<SubscriberProfile?> ReadAsync(string id, CancellationToken cancellationToken)
+    {
+        var (exists, copy) = await ReadCopyAsync(id, cancellationToken);
+        return exists ? copy ?? await client.Subscriber(SubscriberId.Parse(id)).PublishProfileAsync(cancellationToken) : null;
+    }
+
+    /// <summary>Whether there is such a subscriber, and the copy of the profile if there is one.</summary>
+    /// <exception cref="UnavailableException">It cannot be told now.</exception>
+    public async Task<(bool Exists, SubscriberProfile? Copy)> ReadCopyAsync(string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (stage, note) = await new LedgerExistence(settings, new LedgerId(id)).ReadNoteAsync(cancellationToken);
+            return (stage == ExistenceStage.Active, note is null ? null : StoredProfiles.Read(note));
+        }
+        catch (ReplicationException exception)
+        {
+            throw new UnavailableException(exception.Message, exception);
+        }
+    }
+}

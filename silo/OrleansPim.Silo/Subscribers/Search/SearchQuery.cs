@@ -1,0 +1,83 @@
+using System.Text;
+using OrleansPim.Contracts.Subscribers;
+
+namespace OrleansPim.Silo.Subscribers.Search;
+
+/// <summary>What somebody looks for: parts of an id, a name or an address in any order, or a phone number. Immutable.</summary>
+internal sealed class SearchQuery
+{
+    /// <summary>With fewer digits, the end of a number is only a part of it.</summary>
+    private const int ShortestNumber = 6;
+
+    /// <summary>Numbers that end in so many equal digits are shown, whatever stands before: somebody has written a prefix in a way of their own.</summary>
+    private const int TellingDigits = 8;
+
+    private readonly byte[][][] _spellings;
+    private readonly byte[] _digits;
+
+    /// <summary>Reads what was typed.</summary>
+    public SearchQuery(string text)
+    {
+        _spellings = [.. new[] { SearchText.Fold(text), SearchText.FoldSpelledOut(text) }.Distinct().Select(WordsOf).Where(words => words.Length > 0)];
+        _digits = new SubscriberProfile { Phone = text }.FindInvalid() is null ? Encoding.ASCII.GetBytes(SearchText.DigitsOf(text)) : [];
+    }
+
+    /// <summary>Whether there is nothing in it that anybody could have.</summary>
+    public bool IsEmpty => _spellings.Length == 0;
+
+    /// <summary>How well somebody fits.</summary>
+    public SearchFit Judge(IndexEntry entry)
+    {
+        var text = entry.Text;
+        var best = _digits.Length == 0 ? SearchFit.None : JudgeNumber(text, entry.Digits);
+        foreach (var words in _spellings)
+        {
+            var fit = SearchFit.Whole;
+            for (var index = 0; index < words.Length && fit > best; index++)
+                fit = JudgeWord(text, words[index]) is var one && one < fit ? one : fit;
+            best = fit > best ? fit : best;
+        }
+
+        return best;
+    }
+
+    private static byte[][] WordsOf(string folded) =>
+        [.. folded.Split(' ').Select(word => word.Trim('.', '+')).Where(word => word.Length > 0).Select(Encoding.UTF8.GetBytes)];
+
+    private static SearchFit JudgeWord(ReadOnlySpan<byte> text, ReadOnlySpan<byte> word)
+    {
+        var fit = SearchFit.None;
+        for (var from = 0; text[from..].IndexOf(word) is >= 0 and var found; from += found + 1)
+        {
+            if (!IsLetterAt(text, from + found - 1) && !IsLetterAt(text, from + found + word.Length))
+                return SearchFit.Whole;
+            fit = SearchFit.Part;
+        }
+
+        return fit;
+    }
+
+    private static bool IsLetterAt(ReadOnlySpan<byte> text, int index) => index >= 0 && index < text.Length && (text[index] >= 0x80 || char.IsAsciiLetterOrDigit((char)text[index]));
+
+    // Ids are often phone numbers, so a part of one is looked for in all of the text.
+    private SearchFit JudgeNumber(ReadOnlySpan<byte> text, ReadOnlySpan<byte> digits)
+    {
+        var shorter = Math.Min(digits.Length, _digits.Length);
+        if (shorter >= ShortestNumber && digits.EndsWith(_digits.AsSpan(^shorter)))
+            return SearchFit.Whole;
+        return text.IndexOf(_digits.AsSpan(^Math.Min(_digits.Length, TellingDigits))) >= 0 ? SearchFit.Part : SearchFit.None;
+    }
+}
+
+/// <summary>How well somebody fits what is looked for.</summary>
+internal enum SearchFit
+{
+    /// <summary>Not at all.</summary>
+    None,
+
+    /// <summary>All of it is there, some of it inside longer words.</summary>
+    Part,
+
+    /// <summary>As whole words, or as the whole number.</summary>
+    Whole,
+}

@@ -1,0 +1,159 @@
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Silo.Subscribers.Search;
+
+/// <summary>Everybody's id and profile in this process's memory, brought up to date when somebody searches.</summary>
+/// <remarks>
+/// Thread-safe. A round lists the existence records and reads those whose versions have changed. What a quorum acknowledged shows in every listing that
+/// <see cref="ListingMerge"/> accepts, so no change is missed, whichever process or cluster made it; and what phones commit changes none of these records.
+/// </remarks>
+internal sealed class SubscriberIndex(
+    SubscriberListing listing, RegionSet regions, ProfileSource profiles, SubscriberRound round, TimeProvider time, IHostApplicationLifetime lifetime)
+{
+    private static readonly RoundPace Pace = new(Parallel: 64, Patience: TimeSpan.FromSeconds(10));
+
+    private readonly CancellationToken _stopping = lifetime.ApplicationStopping;
+    private readonly Lock _gate = new();
+    private volatile IndexView _view = new([], WholeAt: null);
+    private Task _round = Task.CompletedTask;
+    private long? _began;
+
+    /// <summary>What is known now.</summary>
+    public IndexView View => _view;
+
+    /// <summary>Begins a round, unless one runs, or one began at a moment or later.</summary>
+    /// <param name="since">A timestamp.</param>
+    public void Begin(long since)
+    {
+        lock (_gate)
+        {
+            if (_round.IsCompleted && !(_began >= since))
+            {
+                _began = time.GetTimestamp();
+                _round = RunAsync(_began.Value);
+            }
+        }
+    }
+
+    /// <summary>Ends when a round is over that began at a moment or later, whether or not it could read everybody.</summary>
+    /// <param name="since">A timestamp.</param>
+    /// <param name="cancellationToken">Stops the wait, and no round.</param>
+    public async Task FollowAsync(long since, CancellationToken cancellationToken)
+    {
+        for (var isNewEnough = false; !isNewEnough;)
+        {
+            Task running;
+            lock (_gate)
+            {
+                Begin(since);
+                (running, isNewEnough) = (_round, _began >= since);
+            }
+
+            await running.WaitAsync(cancellationToken);
+        }
+    }
+
+    private async Task RunAsync(long began)
+    {
+        RegionTraffic.AttributeTo(TrafficCause.Survey);
+        await Task.Yield();
+        var former = _view;
+        var rest = new ArraySegment<IndexEntry>([.. former.Parts.SelectMany(part => part)]);
+        var (parts, isWhole) = (new List<ArraySegment<IndexEntry>>(), true);
+        try
+        {
+            BlobKey? after = null;
+            do
+            {
+                (var keys, after, var pages) = await listing.ReadAsync(after, IRegionStore.MaximumPageSize, _stopping);
+                (var listed, rest) = Compare(keys, pages, rest);
+                isWhole &= await ReadAsync([.. listed.Where(one => one.Entry?.IsCurrent(one.Stamps) != true)]);
+                parts.Add(listed.Select(one => one.Entry!.Value).ToArray());
+                _view = former with { Parts = [.. parts, rest] };
+            }
+            while (after is not null);
+
+            _view = new IndexView(parts, isWhole ? began : null);
+        }
+        catch (Exception exception) when (exception is UnavailableException || (exception is OperationCanceledException && _stopping.IsCancellationRequested))
+        {
+            // Every search says so until a round has read everybody.
+            _view = _view with { WholeAt = null };
+        }
+    }
+
+    // Keys, pages and entries are all in the order of ids.
+    private (List<Listed> Listed, ArraySegment<IndexEntry> Others) Compare(IReadOnlyList<BlobKey> keys, BlobPage?[] pages, ArraySegment<IndexEntry> rest)
+    {
+        var (listed, places) = (new List<Listed>(keys.Count), new int[pages.Length]);
+        foreach (var key in keys)
+        {
+            if (BlobCatalog.LedgerOf(key, LedgerKeys.ExistencePrefix) is not { Value: var id })
+                continue;
+            var stamps = new int[pages.Length];
+            for (var region = 0; region < pages.Length; region++)
+                stamps[region] = pages[region] is { } page ? StampOf(regions.Regions[region], page, key, ref places[region]) : IndexEntry.NoStamp;
+            while (rest.Count > 0 && string.CompareOrdinal(rest[0].Id, id) < 0)
+                rest = rest[1..];
+            var isKnown = rest.Count > 0 && rest[0].Id == id;
+            listed.Add(new Listed(id, stamps) { Entry = isKnown ? rest[0] : null });
+            rest = isKnown ? rest[1..] : rest;
+        }
+
+        return (listed, rest);
+    }
+
+    private static int StampOf(Region region, BlobPage page, BlobKey key, ref int place)
+    {
+        while (place < page.Blobs.Count && page.Blobs[place].Key.CompareTo(key) < 0)
+            place++;
+        var version = place < page.Blobs.Count && page.Blobs[place].Key == key ? page.Blobs[place].Version.Token : null;
+        return HashCode.Combine(region.Standing.Incarnation, version) | 1;
+    }
+
+    // Who cannot be read is found by the id, and by what was known before.
+    private async Task<bool> ReadAsync(List<Listed> changed)
+    {
+        var read = await round.AskAsync<IndexEntry?>(
+            changed.ConvertAll(one => one.Id), Pace, async (id, stop) => IndexEntry.Of(id, await profiles.ReadAsync(id, stop)), static (_, _) => null, _stopping);
+        foreach (var (one, entry) in changed.Zip(read))
+            one.Entry = entry?.Stamped(one.Stamps) ?? (one.Entry is { IsNobody: false } known ? known.Stamped([]) : IndexEntry.Of(one.Id, SubscriberProfile.Empty));
+        return Array.TrueForAll(read, entry => entry is not null);
+    }
+
+    private sealed record Listed(string Id, int[] Stamps)
+    {
+        public IndexEntry? Entry { get; set; }
+    }
+}
+
+/// <summary>The index at one moment.</summary>
+/// <param name="Parts">Everybody who is known, in the order of ids.</param>
+/// <param name="WholeAt">When the last round began, as a timestamp; <see langword="null"/> if it could not read everybody, or none has ended.</param>
+internal sealed record IndexView(IReadOnlyList<ArraySegment<IndexEntry>> Parts, long? WholeAt)
+{
+    /// <summary>How many are known.</summary>
+    public long Count => Parts.Sum(part => (long)part.Count);
+
+    /// <summary>The ids of those who fit best.</summary>
+    public IEnumerable<string> Find(SearchQuery query, int limit)
+    {
+        var (whole, partly) = (new List<string>(), new List<string>());
+        foreach (var part in Parts.TakeWhile(_ => whole.Count < limit))
+        {
+            foreach (var entry in part.AsSpan())
+            {
+                var found = query.Judge(entry) switch { SearchFit.Whole => whole, SearchFit.Part => partly, _ => null };
+                if (found?.Count < limit && !entry.IsNobody)
+                    found.Add(entry.Id);
+            }
+        }
+
+        return whole.Concat(partly).Take(limit);
+    }
+}

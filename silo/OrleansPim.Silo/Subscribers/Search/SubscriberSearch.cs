@@ -1,0 +1,89 @@
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+
+namespace OrleansPim.Silo.Subscribers.Search;
+
+/// <summary>Finds subscribers by id, name, phone number or e-mail address.</summary>
+/// <remarks>Thread-safe. The index only proposes: what is told of each comes from the subscriber's grain.</remarks>
+internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource profiles, PimClient client, SubscriberRound round, TimeProvider time)
+{
+    /// <summary>Up to so many subscribers, a search is complete only if it knows all that was acknowledged before it was asked.</summary>
+    public const int Few = 20_000;
+
+    /// <summary>With more of them a round takes too long for that: a complete search knows all that was acknowledged so long before.</summary>
+    public static readonly TimeSpan MaximumAge = TimeSpan.FromMinutes(1);
+
+    /// <summary>How long a search waits for the index, and for each subscriber.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    /// <summary>Searches.</summary>
+    /// <param name="text">What was typed.</param>
+    /// <param name="limit">1 to <see cref="SearchResult.MaximumLimit"/>.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="InvalidException">The text has no letter and no digit, or it or the limit is out of range.</exception>
+    public async Task<SearchResult> FindAsync(string text, int limit, CancellationToken cancellationToken)
+    {
+        if (limit is < 1 or > SearchResult.MaximumLimit)
+            throw new InvalidException(InvalidReason.Limit, $"limit must be 1 to {SearchResult.MaximumLimit}.");
+        if (text.Length > SubscriberProfile.MaximumLength || new SearchQuery(text) is not { IsEmpty: false } query)
+            throw new InvalidException(InvalidReason.Limit, $"Search for an id, a name, a phone number or an e-mail address of at most {SubscriberProfile.MaximumLength} characters.");
+        var (view, isComplete) = await FollowAsync(cancellationToken);
+
+        // Who has exactly this id is found even while the index knows nobody.
+        List<string> proposed = [.. view.Find(query, limit + 1)];
+        List<string> ids = SubscriberId.TryParse(text.Trim().ToLowerInvariant(), out var exact) ? [.. proposed.Prepend(exact.Value).Distinct()] : proposed;
+        var looks = await round.AskAsync<(FoundSubscriber? Found, bool IsSure)>(
+            ids,
+            new RoundPace(ids.Count + 1, 2 * Patience),
+            async (id, stop) => (await LookAsync(id, stop), true),
+            (id, _) => proposed.Contains(id) ? (new FoundSubscriber(id, SubscriberProfile.Empty, IsDeleted: false, IsHeld: true), true) : (null, false),
+            cancellationToken);
+        List<FoundSubscriber> found = [.. looks.Select(look => look.Found).OfType<FoundSubscriber>()
+            .Where(one => one.IsHeld || query.Judge(IndexEntry.Of(one.Id, one.Profile)) != SearchFit.None)];
+        return new SearchResult([.. found.Take(limit)], proposed.Count > limit || found.Count > limit, isComplete && looks.All(look => look.IsSure), view.Count);
+    }
+
+    private async Task<(IndexView View, bool IsComplete)> FollowAsync(CancellationToken cancellationToken)
+    {
+        var asked = time.GetTimestamp();
+        var age = index.View.Count <= Few ? 0 : (long)(MaximumAge.TotalSeconds * time.TimestampFrequency);
+
+        // The next round begins while the last one still counts, so that a busy desk never waits.
+        index.Begin(asked - (age / 3));
+        if (!(index.View.WholeAt >= asked - age))
+        {
+            using var patience = new CancellationTokenSource(Patience, time);
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+            try
+            {
+                await index.FollowAsync(asked - (age / 3), stop.Token);
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                // What is known so far is searched, and the answer says so.
+            }
+        }
+
+        var view = index.View;
+        return (view, view.WholeAt >= asked - age);
+    }
+
+    private async Task<FoundSubscriber?> LookAsync(string id, CancellationToken cancellationToken)
+    {
+        var (exists, copy) = await profiles.ReadCopyAsync(id, cancellationToken);
+        if (!exists)
+            return null;
+        try
+        {
+            var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken).WaitAsync(Patience, time, cancellationToken);
+            return new FoundSubscriber(id, info.Profile ?? copy ?? SubscriberProfile.Empty, info.DeletedAt is not null, IsHeld: false);
+        }
+        catch (Exception exception) when (exception is PimException or TimeoutException)
+        {
+            return new FoundSubscriber(id, copy ?? SubscriberProfile.Empty, IsDeleted: false, IsHeld: true);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Regions.Start;
+
+namespace OrleansPim.Silo.Subscribers;
+
+/// <summary>Lists the subscribers from the existence records of enough regions to miss none.</summary>
+internal sealed class SubscriberListing(RegionSet regions, TimeProvider time)
+{
+    /// <summary>One page.</summary>
+    /// <param name="after">Only ids above this one; <see langword="null"/> from the beginning.</param>
+    /// <param name="limit">1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="UnavailableException">Too few regions answered.</exception>
+    public async Task<SubscriberList> ListAsync(BlobKey? after, int limit, CancellationToken cancellationToken)
+    {
+        // A page may hold nothing but what somebody left there: the next one follows at once, and a longer one. An id is always where it ends.
+        for (var length = limit; ; length = IRegionStore.MaximumPageSize)
+        {
+            var (keys, next, _) = await ReadAsync(after, length, cancellationToken);
+            List<string> ids = [.. keys.Select(key => BlobCatalog.LedgerOf(key, LedgerKeys.ExistencePrefix)).OfType<LedgerId>().Select(ledger => ledger.Value)];
+            if (ids.Count > limit)
+                return new SubscriberList(ids[..limit], ids[limit - 1]);
+            if (ids.Count > 0 || next is null)
+                return new SubscriberList(ids, next is null ? null : ids[^1]);
+            after = next;
+        }
+    }
+
+    /// <summary>The key under which a subscriber is recorded.</summary>
+    public static BlobKey Key(string subscriber) => new(StoreProbe.ExistencePrefix + subscriber);
+
+    /// <summary>One page of keys, whether or not they are of subscribers, and what each region listed; <see langword="null"/> where one did not.</summary>
+    /// <exception cref="UnavailableException">Too few regions answered.</exception>
+    public async Task<(IReadOnlyList<BlobKey> Keys, BlobKey? After, BlobPage?[] Pages)> ReadAsync(BlobKey? after, int length, CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(regions.Regions.Select(region => PageAsync(region, after, length, cancellationToken)));
+        var pages = answers.OfType<BlobPage>().ToList();
+        var needed = ListingMerge.StoresNeeded(regions.Quorum.Replicas, regions.Quorum.Size);
+        if (pages.Count < needed)
+            throw new UnavailableException($"{pages.Count} of {regions.Quorum.Replicas} regions listed their subscribers; {needed} are needed.");
+        var (keys, next) = ListingMerge.Merge(pages, length);
+        return (keys, next, answers);
+    }
+
+    private async Task<BlobPage?> PageAsync(Region region, BlobKey? after, int limit, CancellationToken cancellationToken)
+    {
+        if (!region.Standing.HasVote)
+            return null;
+        using var timeout = new CancellationTokenSource(StoreProbe.Timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return await Patience.AskTwiceAsync(() => region.Store.ListAsync(StoreProbe.ExistencePrefix, after, limit, either.Token));
+        }
+        catch (RegionUnavailableException)
+        {
+            return null;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>Unites one page of the same listing from several region stores.</summary>
+/// <remarks>
+/// Pure. What a quorum acknowledged is in at least one of any N - Q + 1 stores, so the union over so many misses nothing. It may show
+/// a key that only a minority holds: a write that was never acknowledged, and may yet be.
+/// </remarks>
+internal static class ListingMerge
+{
+    /// <summary>How many stores must be united.</summary>
+    public static int StoresNeeded(int replicas, int quorum) => replicas - quorum + 1;
+
+    /// <summary>Unites pages.</summary>
+    /// <param name="pages">The pages, all of the same prefix and start.</param>
+    /// <param name="limit">The most keys of the result.</param>
+    /// <returns>The keys in order, and where the next page begins (exclusive); <see langword="null"/> when this was the last.</returns>
+    public static (IReadOnlyList<BlobKey> Keys, BlobKey? After) Merge(IReadOnlyList<BlobPage> pages, int limit)
+    {
+        // Beyond the end of the shortest page a key could be missing from the union although its store holds it.
+        BlobKey? complete = pages.Any(page => page.After is not null)
+            ? pages.Where(page => page.After is not null).Min(page => page.After!.Value)
+            : null;
+        var keys = pages.SelectMany(page => page.Blobs).Select(blob => blob.Key).Distinct()
+            .Where(key => complete is not { } end || key.CompareTo(end) <= 0)
+            .Order().ToList();
+        return keys.Count > limit
+            ? (keys[..limit], keys[limit - 1])
+            : (keys, complete);
+    }
+}
