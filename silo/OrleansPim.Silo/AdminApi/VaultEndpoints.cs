@@ -28,7 +28,7 @@ internal static class VaultEndpoints
     /// <summary>How it is, that it is brought up to date, and what is disputed.</summary>
     public static IEndpointRouteBuilder MapVault(this IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/vault", static (VaultKeeper keeper) => TypedResults.Ok(Describe(keeper, keeper.State))).Needs(OperatorRole.Viewer);
+        routes.MapGet("/vault", static (VaultKeeper keeper) => TypedResults.Ok(VaultReporter.Describe(keeper, keeper.State))).Needs(OperatorRole.Viewer);
         var locking = new OrderText("lock the keys and secrets in the vault with another recovery key")
         {
             // Where it is refused anyway, nobody is asked.
@@ -92,12 +92,12 @@ internal static class VaultEndpoints
     private static async Task<Ok<VaultReport>> LockAsync([FromBody] RecoveryKeyReport key, VaultKeeper keeper, VaultLock vault, CancellationToken cancellationToken)
     {
         var parsed = RecoveryKey.TryParse(key.Text) ?? throw new InvalidException(InvalidReason.Limit, "A recovery key has eight groups of five digits and letters.");
-        return TypedResults.Ok(Describe(keeper, await vault.ChangeAsync(parsed).WaitAsync(cancellationToken)));
+        return TypedResults.Ok(VaultReporter.Describe(keeper, await vault.ChangeAsync(parsed).WaitAsync(cancellationToken)));
     }
 
     // What is under way goes on if the operator does not wait for it.
     private static async Task<Ok<VaultReport>> RunAsync(bool? begin, VaultKeeper keeper, CancellationToken cancellationToken) =>
-        TypedResults.Ok(Describe(keeper, await keeper.RunAsync(begin == true).WaitAsync(cancellationToken)));
+        TypedResults.Ok(VaultReporter.Describe(keeper, await keeper.RunAsync(begin == true).WaitAsync(cancellationToken)));
 
     private static string DescribeRun(HttpRequest request) =>
         OrderText.IsSet(request, "begin") ? "bring the vault up to date, and begin a new one if it is gone" : "bring the vault up to date";
@@ -166,22 +166,4 @@ internal static class VaultEndpoints
             : null;
 
     private static VaultForkSide ToReport(ForkSide side) => new(side.Entries, side.First, side.Last, side.Writers);
-
-    /// <summary>How a vault is.</summary>
-    public static VaultReport Describe(VaultKeeper keeper, VaultState state) => new(
-        keeper.Place, state.CompleteAt, Round(keeper.Behind), state.Packs, state.Bytes, state.Subscribers, state.Error, state.Damaged, state.Forked, state.Postponed)
-    {
-        RecoveryKey = keeper.RecoveryKey,
-        Unsealed = state.Unsealed,
-        Gone = state.IsGone,
-        Orders = state.Orders,
-        Rehearsed = state.Rehearsals?.Last,
-        SecondsSinceRehearsal = Round(keeper.SinceRehearsal),
-        EverybodyRehearsed = state.Rehearsals?.CompleteSince is not null,
-        SecondsOfRound = Round(keeper.RehearsedWithin),
-        Accepted = state.Accepted.ToDictionary(fork => fork.Key, fork => $"{fork.Value.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC: {fork.Value.Reason}"),
-        Differing = state.Rehearsals?.Differing ?? new Dictionary<string, string>(),
-    };
-
-    private static double Round(TimeSpan time) => Math.Round(time.TotalSeconds, 1);
 }

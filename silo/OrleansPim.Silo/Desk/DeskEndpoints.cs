@@ -1,9 +1,12 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Customers;
 using OrleansPim.Silo.Desk.Findings;
 using OrleansPim.Silo.Desk.Frame;
 using OrleansPim.Silo.Desk.Orders;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 
@@ -19,8 +22,9 @@ internal static class DeskEndpoints
 
     public const string SignOut = $"{Home}/_sign-out";
 
-    public static void AddDesk(this IServiceCollection services)
+    public static void AddDesk(this IServiceCollection services, SharedServices shared)
     {
+        shared.Share<MailSender>().Share<IOptions<MailOptions>>();
         services.AddSingleton(new Vocabulary(typeof(DeskEndpoints).Assembly));
         services.AddSingleton<DeskCookie>();
         services.AddSingleton<LastPresses>();

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Errors;
-using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Faults;
@@ -23,7 +23,7 @@ internal sealed partial class ClockFault : IHostedService, IDisposable
         _clock = clock;
         _logger = logger;
         _timer = clock.CreateTimer(_ => Heal(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        meters.Create(RegionGauges.MeterName).CreateObservableGauge(
+        meters.Create(SiloMeter.Name).CreateObservableGauge(
             "pim.clock.offset", () => Offset.TotalSeconds, "s", "How far an operator set the node's clock wrong on purpose.");
     }
 

@@ -6,8 +6,8 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Monitoring;
-using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Faults;
 
@@ -48,7 +48,7 @@ internal sealed partial class FaultInjector : IHostedService, IDisposable
         _time = time;
         _logger = logger;
         _timer = time.CreateTimer(_ => HealExpired(), null, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
-        meters.Create(RegionGauges.MeterName).CreateObservableGauge(
+        meters.Create(SiloMeter.Name).CreateObservableGauge(
             "pim.fault.injected", Measure, description: "1 while a fault lasts that an operator injected into the region.");
     }
 

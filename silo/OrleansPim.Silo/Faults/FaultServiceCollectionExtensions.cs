@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Options;
+using OrleansPim.Silo.Faults.Drills;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Faults;
@@ -20,5 +22,9 @@ internal static class FaultServiceCollectionExtensions
         services.AddHostedService(node => node.GetRequiredService<FaultInjector>());
         services.AddSingleton<ClockFault>();
         services.AddHostedService(node => node.GetRequiredService<ClockFault>());
+        services.AddSingleton<DrillNotice>();
     }
+
+    /// <summary>Passes on the services that the admin API needs.</summary>
+    public static void ShareFaults(this SharedServices shared) => shared.Share<FaultInjector>().Share<ClockFault>().Share<DrillNotice>();
 }

@@ -1,14 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
-using OrleansPim.Client;
-using OrleansPim.Clustering.Membership;
-using OrleansPim.Gateway.Mail;
-using OrleansPim.Grains.Verification;
 using OrleansPim.Replication;
-using OrleansPim.Replication.Recovery;
-using OrleansPim.Replication.Regions;
-using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Desk;
@@ -18,6 +11,8 @@ using OrleansPim.Silo.Monitoring;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Approvals;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
@@ -26,7 +21,6 @@ using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.StatusPage;
 using OrleansPim.Silo.Subscribers;
-using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Hosting;
@@ -92,9 +86,8 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
 
         // The signals belong to the node's own host, which stops this application in its turn.
         builder.Services.AddSingleton<IHostLifetime, NoSignals>();
-        Share<ILoggerFactory>(builder.Services);
-        Share<Readiness>(builder.Services);
-        return settings.KnowsRegions ? Complete(builder) : BuildWithoutRegions(builder);
+        var shared = new SharedServices(node, builder.Services).Share<ILoggerFactory>().Share<Readiness>();
+        return settings.KnowsRegions ? Complete(builder, shared) : BuildWithoutRegions(builder);
     }
 
     // It cannot tell whose token it is, and what faces the internet should order nothing.
@@ -116,38 +109,26 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         application.MapPrometheusScrapingEndpoint("/metrics", node.GetRequiredService<MeterProvider>(), configureBranchedPipeline: null, optionsName: null);
     }
 
-    private WebApplication Complete(WebApplicationBuilder builder)
+    private WebApplication Complete(WebApplicationBuilder builder, SharedServices shared)
     {
-        Share<RegionReporter>(builder.Services);
-        if (HoldsLedgers)
+        shared.Share<TimeProvider>().Share<IIdSource>().Share<RegionReporter>().Share<StatusReader>();
+        shared.ShareSecurity();
+        shared.ShareSubscribers(Role);
+        if (settings.KeepsVault)
+            shared.ShareVault();
+        if (Role != NodeRole.Vault)
         {
-            Share<RegionSet>(builder.Services);
-            Share<RegionSupervisor>(builder.Services);
-            Share<RegionScrubber>(builder.Services);
-            Share<RegionReplacer>(builder.Services);
-            Share<RegionSealer>(builder.Services);
-            Share<OlderSilos>(builder.Services);
-            Share<UpgradeWatch>(builder.Services);
-            Share<RegionRecoverer>(builder.Services);
-            Share<RecoveryRound>(builder.Services);
-            Share<RecoveryReporter>(builder.Services);
-            Share<SubscriberVerification>(builder.Services);
-            Share<SubscriberGarbage>(builder.Services);
-            Share<ReplicaAudit>(builder.Services);
-            Share<FaultInjector>(builder.Services);
-            Share<ClockFault>(builder.Services);
-            Share<DrillNotice>(builder.Services);
-            Share<ApprovalWatch>(builder.Services);
+            shared.Share<DrillRecord>();
+            builder.Services.AddDesk(shared);
         }
 
-        if (node.GetService<VaultKeeper>() is { } keeper)
-            builder.Services.AddSingleton(keeper).AddSingleton(node.GetRequiredService<VaultCatalog>()).AddSingleton(node.GetRequiredService<VaultLock>());
-        Share<StatusReader>(builder.Services);
-        Share<SubscriberRound>(builder.Services);
-        if (Role != NodeRole.Vault)
-            ShareSubscribers(builder.Services);
-        Share<TimeProvider>(builder.Services);
-        ShareTrust(builder.Services);
+        if (HoldsLedgers)
+        {
+            shared.ShareRegions();
+            shared.ShareFaults();
+            shared.Share<UpgradeWatch>();
+        }
+
         node.GetRequiredService<SingleSignOn>().AddTo(builder.Services);
 
         var gate = node.GetRequiredService<OperatorGate>();
@@ -194,7 +175,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         administration.MapProcesses();
         if (HoldsLedgers)
         {
-            if (node.GetService<VaultKeeper>() is not null)
+            if (settings.KeepsVault)
             {
                 administration.MapVault().MapVaultRestores();
             }
@@ -220,39 +201,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         administration.MapDrills();
     }
 
-    private void ShareSubscribers(IServiceCollection services)
-    {
-        Share<PimClient>(services);
-        Share<SubscriberListing>(services);
-        Share<SubscriberSearch>(services);
-        Share<ImpactSurvey>(services);
-        Share<DrillRecord>(services);
-        Share<IGrainFactory>(services);
-        Share<BearerToken>(services);
-        Share<MailSender>(services);
-        Share<IOptions<MailOptions>>(services);
-        services.AddDesk();
-    }
-
-    private void ShareTrust(IServiceCollection services)
-    {
-        Share<BearerToken>(services);
-        Share<OperatorStore>(services);
-        Share<AuditLog>(services);
-        Share<AuditWriter>(services);
-        Share<LastUseNote>(services);
-        Share<AccountLimit>(services);
-        Share<AuditMeter>(services);
-        Share<ApprovalStore>(services);
-        Share<ListedSubscribers>(services);
-        Share<IIdSource>(services);
-    }
-
     private static ProblemHttpResult Refuse(string reason) => TypedResults.Problem(reason, statusCode: StatusCodes.Status412PreconditionFailed);
-
-    /// <summary>Passes an object of the node on; the node disposes it.</summary>
-    private void Share<T>(IServiceCollection services)
-        where T : class => services.AddSingleton(node.GetRequiredService<T>());
 
     private sealed class NoSignals : IHostLifetime
     {

@@ -1,14 +1,8 @@
-using Microsoft.Extensions.Options;
-using OrleansPim.Gateway;
-using OrleansPim.Grains.Verification;
-using OrleansPim.Replication.Ledger;
-using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Diagnoses;
 using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.Monitoring;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Monitoring.Metrics;
-using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Settings;
@@ -31,13 +25,7 @@ internal static class AdministrationServiceCollectionExtensions
         services.AddSingleton<DiagnosisWatch>();
         services.AddHostedService(node => node.GetRequiredService<DiagnosisWatch>());
         services.AddSingleton<RegionReporter>();
-        services.AddSingleton<SubscriberListing>();
-        services.AddSingleton<HeadListing>();
-        services.AddSingleton<SubscriberRound>();
-        services.AddSearch();
-        services.AddSingleton<ImpactSurvey>();
-        services.AddSingleton<RecoveryRound>();
-        services.AddSingleton<RecoveryReporter>();
+        services.AddSubscribers(settings.Node.Role);
         services.AddSingleton<DrillRecord>();
         services.AddSingleton<AdministrationServer>();
         services.AddHostedService(node => node.GetRequiredService<AdministrationServer>());
@@ -45,14 +33,5 @@ internal static class AdministrationServiceCollectionExtensions
         services.AddSingleton<NodeHistory>();
         services.AddSingleton<StatusReader>();
         services.AddHostedService(node => node.GetRequiredService<NodeHistory>());
-
-        // A gateway holds no ledgers.
-        if (!settings.Node.Role.HoldsLedgers())
-            return;
-        services.AddSingleton(node => new SubscriberVerification(node.GetRequiredService<LedgerSettings>()));
-        services.AddSingleton(node => new SubscriberGarbage(node.GetRequiredService<LedgerSettings>())
-        {
-            HistoryLimit = node.GetRequiredService<IOptions<GatewayOptions>>().Value.SubscriberQuota,
-        });
     }
 }

@@ -20,14 +20,8 @@ namespace OrleansPim.Silo.Hosting;
 /// <summary>Puts the parts of the node together, in the order in which they start.</summary>
 internal static class NodeBuilder
 {
-    /// <summary>How long a stop may take before what is left is cut off; an orchestrator must grant more.</summary>
-    public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(25);
-
-    /// <summary>When the parts of a stopping node are told to hurry; most of them need no more than the rest of <see cref="ShutdownTimeout"/>.</summary>
+    /// <summary>When the parts of a stopping node are told to hurry; most need no more than the rest of <see cref="StopLimit.ShutdownTimeout"/>.</summary>
     public static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(22);
-
-    /// <summary>The regions of a node whose settings name none.</summary>
-    public static readonly IReadOnlyList<string> DefaultRegions = ["alpha", "beta", "gamma"];
 
     /// <summary>Begins a node: its configuration, from the defaults, the file beside the program, the environment and the arguments.</summary>
     public static WebApplicationBuilder Create(string[] arguments)
@@ -36,7 +30,7 @@ internal static class NodeBuilder
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { Args = arguments, ContentRootPath = AppContext.BaseDirectory });
         if (NodeSettings.NamesSilos(builder.Configuration))
             return builder;
-        var defaults = DefaultRegions.Select((name, index) => KeyValuePair.Create<string, string?>($"Pim:Regions:{index}:Name", name));
+        var defaults = NodeSettings.DefaultRegions.Select((name, index) => KeyValuePair.Create<string, string?>($"Pim:Regions:{index}:Name", name));
         ((IConfigurationBuilder)builder.Configuration).Sources.Insert(0, new MemoryConfigurationSource { InitialData = defaults });
         return builder;
     }
@@ -70,6 +64,10 @@ internal static class NodeBuilder
         if (!role.RunsOnce())
             services.AddAdministration(settings);
         services.AddRegions(settings);
+        services.AddSingleton<RegionStart>();
+        services.AddSingleton<RegionInit>();
+        if (role.HoldsLedgers())
+            services.AddFaults();
 
         // Between the regions and the silo: at a stop, it takes what phones stored last.
         services.AddVault(settings);

@@ -12,11 +12,8 @@ internal sealed partial class ProcessBeat(
     IGrainFactory grains, NodeSettings settings, AdministrationServer administration, IServer phones, IHostApplicationLifetime lifetime, TimeProvider time,
     ILogger<ProcessBeat> logger, ILocalSiloDetails? silo = null) : BackgroundService
 {
-    /// <summary>Time between two signs.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-
     /// <summary>How long one sign is waited for: a silo that hangs must not make this process look silent, or keep it from ending.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(2);
 
     private volatile ProcessNote? _note;
 
@@ -40,7 +37,7 @@ internal sealed partial class ProcessBeat(
         if (administration.Address is not { } address)
             return;
         var note = _note = Describe(address, startedAt);
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(ProcessListGrain.HeartbeatInterval, time);
         do
             await TellAsync(list => list.NoteAsync(note, stoppingToken), stoppingToken);
         while (await timer.WaitForNextTickAsync(stoppingToken));
@@ -52,7 +49,7 @@ internal sealed partial class ProcessBeat(
         {
             var told = tell(grains.GetGrain<IProcessListGrain>(0));
             told.Ignore();
-            await told.WaitAsync(Patience, time, cancellationToken);
+            await told.WaitAsync(HeartbeatTimeout, time, cancellationToken);
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using OrleansPim.Client.Administration;
-using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Processes;
 
@@ -20,7 +20,7 @@ internal sealed partial class GatewayWatch : BackgroundService
     public GatewayWatch(IGrainFactory grains, IMeterFactory meters, TimeProvider time, ILogger<GatewayWatch> logger)
     {
         (_grains, _time, _logger) = (grains, time, logger);
-        var meter = meters.Create(RegionGauges.MeterName);
+        var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge("pim.gateways.serving", () => _report?.Serving ?? 0, description: "Gateways of the cluster that this silo hears of.");
         meter.CreateObservableGauge(
             "pim.gateways.missing", () => _report?.Missing.Count ?? 0, description: "Gateways of the cluster that should serve and are not heard of.");

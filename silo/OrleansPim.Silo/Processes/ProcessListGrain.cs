@@ -1,10 +1,11 @@
-using OrleansPim.Silo.Hosting;
-
 namespace OrleansPim.Silo.Processes;
 
-/// <summary>Remembers who was heard of; begins anew wherever it is activated, and is full again after one <see cref="ProcessBeat.Interval"/>.</summary>
+/// <summary>Remembers who was heard of; begins anew wherever it is activated, and is full again after one <see cref="HeartbeatInterval"/>.</summary>
 internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silos) : Grain, IProcessListGrain
 {
+    /// <summary>The time between two heartbeats of a process.</summary>
+    public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
+
     /// <summary>How long a silent process is still shown: whoever looks for it should see that it was there.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromMinutes(2);
 
@@ -42,7 +43,7 @@ internal sealed class ProcessListGrain(TimeProvider time, ISiloStatusOracle silo
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<ProcessSighting>?> GetCompleteAsync(CancellationToken cancellationToken) =>
-        time.GetElapsedTime(_activatedAt) < 2 * ProcessBeat.Interval ? null : await GetAsync(cancellationToken);
+        time.GetElapsedTime(_activatedAt) < 2 * HeartbeatInterval ? null : await GetAsync(cancellationToken);
 
     // The cluster knows it sooner than anybody could from its silence.
     private bool HasEnded(ProcessNote process) =>

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using OrleansPim.Client.Administration;
 using OrleansPim.Clustering.Membership;
-using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Processes;
@@ -21,7 +20,7 @@ internal sealed partial class SiloWatch : PeriodicWatch
         : base(Interval, time)
     {
         (_membership, _logger) = (membership, logger);
-        meters.Create(RegionGauges.MeterName).CreateObservableGauge(
+        meters.Create(SiloMeter.Name).CreateObservableGauge(
             "pim.silos.missing", () => _report is { } report ? Math.Max(0, report.Expected - report.Serving) : 0, description: "Silos of the cluster that should serve and do not.");
     }
 

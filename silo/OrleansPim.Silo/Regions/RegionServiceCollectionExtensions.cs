@@ -9,10 +9,8 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Scrubbing;
-using OrleansPim.Silo.Faults;
-using OrleansPim.Silo.Faults.Drills;
-using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Stores.Metering;
@@ -38,13 +36,12 @@ internal static class RegionServiceCollectionExtensions
         services.AddSingleton(NewSealer);
         services.AddSingleton(NewOlderSilos);
         services.AddSingleton(NewRecoverer);
+        services.AddSingleton<RecoveryReporter>();
         services.AddSingleton<LossWatch>();
         services.AddSingleton(node => new RegionNotes(
             node.GetRequiredService<RegionRecoverer>(), node.GetRequiredService<RegionSet>(), settings.Node,
             node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<RegionNotes>>()));
-        services.AddSingleton<RegionStart>();
         services.AddSingleton<RegionWait>();
-        services.AddSingleton<RegionInit>();
         if (settings.Node.Role.RunsOnce())
         {
             services.PostConfigure<NodeOptions>(AllowContainers);
@@ -60,10 +57,13 @@ internal static class RegionServiceCollectionExtensions
         if (!settings.Node.Role.HoldsLedgers())
             return;
         services.AddHostedService(node => node.GetRequiredService<RegionNotes>());
-        services.AddFaults();
-        services.AddSingleton<DrillNotice>();
         services.AddSingleton(NewAudit);
     }
+
+    /// <summary>Passes on the services that repair regions, in a process that holds ledgers.</summary>
+    public static void ShareRegions(this SharedServices shared) => shared
+        .Share<RegionSet>().Share<RegionSupervisor>().Share<RegionScrubber>().Share<RegionReplacer>().Share<RegionSealer>().Share<OlderSilos>()
+        .Share<RegionRecoverer>().Share<RecoveryReporter>().Share<ReplicaAudit>();
 
     private static void AllowContainers(NodeOptions options)
     {

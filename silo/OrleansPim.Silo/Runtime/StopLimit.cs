@@ -1,5 +1,3 @@
-using OrleansPim.Silo.Hosting;
-
 namespace OrleansPim.Silo.Runtime;
 
 /// <summary>Cuts off a stop that does not come to its end.</summary>
@@ -9,15 +7,18 @@ namespace OrleansPim.Silo.Runtime;
 /// </remarks>
 internal sealed class StopLimit : IDisposable
 {
+    /// <summary>How long a stop may take before what is left is cut off; an orchestrator must grant more.</summary>
+    public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(25);
+
     private readonly TaskCompletionSource _passed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenRegistration _told;
     private ITimer? _timer;
 
     /// <summary>Waits for the stop.</summary>
-    /// <param name="time">Measures <see cref="NodeBuilder.ShutdownTimeout"/>.</param>
+    /// <param name="time">Measures <see cref="ShutdownTimeout"/>.</param>
     /// <param name="stopping">Says that it begins.</param>
     public StopLimit(TimeProvider time, CancellationToken stopping) => _told = stopping.Register(
-        () => _timer = time.CreateTimer(_ => _passed.TrySetResult(), null, NodeBuilder.ShutdownTimeout, Timeout.InfiniteTimeSpan));
+        () => _timer = time.CreateTimer(_ => _passed.TrySetResult(), null, ShutdownTimeout, Timeout.InfiniteTimeSpan));
 
     /// <summary>Whether the time is over.</summary>
     public bool HasPassed => _passed.Task.IsCompleted;

@@ -1,4 +1,5 @@
 using OrleansPim.Clustering.Hosting;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security.Approvals;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
@@ -7,7 +8,7 @@ using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Security;
 
-/// <summary>Adds what knows who may do what.</summary>
+/// <summary>Adds roles, the audit log and two-person approval.</summary>
 internal static class SecurityServiceCollectionExtensions
 {
     public static void AddSecurity(this IServiceCollection services, NodeOptions node)
@@ -36,4 +37,9 @@ internal static class SecurityServiceCollectionExtensions
         services.AddSingleton<ApprovalWatch>();
         services.AddHostedService(provider => provider.GetRequiredService<ApprovalWatch>());
     }
+
+    /// <summary>Passes on the services that the admin API needs.</summary>
+    public static void ShareSecurity(this SharedServices shared) => shared
+        .Share<BearerToken>().Share<OperatorStore>().Share<ApprovalStore>().Share<ListedSubscribers>()
+        .Share<AuditLog>().Share<AuditWriter>().Share<AuditMeter>().Share<LastUseNote>().Share<AccountLimit>();
 }

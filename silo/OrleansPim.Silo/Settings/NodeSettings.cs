@@ -27,6 +27,9 @@ internal sealed record NodeSettings(
     DemoOptions Demo,
     VaultOptions Vault)
 {
+    /// <summary>The regions of a node whose settings name none.</summary>
+    public static readonly IReadOnlyList<string> DefaultRegions = ["alpha", "beta", "gamma"];
+
     private static readonly string PlaceholderKey = Convert.ToBase64String(new byte[SecretFile.SecretLength]);
 
     private const string SilosSetting = $"{GatewayEndpointOptions.Section}:Silos";

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Diagnoses;
 using OrleansPim.Silo.Faults.Drills;
@@ -51,7 +50,7 @@ internal sealed class StatusReader(
         var view = Read(report);
         return report with
         {
-            Vault = vault is null ? null : VaultEndpoints.Describe(vault, vault.State),
+            Vault = vault is null ? null : VaultReporter.Describe(vault, vault.State),
             Silos = view.Cluster,
             Gateways = view.Gateways,
             SilosConnected = view.Silos,

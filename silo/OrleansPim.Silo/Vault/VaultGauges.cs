@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Vault;
 
@@ -8,7 +8,7 @@ internal sealed class VaultGauges
 {
     public VaultGauges(IMeterFactory meters, VaultKeeper keeper)
     {
-        var meter = meters.Create(RegionGauges.MeterName);
+        var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge(
             "pim.vault.behind", () => keeper.Behind.TotalSeconds, "s", "How old the oldest change may be that is not in the vault.");
         meter.CreateObservableGauge("pim.vault.interval", () => keeper.Interval.TotalSeconds, "s", "The time between two runs.");

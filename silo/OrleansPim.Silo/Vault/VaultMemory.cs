@@ -1,6 +1,5 @@
 using System.Text;
 using OrleansPim.Replication.Seals;
-using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Vault.Index;
@@ -91,7 +90,7 @@ internal sealed class VaultMemory(NodeSettings settings, TimeProvider time)
 
     private IEnumerable<string> SettingsOf(RegionOptions region, int index)
     {
-        if (region.Name != NodeBuilder.DefaultRegions.ElementAtOrDefault(index))
+        if (region.Name != NodeSettings.DefaultRegions.ElementAtOrDefault(index))
             yield return $"Pim__Regions__{index}__Name={region.Name}";
         if (!string.IsNullOrEmpty(region.Path))
             yield return $"Pim__Regions__{index}__Path={RestoreAllCommandLine.Quote(settings.Node.PathOf(region))}";

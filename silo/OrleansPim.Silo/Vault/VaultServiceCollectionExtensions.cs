@@ -3,6 +3,7 @@ using OrleansPim.Clustering.Hosting;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Settings;
@@ -30,6 +31,9 @@ internal static class VaultServiceCollectionExtensions
         services.AddSingleton(node => new VaultLock((LockedVault)node.GetRequiredService<IVaultStore>(), node.GetRequiredService<VaultKeeper>(), settings));
         services.AddSingleton<VaultGauges>();
     }
+
+    /// <summary>Passes on the services that the admin API needs, in a process that keeps the vault.</summary>
+    public static void ShareVault(this SharedServices shared) => shared.Share<VaultKeeper>().Share<VaultCatalog>().Share<VaultLock>();
 
     /// <summary>Adds what a process needs that reads ledgers and is no silo.</summary>
     public static void AddVaultRestores(this IServiceCollection services, NodeSettings settings)

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using k8s.Models;
 using Microsoft.Extensions.Configuration;
-using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Tests.Tidy;
 
@@ -58,7 +58,7 @@ public sealed partial class ManifestTests
     public void A_pod_is_granted_the_time_that_it_drains_in(string name)
     {
         var pod = Manifests.Pods[name].Spec;
-        var drain = NodeBuilder.ShutdownTimeout + TimeSpan.FromSeconds(Container(name).Lifecycle.PreStop.Sleep.Seconds);
+        var drain = StopLimit.ShutdownTimeout + TimeSpan.FromSeconds(Container(name).Lifecycle.PreStop.Sleep.Seconds);
 
         Assert.True(TimeSpan.FromSeconds(pod.TerminationGracePeriodSeconds!.Value) > drain);
         var notice = Container(name).ReadinessProbe.PeriodSeconds * Container(name).ReadinessProbe.FailureThreshold;

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using OrleansPim.Contracts.Errors;
-using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Faults.Drills;
 
@@ -18,7 +18,7 @@ internal sealed partial class DrillNotice
     public DrillNotice(IMeterFactory meters, ILogger<DrillNotice> logger)
     {
         _logger = logger;
-        meters.Create(RegionGauges.MeterName).CreateObservableGauge("pim.drill.running", Measure, description: "1 while a drill is under way.");
+        meters.Create(SiloMeter.Name).CreateObservableGauge("pim.drill.running", Measure, description: "1 while a drill is under way.");
     }
 
     /// <summary>The drill that is under way; <see langword="null"/> if none is.</summary>

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using OrleansPim.Client.Administration;
-using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
@@ -12,7 +12,7 @@ internal sealed class CapacityGauges
     public CapacityGauges(IMeterFactory meters, CapacityWatch watch)
     {
         _watch = watch;
-        var meter = meters.Create(RegionGauges.MeterName);
+        var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge("pim.subscribers", () => Count(census => census.Subscribers), description: "Subscribers in the regions, at the last census.");
         meter.CreateObservableGauge(
             "pim.quota.near", () => Count(census => census.NearQuota), description: "Subscribers whose contents take over nine tenths of the quota.");

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
@@ -9,7 +10,7 @@ internal sealed class ReadyGauge
 {
     public ReadyGauge(IMeterFactory meters, Readiness readiness)
     {
-        var meter = meters.Create(RegionGauges.MeterName);
+        var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge(
             "pim.ready",
             () => readiness.Obstacles().Count == 0 ? 1 : 0,

@@ -1,15 +1,13 @@
 using System.Diagnostics.Metrics;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Diagnoses;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
 /// <summary>Shows for each region whether its store answers, and whether it is kept from voting.</summary>
 internal sealed class RegionGauges
 {
-    /// <summary>The meter of this assembly.</summary>
-    public const string MeterName = "OrleansPim.Silo";
-
     private static readonly DiagnosisKind[] Ailments = [.. Enum.GetValues<DiagnosisKind>().Where(kind => kind != DiagnosisKind.Healthy)];
 
     private readonly RegionSupervisor _supervisor;
@@ -19,7 +17,7 @@ internal sealed class RegionGauges
     {
         _supervisor = supervisor;
         _diagnoses = diagnoses;
-        var meter = meters.Create(MeterName);
+        var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge(
             "pim.region.available", () => Measure(status => status.IsAvailable), description: "1 while the region's store answers.");
         meter.CreateObservableGauge(

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
@@ -17,7 +18,7 @@ internal sealed class ReplicationGauges
         _regions = regions;
         _supervisor = supervisor;
         _time = time;
-        var meter = meters.Create(RegionGauges.MeterName);
+        var meter = meters.Create(SiloMeter.Name);
         AddLacks(meter);
         AddRepairs(meter);
     }

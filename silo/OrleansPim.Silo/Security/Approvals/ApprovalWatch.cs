@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security.Roles;
 
@@ -22,9 +21,9 @@ internal sealed partial class ApprovalWatch : PeriodicWatch
         : base(Interval, time)
     {
         (_approvals, _operators, _time, _logger) = (approvals, operators, time, logger);
-        meters.Create(RegionGauges.MeterName).CreateObservableGauge(
+        meters.Create(SiloMeter.Name).CreateObservableGauge(
             "pim.orders.unapproved", () => _notice?.Waiting.Count ?? 0, description: "Orders that wait for a second owner.");
-        meters.Create(RegionGauges.MeterName).CreateObservableGauge(
+        meters.Create(SiloMeter.Name).CreateObservableGauge(
             "pim.operators.spares_open", () => _notice?.OpenSpares.Count ?? 0, description: "Spare tokens that were used, and still work.");
     }
 

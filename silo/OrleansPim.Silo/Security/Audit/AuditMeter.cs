@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Security.Audit;
 
@@ -13,7 +13,7 @@ internal sealed class AuditMeter
 
     public AuditMeter(IMeterFactory meters)
     {
-        var meter = meters.Create(RegionGauges.MeterName);
+        var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableCounter("pim.orders.accounts", () => Interlocked.Read(ref _accounts), description: "Accounts to which operators' orders did something.");
         meter.CreateObservableCounter("pim.orders.beyond_limit", () => Interlocked.Read(ref _beyondLimit), description: "Orders of people who had helped as many subscribers within an hour as they may.");
         meter.CreateObservableCounter("pim.orders.cuts", () => Interlocked.Read(ref _cuts), description: "How often the trail of orders ended earlier than it was seen before.");

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Settings.Certificates;
 
@@ -15,7 +15,7 @@ internal sealed class CertificateWatch : BackgroundService
     public CertificateWatch(IEnumerable<LiveCertificate> certificates, IMeterFactory meters, TimeProvider time)
     {
         (_certificates, _time) = ([.. certificates], time);
-        meters.Create(RegionGauges.MeterName).CreateObservableGauge(
+        meters.Create(SiloMeter.Name).CreateObservableGauge(
             "pim.certificate.expiring",
             () => _certificates.Select(one => new Measurement<int>(one.Trouble is null ? 0 : 1, new KeyValuePair<string, object?>("certificate", one.Purpose))),
             description: "1 while a certificate ends soon, or a newer one cannot be used.");

@@ -1,4 +1,3 @@
-using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.TestKit;
 
@@ -21,7 +20,7 @@ public sealed class StopLimitTests : IDisposable
         _clock.Advance(TimeSpan.FromDays(1));
         Assert.False(limit.HasPassed);
         await _stopping.CancelAsync();
-        _clock.Advance(NodeBuilder.ShutdownTimeout - TimeSpan.FromSeconds(1));
+        _clock.Advance(StopLimit.ShutdownTimeout - TimeSpan.FromSeconds(1));
         Assert.False(held.IsCompleted);
         _clock.Advance(TimeSpan.FromSeconds(1));
 

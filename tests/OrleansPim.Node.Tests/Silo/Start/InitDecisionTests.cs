@@ -1,3 +1,4 @@
+using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Regions.Start;
 
 namespace OrleansPim.Tests.Silo.Start;

@@ -2,11 +2,12 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
-namespace OrleansPim.Silo.Regions.Start;
+namespace OrleansPim.Silo.Hosting;
 
 /// <summary><c>pim region init</c>: makes the regions of a deployment that is new.</summary>
 /// <remarks>

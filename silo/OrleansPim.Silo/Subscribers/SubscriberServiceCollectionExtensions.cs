@@ -1,0 +1,58 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Client;
+using OrleansPim.Gateway;
+using OrleansPim.Grains.Verification;
+using OrleansPim.Replication;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Subscribers.Search;
+
+namespace OrleansPim.Silo.Subscribers;
+
+/// <summary>Adds the services with which operators list, search and check subscribers.</summary>
+internal static class SubscriberServiceCollectionExtensions
+{
+    public static void AddSubscribers(this IServiceCollection services, NodeRole role)
+    {
+        services.AddSingleton<SubscriberListing>();
+        services.AddSingleton<HeadListing>();
+        services.AddSingleton<SubscriberRound>();
+        services.AddSingleton(node => new ProfileSource(NewSettings(node), node.GetRequiredService<PimClient>()));
+        services.AddSingleton<SubscriberIndex>();
+        services.AddSingleton<SubscriberSearch>();
+        services.AddSingleton<ImpactSurvey>();
+        services.AddSingleton<RecoveryRound>();
+
+        // A gateway holds no ledgers.
+        if (!role.HoldsLedgers())
+            return;
+        services.AddSingleton(node => new SubscriberVerification(node.GetRequiredService<LedgerSettings>()));
+        services.AddSingleton(node => new SubscriberGarbage(node.GetRequiredService<LedgerSettings>())
+        {
+            HistoryLimit = node.GetRequiredService<IOptions<GatewayOptions>>().Value.SubscriberQuota,
+        });
+    }
+
+    /// <summary>Passes on the services that the admin API needs.</summary>
+    public static void ShareSubscribers(this SharedServices shared, NodeRole role)
+    {
+        shared.Share<SubscriberRound>();
+        if (role != NodeRole.Vault)
+            shared.Share<PimClient>().Share<IGrainFactory>().Share<SubscriberListing>().Share<SubscriberSearch>().Share<ImpactSurvey>();
+        if (role.HoldsLedgers())
+            shared.Share<RecoveryRound>().Share<SubscriberVerification>().Share<SubscriberGarbage>();
+    }
+
+    // A gateway holds no ledgers, and has no settings for them. These write none.
+    private static LedgerSettings NewSettings(IServiceProvider node)
+    {
+        var register = new RegisterOptions();
+        node.GetRequiredService<IOptions<ReplicationOptions>>().Value.Apply(register);
+        return new LedgerSettings(
+            node.GetRequiredService<RegionSet>(), node.GetRequiredService<IIdSource>(), node.GetRequiredService<TimeProvider>(), register,
+            new LedgerOptions(), WriterRelease: string.Empty, node.GetRequiredService<ILogger<ProfileSource>>());
+    }
+}

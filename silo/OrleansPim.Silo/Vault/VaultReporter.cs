@@ -1,0 +1,24 @@
+using OrleansPim.Client.Administration;
+
+namespace OrleansPim.Silo.Vault;
+
+/// <summary>Builds the report of the vault for the admin API and the status page.</summary>
+internal static class VaultReporter
+{
+    public static VaultReport Describe(VaultKeeper keeper, VaultState state) => new(
+        keeper.Place, state.CompleteAt, Round(keeper.Behind), state.Packs, state.Bytes, state.Subscribers, state.Error, state.Damaged, state.Forked, state.Postponed)
+    {
+        RecoveryKey = keeper.RecoveryKey,
+        Unsealed = state.Unsealed,
+        Gone = state.IsGone,
+        Orders = state.Orders,
+        Rehearsed = state.Rehearsals?.Last,
+        SecondsSinceRehearsal = Round(keeper.SinceRehearsal),
+        EverybodyRehearsed = state.Rehearsals?.CompleteSince is not null,
+        SecondsOfRound = Round(keeper.RehearsedWithin),
+        Accepted = state.Accepted.ToDictionary(fork => fork.Key, fork => $"{fork.Value.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC: {fork.Value.Reason}"),
+        Differing = state.Rehearsals?.Differing ?? new Dictionary<string, string>(),
+    };
+
+    private static double Round(TimeSpan time) => Math.Round(time.TotalSeconds, 1);
+}
