@@ -8,20 +8,17 @@ namespace OrleansPim.Grains.Access;
 /// <remarks>All of it lies in the subscriber's own record, which an older release keeps without understanding it, and which no restore touches.</remarks>
 internal static class AccessEntry
 {
-    /// <summary>The most bytes of all of it: with shares, feeds and push registrations, the record has to fit into one entry.</summary>
-    public const int MaximumBytes = 6 * 1024;
-
     /// <summary>The mutation that stores a change.</summary>
     public static Mutation Change(SubscriberState state, Action<StoredAccess> change) => Replace(state, subscriber => change(subscriber.Access));
 
     /// <summary>The mutation that stores a change of any part of the record, whose <see cref="StoredSubscriber.Access"/> is then never null.</summary>
     public static Mutation Replace(SubscriberState state, Action<StoredSubscriber> change)
     {
-        var subscriber = state.CopyStored();
+        var subscriber = AccountRecord.Copy(state);
         subscriber.Access ??= new StoredAccess();
         change(subscriber);
-        Trim(subscriber.Access);
-        return new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } };
+        AccountRecord.TrimAccess(subscriber.Access);
+        return AccountRecord.Replace(subscriber);
     }
 
     /// <summary>Commits a change, and what goes with it.</summary>
@@ -31,13 +28,4 @@ internal static class AccessEntry
     /// <summary>Commits mutations as one entry.</summary>
     public static Decision<TResult> Commit<TResult>(TResult result, IEnumerable<Mutation> mutations) => Decision<TResult>.Commit(
         new EntryContent { Result = new RequestResult { Kind = RequestKind.Access }, Mutations = { mutations } }, _ => result);
-
-    // A revocation must never fail for lack of room, so the oldest failed sign-ins and signed-out devices give way.
-    private static void Trim(StoredAccess access)
-    {
-        while (access.Failures.Count > 1 && access.CalculateSize() > MaximumBytes)
-            access.Failures.RemoveAt(access.Failures.Count - 1);
-        while (access.SignedOut.Count > 1 && access.CalculateSize() > MaximumBytes)
-            access.SignedOut.RemoveAt(access.SignedOut.Count - 1);
-    }
 }

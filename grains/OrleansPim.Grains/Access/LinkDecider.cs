@@ -58,7 +58,7 @@ internal static class LinkDecider
             return Decision<ProvisionResult>.Nothing(new ProvisionResult { Created = false });
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Provision, Run = request.Run ?? 0 } };
         content.Mutations.AddRange(isRetry ? [AccessEntry.Change(state, access => access.Links.Clear())] : DeviceDecider.Found(epoch, recovery, request.Profile));
-        var subscriber = content.Mutations[0].SubscriberProvisioned.Subscriber;
+        var subscriber = content.Mutations[0].AccountRecordReplaced.Subscriber;
         (subscriber.Access ??= new StoredAccess()).Links.Add(Store(new LinkRequest(LinkPurpose.Account, DeviceId.Administration), link, subscriber.Epoch));
         return Decision<ProvisionResult>.Commit(content, _ => new ProvisionResult { Created = true, HasProfile = subscriber.Profile is not null, Link = link });
     }

@@ -16,7 +16,7 @@ internal static class AccountDecider
     {
         if (state.Stored.Deletion is { } done)
             return Decision<DateTimeOffset>.Nothing(StateViews.ToTime(done.AtUnixMs));
-        var subscriber = state.CopyStored();
+        var subscriber = AccountRecord.Copy(state);
         subscriber.Profile = null;
         subscriber.Grants.Clear();
         subscriber.ShareLinks.Clear();
@@ -25,8 +25,7 @@ internal static class AccountDecider
         subscriber.Feeds.Clear();
         subscriber.Access?.Links.Clear();
         subscriber.Deletion = new StoredAccountDeletion { AtUnixMs = time.ToUnixTimeMilliseconds(), BeforeSequence = state.Sequence };
-        var content = new EntryContent();
-        content.Mutations.Add(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } });
+        var content = AccountRecord.ToEntry(subscriber);
         content.Mutations.AddRange(state.Devices.Keys.Select(id => new Mutation { DeviceRevoked = new DeviceRevoked { Id = id } }));
         return Decision<DateTimeOffset>.Commit(content, _ => time);
     }
@@ -45,7 +44,7 @@ internal static class AccountDecider
     {
         if (state.Stored.Deletion is null)
             return Decision<bool>.Nothing(true);
-        var subscriber = state.CopyStored();
+        var subscriber = AccountRecord.Copy(state);
         subscriber.Profile = past.Stored.Profile;
 
         // An older release has left them where they were.
@@ -55,8 +54,6 @@ internal static class AccountDecider
         subscriber.CalendarLinks.Clear();
         subscriber.Access?.Links.Clear();
         subscriber.Deletion = null;
-        var content = new EntryContent();
-        content.Mutations.Add(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } });
-        return Decision<bool>.Commit(content, _ => true);
+        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true);
     }
 }

@@ -27,7 +27,7 @@ internal static class DeviceDecider
         }
 
         content.Mutations.Add(Add(request.Device, password));
-        var hasProfile = content.Mutations[0].SubscriberProvisioned?.Subscriber.Profile is not null || state.Stored.Profile is not null;
+        var hasProfile = content.Mutations[0].AccountRecordReplaced?.Subscriber.Profile is not null || state.Stored.Profile is not null;
         var result = new ProvisionResult { Created = true, HasProfile = hasProfile, Credential = new DeviceCredential(request.Device, password.Text) };
         return Decision<ProvisionResult>.Commit(content, _ => result);
     }
@@ -49,7 +49,7 @@ internal static class DeviceDecider
     {
         var subscriber = new StoredSubscriber { Epoch = ByteString.CopyFrom(epoch.ToByteArray(bigEndian: true)), Profile = profile.ToStored() };
         RecoveryRelease.Note(subscriber, recovery);
-        return CollectionDecider.CreateDefaults().Prepend(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } });
+        return CollectionDecider.CreateDefaults().Prepend(AccountRecord.Replace(subscriber));
     }
 
     /// <summary>Adds a device.</summary>

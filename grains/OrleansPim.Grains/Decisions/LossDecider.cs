@@ -34,8 +34,6 @@ internal static class LossDecider
         // Each sign-out and each used code replaces the record, so the lost ones are newer than it is, unless the history has a gap.
         var since = lastCommonTime ?? StateViews.ToTime(lastCommon < state.Sequence ? state.BornUnixMs : state.Stored.CreatedUnixMs);
         subscriber.Rollback = RollbackNotice.Begin(state, since, time);
-        var content = new EntryContent();
-        content.Mutations.Add(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } });
-        return Decision<bool>.Commit(content, _ => true);
+        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true);
     }
 }

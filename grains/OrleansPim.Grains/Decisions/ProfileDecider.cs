@@ -19,7 +19,7 @@ internal static class ProfileDecider
             throw new InvalidException(InvalidReason.Profile, "The account is deleted, and has no profile.");
 
         // Committed even if nothing differs: an earlier attempt that reaches its silo later would take back a change that was made since.
-        var subscriber = state.CopyStored();
+        var subscriber = AccountRecord.Copy(state);
         subscriber.Profile = profile.ToStored();
 
         // An address that staff typed stays theirs until the subscriber's own is back, or the subscriber gives another one.
@@ -27,8 +27,6 @@ internal static class ProfileDecider
         var own = former.HasOwnEmail ? former.OwnEmail : former.Email;
         if (subscriber.Profile is { } next && next.Email != own && (device == DeviceId.Administration || next.Email == former.Email))
             next.OwnEmail = own;
-        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Profile } };
-        content.Mutations.Add(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } });
-        return Decision<bool>.Commit(content, _ => true);
+        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber, RequestKind.Profile), _ => true);
     }
 }

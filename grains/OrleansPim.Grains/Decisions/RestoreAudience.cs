@@ -27,12 +27,12 @@ internal static class RestoreAudience
     /// <summary>The mutation that pauses the shares of a collection and ends its secret links.</summary>
     public static Mutation Close(SubscriberState state, CollectionId collection)
     {
-        var (subscriber, noEpoch) = (state.CopyStored(), FormerEpochs.ToBytes(Guid.Empty));
+        var (subscriber, noEpoch) = (AccountRecord.Copy(state), FormerEpochs.ToBytes(Guid.Empty));
         foreach (var grant in subscriber.Grants.Where(grant => Covers(state, grant, collection)))
             grant.Epoch = noEpoch;
         foreach (var link in subscriber.CalendarLinks.Where(link => Covers(state, link, collection)))
             link.Epoch = noEpoch;
-        return new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } };
+        return AccountRecord.Replace(subscriber);
     }
 
     private static bool Covers(SubscriberState state, StoredGrant grant, CollectionId collection) =>

@@ -9,9 +9,6 @@ namespace OrleansPim.Grains.Feeds;
 /// <summary>Decides which secret links and feeds there are. Pure.</summary>
 internal static class FeedDecider
 {
-    /// <summary>The most bytes of all links and feeds: the subscriber's whole record must fit into one entry. Times and readings add some hundred.</summary>
-    public const int MaximumBytes = 5_600;
-
     /// <summary>Checks a change.</summary>
     /// <exception cref="InvalidException">It breaks a rule.</exception>
     public static void Check(FeedChange change)
@@ -41,7 +38,7 @@ internal static class FeedDecider
             return Decision<RefusalReason?>.Nothing(null);
         if (state.Sequence == 0 || state.Stored.Deletion is not null)
             return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
-        var subscriber = state.CopyStored();
+        var subscriber = AccountRecord.Copy(state);
         var refusal = change switch
         {
             MakeCalendarLink make => Make(state, subscriber, make, device.SignedInWith() ?? device, time),
@@ -50,7 +47,7 @@ internal static class FeedDecider
             _ => Remove(subscriber.Feeds, feed => feed.Name == ((RemoveFeed)change).Id.Name),
         };
         if (change is MakeCalendarLink or PutFeed { Source: not null } or PutFeed { Properties: not null } or PutFeed { Settings: not null }
-            && LengthOf(subscriber) > Math.Max(MaximumBytes, LengthOf(state.Stored)))
+            && !AccountRecord.FeedsFit(subscriber, state.Stored))
         {
             refusal ??= RefusalReason.LimitReached;
         }
@@ -61,19 +58,15 @@ internal static class FeedDecider
     /// <summary>Writes down that a link was read, unless it has ended meanwhile.</summary>
     public static Decision<RefusalReason?> DecideUse(SubscriberState state, string hash, DateTimeOffset time)
     {
-        var subscriber = state.CopyStored();
+        var subscriber = AccountRecord.Copy(state);
         if (subscriber.CalendarLinks.FirstOrDefault(link => link.Hash == hash) is { } used)
             used.UsedUnixMs = time.ToUnixTimeMilliseconds();
         return Commit(state, subscriber);
     }
 
-    private static Decision<RefusalReason?> Commit(SubscriberState state, StoredSubscriber subscriber)
-    {
-        if (subscriber.Equals(state.CopyStored()))
-            return Decision<RefusalReason?>.Nothing(null);
-        var mutation = new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = subscriber } };
-        return Decision<RefusalReason?>.Commit(new EntryContent { Result = new RequestResult { Kind = RequestKind.Feed }, Mutations = { mutation } }, _ => null);
-    }
+    private static Decision<RefusalReason?> Commit(SubscriberState state, StoredSubscriber subscriber) => AccountRecord.IsUnchanged(state, subscriber)
+        ? Decision<RefusalReason?>.Nothing(null)
+        : Decision<RefusalReason?>.Commit(AccountRecord.ToEntry(subscriber, RequestKind.Feed), _ => null);
 
     private static RefusalReason? Make(SubscriberState state, StoredSubscriber subscriber, MakeCalendarLink make, DeviceId device, DateTimeOffset time)
     {
@@ -127,9 +120,6 @@ internal static class FeedDecider
 
     private static RefusalReason? Remove<T>(IList<T> stored, Func<T, bool> isMeant)
         where T : class => stored.FirstOrDefault(isMeant) is { } one && stored.Remove(one) ? null : RefusalReason.ItemMissing;
-
-    private static int LengthOf(StoredSubscriber subscriber) =>
-        subscriber.CalendarLinks.Sum(link => link.CalculateSize()) + subscriber.Feeds.Sum(feed => feed.CalculateSize());
 
     private static bool IsSource(string source) =>
         source.Length <= Feed.MaximumSourceLength && Uri.TryCreate(source, UriKind.Absolute, out var address) && address.Scheme is "http" or "https";

@@ -68,12 +68,10 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
             List<long> meant = [.. known.Where(before => deletions.Contains(before) ? isOnPurpose : state.Stored.DeletionsOnPurpose.Contains(before))];
             if (meant.SequenceEqual(state.Stored.DeletionsOnPurpose))
                 return Decision<bool>.Nothing(false);
-            var stored = state.CopyStored();
+            var stored = AccountRecord.Copy(state);
             stored.DeletionsOnPurpose.Clear();
             stored.DeletionsOnPurpose.AddRange(meant);
-            var content = new EntryContent();
-            content.Mutations.Add(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = stored } });
-            return Decision<bool>.Commit(content, _ => true);
+            return Decision<bool>.Commit(AccountRecord.ToEntry(stored), _ => true);
         }
     }
 

@@ -10,9 +10,6 @@ namespace OrleansPim.Grains.Push;
 /// <remarks>Composed of what every release knows: the entry replaces the subscriber's own record.</remarks>
 internal static class PushDecider
 {
-    /// <summary>The most bytes of all registrations: the whole record, with grants and links, has to fit into one entry.</summary>
-    public const int MaximumBytes = 5 * 1024;
-
     /// <summary>A renewal so soon after the last one writes nothing.</summary>
     private static readonly TimeSpan Fresh = TimeSpan.FromDays(1);
 
@@ -45,10 +42,10 @@ internal static class PushDecider
         var until = (time + PushRegistration.Lifetime).ToUnixTimeMilliseconds();
         if (interest.UntilUnixMs > until || interest.UntilUnixMs < until - Fresh.TotalMilliseconds)
             interest.UntilUnixMs = until;
-        if (stored.PushEndpoints.Sum(one => one.Interests.Count) > PushRegistration.Maximum || stored.PushEndpoints.Sum(one => one.CalculateSize()) > MaximumBytes)
+        if (!AccountRecord.PushEndpointsFit(stored))
             return Refuse(RefusalReason.LimitReached);
         var result = new PushResult(null, StateViews.ToTime(interest.UntilUnixMs));
-        return stored.Equals(state.CopyStored()) ? Decision<PushResult>.Nothing(result) : Commit(stored, result);
+        return AccountRecord.IsUnchanged(state, stored) ? Decision<PushResult>.Nothing(result) : Commit(stored, result);
     }
 
     /// <summary>Ends one; the answer is whether it held.</summary>
@@ -73,7 +70,7 @@ internal static class PushDecider
     // What has run out, or has lost its device, goes with the next change of the others.
     private static StoredSubscriber CopyHolding(SubscriberState state, DateTimeOffset time, PushId? without = null)
     {
-        var stored = state.CopyStored();
+        var stored = AccountRecord.Copy(state);
         stored.PushEndpoints.Clear();
         foreach (var endpoint in state.Stored.PushEndpoints.Where(one => one.HoldsIn(state)))
         {
@@ -89,10 +86,6 @@ internal static class PushDecider
 
     private static Decision<PushResult> Refuse(RefusalReason reason) => Decision<PushResult>.Nothing(new PushResult(reason, default));
 
-    private static Decision<TResult> Commit<TResult>(StoredSubscriber stored, TResult result)
-    {
-        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Push } };
-        content.Mutations.Add(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = stored } });
-        return Decision<TResult>.Commit(content, _ => result);
-    }
+    private static Decision<TResult> Commit<TResult>(StoredSubscriber stored, TResult result) =>
+        Decision<TResult>.Commit(AccountRecord.ToEntry(stored, RequestKind.Push), _ => result);
 }

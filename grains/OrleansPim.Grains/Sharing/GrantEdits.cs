@@ -9,11 +9,6 @@ namespace OrleansPim.Grains.Sharing;
 /// <param name="stamp">The entry that is to hold it.</param>
 internal sealed class GrantEdits(SubscriberState state, StoredSubscriber stored, EntryStamp stamp)
 {
-    /// <summary>The most bytes of all grants: the whole record, with the links, has to fit into one entry.</summary>
-    public const int MaximumBytes = 10 * 1024;
-
-    private bool IsOverfull => stored.Grants.Count > SharingInfo.MaximumGrants || stored.Grants.Sum(grant => grant.CalculateSize()) > MaximumBytes;
-
     /// <summary>The grant of one person for what has that name.</summary>
     public static StoredGrant? Find(StoredSubscriber owner, CollectionId collection, SubscriberId with) =>
         owner.Grants.FirstOrDefault(grant => grant.With == with.Value && grant.Key.ToId() == collection);
@@ -36,7 +31,7 @@ internal sealed class GrantEdits(SubscriberState state, StoredSubscriber stored,
         if (grant.State != (int)ShareState.Accepted)
             (grant.State, grant.IsAnswerNew, grant.ChangedUnixMs) = ((int)ShareState.Invited, false, stamp.UnixMilliseconds);
         grant.Epoch = stored.Epoch;
-        return isNew && IsOverfull ? RefusalReason.LimitReached : null;
+        return isNew && !AccountRecord.GrantsFit(stored) ? RefusalReason.LimitReached : null;
     }
 
     public RefusalReason? End(EndShare change)
@@ -54,7 +49,7 @@ internal sealed class GrantEdits(SubscriberState state, StoredSubscriber stored,
             (grant.State, grant.IsAnswerNew, grant.ChangedUnixMs) = ((int)change.State, true, stamp.UnixMilliseconds);
         if (change.Name is { } name)
             grant.WithName = StoredShares.Shorten(name);
-        if (IsOverfull)
+        if (!AccountRecord.GrantsFit(stored))
             grant.WithName = string.Empty;
         return null;
     }

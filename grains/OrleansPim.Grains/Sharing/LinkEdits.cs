@@ -9,9 +9,6 @@ namespace OrleansPim.Grains.Sharing;
 /// <param name="stamp">The entry that is to hold it.</param>
 internal sealed class LinkEdits(StoredSubscriber stored, EntryStamp stamp)
 {
-    /// <summary>The most bytes of all links: the whole record, with the grants, has to fit into one entry.</summary>
-    public const int MaximumBytes = 12 * 1024;
-
     /// <summary>The most invitations of the last day that wait for an answer; half of them may be of one owner.</summary>
     public const int MaximumInvitations = 24;
 
@@ -79,7 +76,7 @@ internal sealed class LinkEdits(StoredSubscriber stored, EntryStamp stamp)
     // What is on no device gives way, the oldest first.
     private RefusalReason? MakeRoom(StoredShareLink changed, Func<StoredShareLink, bool> mayGo)
     {
-        while (stored.ShareLinks.Count > SharingInfo.MaximumLinks || stored.ShareLinks.Sum(link => link.CalculateSize()) > MaximumBytes)
+        while (!AccountRecord.ShareLinksFit(stored))
         {
             var idle = stored.ShareLinks.Where(link => link.Id != changed.Id && link.State != (int)ShareState.Accepted && mayGo(link));
             if (idle.MinBy(link => link.ChangedUnixMs) is not { } oldest)

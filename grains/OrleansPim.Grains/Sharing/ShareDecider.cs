@@ -43,16 +43,15 @@ internal static class ShareDecider
             return Decision<ShareResult>.Nothing(Answer(state, subscriber, change, done.Sequence));
         if (state.Sequence == 0 || state.Stored.Deletion is not null)
             return Decision<ShareResult>.Nothing(new ShareResult(RefusalReason.CollectionMissing));
-        var stored = state.CopyStored();
+        var stored = AccountRecord.Copy(state);
         var stamp = new EntryStamp(state.Sequence + 1, time.ToUnixTimeMilliseconds());
         if (Edit(new GrantEdits(state, stored, stamp), new LinkEdits(stored, stamp), change, fresh) is { } refusal)
             return Decision<ShareResult>.Nothing(new ShareResult(refusal));
 
         // What a person orders is committed even if nothing differs: an earlier attempt that reaches its silo later would take back what was done since.
-        if (change is not (GiveShare or EndShare or MoveLink { State: not null }) && stored.Equals(state.CopyStored()))
+        if (change is not (GiveShare or EndShare or MoveLink { State: not null }) && AccountRecord.IsUnchanged(state, stored))
             return Decision<ShareResult>.Nothing(new ShareResult(null));
-        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Share } };
-        content.Mutations.Add(new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = stored } });
+        var content = AccountRecord.ToEntry(stored, RequestKind.Share);
         return Decision<ShareResult>.Commit(content, sequence => Answer(state with { Stored = stored }, subscriber, change, sequence));
     }
 

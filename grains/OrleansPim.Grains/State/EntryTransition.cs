@@ -26,7 +26,7 @@ internal static class EntryTransition
     /// <summary>The state after one mutation; the message may become part of the state.</summary>
     public static SubscriberState Apply(SubscriberState state, Mutation mutation, EntryStamp stamp) => mutation.KindCase switch
     {
-        Mutation.KindOneofCase.SubscriberProvisioned => Provision(state, mutation.SubscriberProvisioned.Subscriber, stamp),
+        Mutation.KindOneofCase.AccountRecordReplaced => ReplaceRecord(state, mutation.AccountRecordReplaced.Subscriber, stamp),
         Mutation.KindOneofCase.DeviceAdded => AddDevice(state, mutation.DeviceAdded.Device, stamp),
         Mutation.KindOneofCase.DeviceRevoked => state with { Devices = state.Devices.Remove(mutation.DeviceRevoked.Id) },
         Mutation.KindOneofCase.CollectionCreated => CollectionTransition.Create(state, mutation.CollectionCreated, stamp),
@@ -79,7 +79,7 @@ internal static class EntryTransition
         }
     }
 
-    private static SubscriberState Provision(SubscriberState state, StoredSubscriber subscriber, EntryStamp stamp)
+    private static SubscriberState ReplaceRecord(SubscriberState state, StoredSubscriber subscriber, EntryStamp stamp)
     {
         var stored = StoredShape.Check(subscriber).Clone();
         stored.CreatedUnixMs = stamp.UnixMilliseconds;

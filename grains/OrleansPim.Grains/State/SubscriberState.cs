@@ -20,7 +20,7 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>The newest entry; 0 before the first.</summary>
     public long Sequence { get; init; }
 
-    /// <summary>Epoch and birth, as they are stored.</summary>
+    /// <summary>The account record; see <see cref="AccountRecord"/>.</summary>
     public StoredSubscriber Stored { get; init; } = new();
 
     /// <summary>In the order of kind and name.</summary>
@@ -73,9 +73,6 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
 
     /// <summary>When the subscriber was made, in milliseconds since 1970.</summary>
     public long BornUnixMs => Stored.BornUnixMs != 0 ? Stored.BornUnixMs : Stored.CreatedUnixMs;
-
-    /// <summary>A copy of <see cref="Stored"/> for a mutation that replaces it, which keeps when the subscriber was made.</summary>
-    public StoredSubscriber CopyStored() => new(Stored) { BornUnixMs = BornUnixMs };
 
     /// <inheritdoc/>
     public static ILedgerStateBuilder<SubscriberState> NewBuilder() => new SubscriberStateBuilder();

@@ -12,7 +12,7 @@ internal static class AccountEnd
     /// <returns><see langword="null"/> if none does.</returns>
     public static DateTimeOffset? FindDeletion(IReadOnlyList<Entry> entries) => entries
         .SelectMany(entry => EntryContent.Parser.ParseFrom(entry.Content).Mutations)
-        .Select(mutation => TimeOf(mutation.SubscriberProvisioned?.Subscriber)).LastOrDefault(time => time is not null);
+        .Select(mutation => TimeOf(mutation.AccountRecordReplaced?.Subscriber)).LastOrDefault(time => time is not null);
 
     /// <summary>When it was deleted, by a whole state, which begins with the subscriber.</summary>
     /// <returns><see langword="null"/> if it is not.</returns>

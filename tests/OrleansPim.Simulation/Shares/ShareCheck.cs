@@ -64,7 +64,7 @@ internal sealed class ShareCheck(ShareHistory history, SimulatedProcess healer)
             _ends.Add(ended.Id, order);
         _grants.Add(order?.Change switch
         {
-            GiveShare give => (grant?.Id ?? StoredShares.ToId(mutations[0].SubscriberProvisioned.Subscriber.Grants[0].Id), give.Access),
+            GiveShare give => (grant?.Id ?? StoredShares.ToId(mutations[0].AccountRecordReplaced.Subscriber.Grants[0].Id), give.Access),
             EndShare => null,
             _ => grant,
         });

@@ -78,7 +78,7 @@ public sealed class LargestRecordTests
         var access = _largest.Access();
 
         Assert.Equal((2 * LinkDecider.MaximumLinks, DeletionWindows.Maximum), (access.Links.Count, access.Claims.Count));
-        Assert.InRange(access.CalculateSize(), AccessEntry.MaximumBytes - 512, AccessEntry.MaximumBytes);
+        Assert.InRange(access.CalculateSize(), AccountRecord.MaximumAccessBytes - 512, AccountRecord.MaximumAccessBytes);
     }
 
     private static SubscriberState Apply<T>(SubscriberState state, Decision<T> decision) =>
@@ -122,7 +122,7 @@ public sealed class LargestRecordTests
     private StoredSubscriber NewRecord()
     {
         var (text, key) = (Wide(SubscriberProfile.MaximumLength), CollectionId.Calendar.ToKey());
-        var record = _world.State.CopyStored();
+        var record = AccountRecord.Copy(_world.State);
         (record.CreatedUnixMs, record.BornUnixMs, record.Sequence, record.Recovery, record.PushSecret) = (Time, Time, Sequence, Bytes(16), Bytes(32));
         record.Rollback = new StoredRollback { AtUnixMs = Time, SinceUnixMs = Time, Claim = Bytes(16) };
         record.Profile = new StoredProfile { Name = text, Email = text, OwnEmail = text, Phone = text };
@@ -130,19 +130,19 @@ public sealed class LargestRecordTests
         record.FormerLives.AddRange(Enumerable.Range(0, FormerEpochs).Select(_ => new StoredFormerLife { Epoch = Bytes(16), Sequence = Sequence }));
         record.DeletionsOnPurpose.AddRange(Enumerable.Repeat(Sequence, DeletionWindows.Maximum));
         record.Grants.AddRange(Fill(
-            SharingInfo.MaximumGrants, GrantEdits.MaximumBytes,
+            SharingInfo.MaximumGrants, AccountRecord.MaximumGrantBytes,
             () => new StoredGrant { Id = NewId(), Key = key, With = "bob" }, (one, pad) => one.WithName = pad));
         record.ShareLinks.AddRange(Fill(
-            SharingInfo.MaximumLinks, LinkEdits.MaximumBytes,
+            SharingInfo.MaximumLinks, AccountRecord.MaximumShareLinkBytes,
             () => new StoredShareLink { Id = NewId(), Epoch = Bytes(16), Key = key, Owner = "bob" }, (one, pad) => one.Name = pad));
         record.PushEndpoints.AddRange(Fill(
-            Math.Min(PushRegistration.Maximum, PushDecider.MaximumBytes / 136), PushDecider.MaximumBytes,
+            Math.Min(PushRegistration.Maximum, AccountRecord.MaximumPushBytes / 136), AccountRecord.MaximumPushBytes,
             () => new StoredPushEndpoint(), (one, pad) => one.Address = pad));
 
         // Times of use and readings are added after the limit was checked.
         var (links, feeds) = (CalendarLink.MaximumCount, Feed.MaximumCount + 1);
         record.CalendarLinks.AddRange(Fill(
-            links + feeds, FeedDecider.MaximumBytes + (links * 7) + (feeds * 27), () => new StoredCalendarLink(), (one, pad) => one.Comment = pad));
+            links + feeds, AccountRecord.MaximumFeedBytes + (links * 7) + (feeds * 27), () => new StoredCalendarLink(), (one, pad) => one.Comment = pad));
         return record;
     }
 

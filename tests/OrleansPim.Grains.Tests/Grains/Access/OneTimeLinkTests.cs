@@ -142,7 +142,8 @@ public sealed class OneTimeLinkTests
         var entries = await ledger.AggregateAsync(1, DateTimeOffset.MinValue, Array.Empty<byte[]>(), (all, entry) => [.. all, entry.Content.ToArray()], CancellationToken.None);
 
         var kinds = entries.Skip(entries.Length - 5).SelectMany(entry => EntryContent.Parser.ParseFrom(entry).Mutations).Select(mutation => mutation.KindCase);
-        Assert.Equal([Mutation.KindOneofCase.SubscriberProvisioned, Mutation.KindOneofCase.DeviceAdded, Mutation.KindOneofCase.DeviceRevoked], kinds.Distinct().Order());
+        Assert.Equal(
+            [Mutation.KindOneofCase.AccountRecordReplaced, Mutation.KindOneofCase.DeviceAdded, Mutation.KindOneofCase.DeviceRevoked], kinds.Distinct().Order());
         var stored = string.Concat(entries.Select(System.Text.Encoding.Latin1.GetString));
         Assert.All([secret, phone.Password, own.Password, .. codes.Select(RecoveryCodes.Read)], text => Assert.DoesNotContain(text, stored, StringComparison.Ordinal));
     });

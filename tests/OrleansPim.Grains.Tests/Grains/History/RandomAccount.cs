@@ -155,10 +155,10 @@ internal sealed class RandomAccount
             return;
         if (id.Kind == CollectionKind.Calendar && Random.Next(2) == 0)
         {
-            var stored = State.CopyStored();
+            var stored = AccountRecord.Copy(State);
             var origin = StoredShares.OriginOf(collection.Stored);
             stored.CalendarLinks.Add(new StoredCalendarLink { Hash = $"{++_bodies}", Calendar = id.Name, OriginSequence = origin, Epoch = stored.Epoch });
-            World.Take(new EntryContent { Mutations = { new Mutation { SubscriberProvisioned = new SubscriberProvisioned { Subscriber = stored } } } });
+            World.Take(new EntryContent { Mutations = { AccountRecord.Replace(stored) } });
             return;
         }
 

@@ -33,7 +33,7 @@ public sealed class PushDeciderTests
         var refusals = Enumerable.Range(0, PushRegistration.Maximum + 1).Select(number => Register($"{number}".PadLeft(length), Start).Refusal).ToList();
 
         Assert.Equal([null, RefusalReason.LimitReached], refusals.Distinct());
-        Assert.InRange(_state.Stored.CalculateSize(), 1, PushDecider.MaximumBytes + 256);
+        Assert.InRange(_state.Stored.CalculateSize(), 1, AccountRecord.MaximumPushBytes + 256);
         Assert.Null(Register("0".PadLeft(length), Start.AddDays(2)).Refusal);
         Assert.Null(Register("new", Start.AddDays(8)).Refusal);
         Assert.Equal(2, _state.Stored.PushEndpoints.Count);
@@ -46,7 +46,7 @@ public sealed class PushDeciderTests
 
         var entry = EntryContent.Parser.ParseFrom(AccountDecider.DecideDeletion(_state, Start).Content!.Value.Span);
 
-        Assert.Empty(entry.Mutations[0].SubscriberProvisioned.Subscriber.PushEndpoints);
+        Assert.Empty(entry.Mutations[0].AccountRecordReplaced.Subscriber.PushEndpoints);
     }
 
     private PushResult Register(string address, DateTimeOffset time)
@@ -65,7 +65,7 @@ public sealed class PushDeciderTests
         {
             // The one kind that every release knows, and keeps whole.
             var mutation = Assert.Single(EntryContent.Parser.ParseFrom(content.Span).Mutations);
-            Assert.Equal(Mutation.KindOneofCase.SubscriberProvisioned, mutation.KindCase);
+            Assert.Equal(Mutation.KindOneofCase.AccountRecordReplaced, mutation.KindCase);
             _state = EntryTransition.Apply(_state, mutation, new EntryStamp(++_entries, time.ToUnixTimeMilliseconds()));
         }
 

@@ -34,7 +34,9 @@ public sealed class ShareDeciderTests
         Decide(new MoveLink(offer.Id, ShareState.Accepted));
         Decide(new EndShare(CollectionId.Calendar, Ben));
 
-        Assert.Equal(Enumerable.Repeat(Mutation.KindOneofCase.SubscriberProvisioned, 5), _entries.Skip(1).SelectMany(entry => entry.Mutations).Select(one => one.KindCase));
+        Assert.Equal(
+            Enumerable.Repeat(Mutation.KindOneofCase.AccountRecordReplaced, 5),
+            _entries.Skip(1).SelectMany(entry => entry.Mutations).Select(one => one.KindCase));
         Assert.Empty(_state.Devices);
     }
 
@@ -90,7 +92,7 @@ public sealed class ShareDeciderTests
         }
 
         Assert.Equal(offer.Id, Assert.Single(Shares.Links, link => link.State == ShareState.Accepted).Id);
-        Assert.InRange(_state.Stored.ShareLinks.Sum(link => link.CalculateSize()), 1, LinkEdits.MaximumBytes);
+        Assert.InRange(_state.Stored.ShareLinks.Sum(link => link.CalculateSize()), 1, AccountRecord.MaximumShareLinkBytes);
     }
 
     [Theory]

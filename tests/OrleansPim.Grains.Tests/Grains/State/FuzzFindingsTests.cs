@@ -71,8 +71,8 @@ public sealed class FuzzFindingsTests
 
     private static Dictionary<string, Mutation> NewMutations() => new()
     {
-        ["provisioned nobody"] = new() { SubscriberProvisioned = new() },
-        ["an epoch of 3 bytes"] = new() { SubscriberProvisioned = new() { Subscriber = new() { Epoch = ByteString.CopyFrom(1, 2, 3) } } },
+        ["provisioned nobody"] = new() { AccountRecordReplaced = new() },
+        ["an epoch of 3 bytes"] = new() { AccountRecordReplaced = new() { Subscriber = new() { Epoch = ByteString.CopyFrom(1, 2, 3) } } },
         ["added no device"] = new() { DeviceAdded = new() },
         ["added a device without a name"] = new() { DeviceAdded = new() { Device = new() } },
         ["created no collection"] = new() { CollectionCreated = new() },

@@ -45,7 +45,7 @@ public sealed class ProfileChangesTests
         await ExpectAsync(Married);
         Assert.Equal(born, (await ReadAsync()).BornUnixMs);
         var entry = Entry.Read((await _world.Ledger.OpenAsync(Stop)).Head.Tail[^1]);
-        Assert.Equal(Mutation.KindOneofCase.SubscriberProvisioned, Assert.Single(EntryContent.Parser.ParseFrom(entry.Content).Mutations).KindCase);
+        Assert.Equal(Mutation.KindOneofCase.AccountRecordReplaced, Assert.Single(EntryContent.Parser.ParseFrom(entry.Content).Mutations).KindCase);
     });
 
     [Fact]
