@@ -1,4 +1,4 @@
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 

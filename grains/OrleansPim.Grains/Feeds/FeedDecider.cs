@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using OrleansPim.Contracts.Feeds;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 

@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.Feeds;
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;

@@ -1,5 +1,4 @@
 using OrleansPim.Contracts.History;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Ledger;

@@ -1,5 +1,4 @@
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;

@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.History;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using OrleansPim.Contracts.History;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;

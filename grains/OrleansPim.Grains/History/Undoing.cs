@@ -1,7 +1,6 @@
 using OrleansPim.Contracts.History;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
 

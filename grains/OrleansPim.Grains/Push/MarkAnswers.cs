@@ -1,6 +1,7 @@
 using OrleansPim.Contracts.Push;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Sync;
 
 namespace OrleansPim.Grains.Push;
 

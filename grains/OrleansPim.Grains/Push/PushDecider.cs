@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using OrleansPim.Contracts.Push;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 

@@ -2,7 +2,7 @@ namespace OrleansPim.Grains.Sharing;
 
 /// <summary>Limits what other subscribers make this ledger store outside its quota: a token bucket for each of them and each kind of write.</summary>
 /// <remarks>
-/// Their committed items count for the quota and for <see cref="Subscribers.HistoryAllowance"/> instead. Known to this activation only.
+/// Their committed items count for the quota and for <see cref="Items.HistoryAllowance"/> instead. Known to this activation only.
 /// Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class ShareRateLimit(TimeProvider time)

@@ -1,4 +1,4 @@
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.History;
 using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Sharing;

@@ -1,6 +1,8 @@
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Sync;
 
 namespace OrleansPim.Grains.Sharing;
 

@@ -1,5 +1,4 @@
 using OrleansPim.Grains.Capacity;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Push;
 using OrleansPim.Grains.State;

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Feeds;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.Feeds;
+using OrleansPim.Grains.Items;
 
 namespace OrleansPim.Grains.Subscribers;
 

@@ -1,5 +1,5 @@
 using OrleansPim.Contracts.History;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.History;
 
 namespace OrleansPim.Grains.Subscribers;
 

@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Loss;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 

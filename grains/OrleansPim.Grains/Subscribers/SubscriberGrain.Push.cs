@@ -1,5 +1,5 @@
 using OrleansPim.Contracts.Push;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Push;
 using OrleansPim.Grains.State;
 

@@ -1,4 +1,4 @@
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
 

@@ -4,12 +4,15 @@ using Orleans.Concurrency;
 using Orleans.Placement;
 using OrleansPim.Contracts.Push;
 using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Capacity;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.History;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Push;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.Sync;
 using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Subscribers;

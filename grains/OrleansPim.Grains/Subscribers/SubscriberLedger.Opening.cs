@@ -1,4 +1,5 @@
 using OrleansPim.Grains.Capacity;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;

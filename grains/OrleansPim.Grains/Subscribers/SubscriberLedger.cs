@@ -1,5 +1,5 @@
 using OrleansPim.Grains.Capacity;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;

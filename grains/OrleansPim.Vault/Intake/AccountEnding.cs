@@ -1,5 +1,5 @@
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Index;

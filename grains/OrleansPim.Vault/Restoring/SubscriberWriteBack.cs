@@ -1,5 +1,6 @@
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Blobs;

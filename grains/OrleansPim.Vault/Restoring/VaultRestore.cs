@@ -1,6 +1,8 @@
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.History;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;

@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;

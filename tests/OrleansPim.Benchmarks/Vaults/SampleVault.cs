@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Contracts.Content;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;

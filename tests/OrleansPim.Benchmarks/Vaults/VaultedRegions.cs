@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Benchmarks.Commit;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;

@@ -3,7 +3,7 @@ using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Access;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication;

@@ -2,7 +2,7 @@ using System.IO.Hashing;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Sync;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 

@@ -6,7 +6,7 @@ using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;

@@ -1,7 +1,9 @@
 using Google.Protobuf;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.History;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Ledger;

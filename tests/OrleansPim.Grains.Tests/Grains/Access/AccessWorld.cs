@@ -3,7 +3,6 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.Subscribers;
 

@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Access;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 

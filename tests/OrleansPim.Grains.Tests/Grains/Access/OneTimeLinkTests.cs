@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Access;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;

@@ -4,11 +4,10 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Access;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Tests.Grains.State;
 
 namespace OrleansPim.Tests.Grains.Decisions;

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.History;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Tests.Grains.State;

@@ -146,7 +146,7 @@ public sealed class TransferDeciderTests
         Refused(RefusalReason.LimitReached, copy);
         Committed(copy with { Copy = false }, created: true);
 
-        ChangeRefusal? Decide(ChangeRequest request) => OrleansPim.Grains.Decisions.ChangeDecider.Decide(_world.State, request, _world.Now).Answer(1).Refusal;
+        ChangeRefusal? Decide(ChangeRequest request) => OrleansPim.Grains.Items.ChangeDecider.Decide(_world.State, request, _world.Now).Answer(1).Refusal;
     }
 
     [Fact]

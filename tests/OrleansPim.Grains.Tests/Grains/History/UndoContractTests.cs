@@ -1,7 +1,6 @@
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.State;

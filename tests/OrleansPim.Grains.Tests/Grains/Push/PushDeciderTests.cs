@@ -1,7 +1,7 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Push;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Push;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;

@@ -1,7 +1,7 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;

@@ -1,8 +1,8 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.History;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 
 namespace OrleansPim.Tests.Grains.State;
 

@@ -1,7 +1,7 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sync;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.History;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 

@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Sync;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 

@@ -1,7 +1,6 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Decisions;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Items;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Grains.State;
 

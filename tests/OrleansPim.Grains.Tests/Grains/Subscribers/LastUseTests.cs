@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;

@@ -6,7 +6,7 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;

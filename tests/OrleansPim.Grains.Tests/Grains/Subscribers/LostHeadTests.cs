@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Loss;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;

@@ -3,6 +3,7 @@ using Orleans.TestingHost;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.History;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Register;

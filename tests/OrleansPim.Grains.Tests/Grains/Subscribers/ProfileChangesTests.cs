@@ -1,9 +1,9 @@
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.TestKit;

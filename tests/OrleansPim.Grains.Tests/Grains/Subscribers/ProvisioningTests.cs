@@ -2,7 +2,6 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Access;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;

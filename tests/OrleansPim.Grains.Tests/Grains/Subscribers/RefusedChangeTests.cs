@@ -1,7 +1,7 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.Items;
 using OrleansPim.Replication.Errors;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;

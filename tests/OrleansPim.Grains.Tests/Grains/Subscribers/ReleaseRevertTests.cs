@@ -2,7 +2,6 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Decisions;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.TestKit;
@@ -298,7 +297,7 @@ public sealed class ReleaseRevertTests
     private static async Task<IEnumerable<(string, long, long, long)>> ListAsync(SubscriberWorld world, DateTimeOffset since)
     {
         var ledger = await world.Ledger.OpenAsync(CancellationToken.None);
-        var releases = await OrleansPim.Grains.Subscribers.ReleaseHistory.ListAsync(ledger, since, CancellationToken.None);
+        var releases = await OrleansPim.Grains.History.ReleaseHistory.ListAsync(ledger, since, CancellationToken.None);
         return releases.Select(release => (release.Release, release.Entries, release.FirstSequence, release.LastSequence));
     }
 

@@ -1,7 +1,7 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.History;
 using OrleansPim.Replication.Errors;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;

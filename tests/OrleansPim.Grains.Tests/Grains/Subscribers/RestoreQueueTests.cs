@@ -1,8 +1,7 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Decisions;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.History;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;

@@ -3,6 +3,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
+using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;

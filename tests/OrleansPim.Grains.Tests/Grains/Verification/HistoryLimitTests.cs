@@ -3,7 +3,7 @@ using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Verification;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;

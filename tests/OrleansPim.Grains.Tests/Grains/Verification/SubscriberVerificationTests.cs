@@ -1,7 +1,8 @@
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.History;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;

@@ -1,4 +1,4 @@
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;

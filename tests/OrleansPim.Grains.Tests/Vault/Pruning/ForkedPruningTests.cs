@@ -1,7 +1,7 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Items;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;

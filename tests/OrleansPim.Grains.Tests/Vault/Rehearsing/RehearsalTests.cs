@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;

@@ -2,6 +2,7 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;

@@ -3,7 +3,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Decisions;
+using OrleansPim.Grains.History;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
 using OrleansPim.TestKit;

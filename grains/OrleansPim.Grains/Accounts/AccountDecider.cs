@@ -1,0 +1,61 @@
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Accounts;
+
+/// <summary>Decides that an account is deleted, and that it comes back. Pure.</summary>
+/// <remarks>Composed of what every release knows: an older one keeps what it does not understand, and finds no device to let in.</remarks>
+internal static class AccountDecider
+{
+    /// <summary>What an account without anything has: the collections that everybody has.</summary>
+    public static SubscriberState Bare { get; } = CollectionDecider.CreateDefaults()
+        .Aggregate(SubscriberState.Empty, (state, mutation) => state.With(new CollectionState(mutation.CollectionCreated.Collection, ItemIndex.Empty)));
+
+    /// <summary>Deletes it: lets no device in any more, forgets the profile, shares, all links and feeds, and remembers when that was.</summary>
+    public static Decision<DateTimeOffset> DecideDeletion(SubscriberState state, DateTimeOffset time)
+    {
+        if (state.Stored.Deletion is { } done)
+            return Decision<DateTimeOffset>.Nothing(StateViews.ToTime(done.AtUnixMs));
+        var subscriber = AccountRecord.Copy(state);
+        subscriber.Profile = null;
+        subscriber.Grants.Clear();
+        subscriber.ShareLinks.Clear();
+        subscriber.PushEndpoints.Clear();
+        subscriber.CalendarLinks.Clear();
+        subscriber.Feeds.Clear();
+        subscriber.Access?.Links.Clear();
+        subscriber.Deletion = new StoredAccountDeletion { AtUnixMs = time.ToUnixTimeMilliseconds(), BeforeSequence = state.Sequence };
+        var content = AccountRecord.ToEntry(subscriber);
+        content.Mutations.AddRange(state.Devices.Keys.Select(id => new Mutation { DeviceRevoked = new DeviceRevoked { Id = id } }));
+        return Decision<DateTimeOffset>.Commit(content, _ => time);
+    }
+
+    /// <summary>The first step of a return: adds the devices that it had. None can sign in before <see cref="DecideReturn"/>.</summary>
+    /// <remarks>An entry of its own, because the largest record leaves no room for them.</remarks>
+    public static Decision<bool> DecideDeviceReturn(SubscriberState state, SubscriberState past)
+    {
+        var content = new EntryContent();
+        content.Mutations.AddRange(past.Devices.Values.Where(device => !state.Devices.ContainsKey(device.Id)).Select(DeviceDecider.Return));
+        return state.Stored.Deletion is null || content.Mutations.Count == 0 ? Decision<bool>.Nothing(true) : Decision<bool>.Commit(content, _ => true);
+    }
+
+    /// <summary>Brings it back, with the profile, the shares and the feeds that it had, and without secret or one-time links.</summary>
+    public static Decision<bool> DecideReturn(SubscriberState state, SubscriberState past)
+    {
+        if (state.Stored.Deletion is null)
+            return Decision<bool>.Nothing(true);
+        var subscriber = AccountRecord.Copy(state);
+        subscriber.Profile = past.Stored.Profile;
+
+        // An older release has left them where they were.
+        subscriber.Grants.AddRange(past.Stored.Grants.Except(state.Stored.Grants));
+        subscriber.ShareLinks.AddRange(past.Stored.ShareLinks.Except(state.Stored.ShareLinks));
+        subscriber.Feeds.AddRange(past.Stored.Feeds.Except(state.Stored.Feeds));
+        subscriber.CalendarLinks.Clear();
+        subscriber.Access?.Links.Clear();
+        subscriber.Deletion = null;
+        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true);
+    }
+}

@@ -1,0 +1,50 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Replication.Errors;
+
+namespace OrleansPim.Grains.Accounts;
+
+/// <summary>Changes the profile in the ledger, and keeps its copy in the existence record, which a search reads.</summary>
+/// <remarks>The ledger decides. A change is acknowledged only when the copy follows it, so whoever was told "done" can be found.</remarks>
+internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChanges changes)
+{
+    /// <summary>Replaces the profile.</summary>
+    /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
+    public async Task SetAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken)
+    {
+        profile.Check();
+        await changes.RunAsync(requestId, device, (state, _) => ProfileDecider.Decide(state, requestId, device, profile), cancellationToken);
+        await FollowAsync(cancellationToken);
+    }
+
+    /// <summary>Lets the copy follow a change that is committed.</summary>
+    /// <exception cref="OutcomeUnknownException">It may not have followed: nobody may be told that nothing was done.</exception>
+    public async Task FollowAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await PublishAsync(cancellationToken);
+        }
+        catch (Exception exception) when (exception is ReplicationException or UnavailableException)
+        {
+            throw new OutcomeUnknownException($"The change is made, but a search may not know of it: ask again. {exception.Message}");
+        }
+    }
+
+    /// <summary>Makes the copy say what the ledger says.</summary>
+    /// <returns>The profile.</returns>
+    /// <exception cref="InvalidException">The subscriber was never provisioned.</exception>
+    /// <exception cref="ReplicationException">It cannot be done now.</exception>
+    public async Task<SubscriberProfile> PublishAsync(CancellationToken cancellationToken)
+    {
+        // Before the existence record is touched: somebody who never was, or is held, is not made to exist by a search.
+        await ReadAsync(ReadConsistency.Bounded, cancellationToken);
+        var note = await subscriber.Existence.NoteAsync(async () => StoredProfiles.NoteOf(await ReadAsync(ReadConsistency.Linearizable, cancellationToken)), cancellationToken);
+        return StoredProfiles.Read(note);
+    }
+
+    private async Task<SubscriberState> ReadAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        await subscriber.ReadAsync(consistency, cancellationToken) is { Sequence: > 0 } state
+            ? state
+            : throw new InvalidException(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
+}

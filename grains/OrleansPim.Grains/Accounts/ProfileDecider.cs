@@ -1,0 +1,32 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Accounts;
+
+/// <summary>Decides that a subscriber has another profile. Pure.</summary>
+/// <remarks>Composed of what every release knows: an older one keeps the profile without understanding it.</remarks>
+internal static class ProfileDecider
+{
+    /// <summary>Replaces the whole profile.</summary>
+    /// <exception cref="InvalidException">The account is deleted, or its creation broke off.</exception>
+    public static Decision<bool> Decide(SubscriberState state, RequestId requestId, DeviceId device, SubscriberProfile profile)
+    {
+        if (state.Requests.Find(requestId) is { } done && RequestKinds.Expect(done.Result, RequestKind.Profile) is not null)
+            return Decision<bool>.Nothing(true);
+        if (state.Sequence == 0)
+            throw new InvalidException(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
+        if (state.Stored.Deletion is not null)
+            throw new InvalidException(InvalidReason.Profile, "The account is deleted, and has no profile.");
+
+        // Committed even if nothing differs: an earlier attempt that reaches its silo later would take back a change that was made since.
+        var subscriber = AccountRecord.Copy(state);
+        subscriber.Profile = profile.ToStored();
+
+        // An address that staff typed stays theirs until the subscriber's own is back, or the subscriber gives another one.
+        var former = state.Stored.Profile ?? new StoredProfile();
+        var own = former.HasOwnEmail ? former.OwnEmail : former.Email;
+        if (subscriber.Profile is { } next && next.Email != own && (device == DeviceId.Administration || next.Email == former.Email))
+            next.OwnEmail = own;
+        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber, RequestKind.Profile), _ => true);
+    }
+}

@@ -1,0 +1,53 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Salvage;
+
+namespace OrleansPim.Grains.History;
+
+/// <summary>Says why a past cannot be brought back, where a part of the history is lost in every region.</summary>
+internal static class HistoryGap
+{
+    /// <summary>Reads from the history.</summary>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: what is needed is lost; the message says what can be restored.</exception>
+    public static async Task<T> ExplainAsync<T>(Ledger<SubscriberState> ledger, Func<Task<T>> read, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await read();
+        }
+        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+        {
+            var lost = (await ReadAsync(ledger, 0L, static (last, _) => last, cancellationToken)).Lost;
+            if (lost.Count == 0)
+                throw;
+            throw new InvalidException(InvalidReason.HistoryLost, Describe(lost, ledger.Head));
+        }
+    }
+
+    /// <summary>The newest entry that was made at or before a time, in a history with gaps.</summary>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: it may be among those that are lost.</exception>
+    public static async Task<long> FindAsync(Ledger<SubscriberState> ledger, DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        var (found, lost) = await ReadAsync(ledger, ledger.Head.Beginning?.Sequence ?? 0, (last, entry) => entry.Time <= time ? entry.Sequence : last, cancellationToken);
+        return lost.Any(run => run.First == found + 1) ? throw new InvalidException(InvalidReason.HistoryLost, Describe(lost, ledger.Head)) : found;
+    }
+
+    private static async Task<(T Result, IReadOnlyList<LostEntries> Lost)> ReadAsync<T>(
+        Ledger<SubscriberState> ledger, T seed, Func<T, Entry, T> next, CancellationToken cancellationToken)
+    {
+        var remains = new LedgerRemains(ledger.Blobs, ledger.Head);
+        var start = ledger.Head.Beginning is { } beginning
+            ? new EntryChain(beginning.Sequence, BlobHash.Of(beginning.LastHash))
+            : EntryChain.Start(ledger.Blobs.Keys.Id);
+        return (await remains.AggregateAsync(start, seed, next, cancellationToken), remains.Lost);
+    }
+
+    private static string Describe(IReadOnlyList<LostEntries> lost, LedgerHead head)
+    {
+        var after = head.Snapshots.FirstOrDefault(snapshot => snapshot.Sequence >= lost[^1].Last)?.Sequence;
+        var possible = new[] { lost[0].First > 1 ? $"up to {lost[0].First - 1}" : null, after is null ? null : $"from {after} on" }.OfType<string>();
+        return $"Entries {string.Join(", ", lost)} are lost in every region, and what the subscriber had then cannot be told. A restore can lead to an entry {string.Join(", or ", possible)}.";
+    }
+}

@@ -1,0 +1,271 @@
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.History;
+
+/// <summary>Brings back what a subscriber had, entry by entry.</summary>
+internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChanges changes, ContentChunks chunks)
+{
+    private RestoreWork? _work;
+
+    /// <summary>Keeps what comes back within its limit.</summary>
+    public InlineBodies Bodies { get; init; } = new(chunks);
+
+    /// <summary>How much of the restore that goes on is done, and out of how much.</summary>
+    public (int Done, int Total) Progress => _work is null ? default : (_work.Done, _work.Total);
+
+    /// <summary>The newest entry when the newest restore began.</summary>
+    public long BeganAfter { get; private set; }
+
+    /// <summary>Restores.</summary>
+    /// <exception cref="InvalidException">There is no such entry, or content of that time was deleted since.</exception>
+    public async Task<RestoreResult> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
+    {
+        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var condemnationsSeen = ledger.Head.Condemnations;
+        BeganAfter = ledger.Committed.Sequence;
+        return await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is var (past, scope)
+            ? await BringBackAsync(ledger, past, scope, condemnationsSeen, RestoreIdentity.Of(request), cancellationToken)
+            : new RestoreResult(ledger.Committed.Sequence, ledger.Committed.Sequence, 0, 0);
+    }
+
+    /// <summary>Tells what <see cref="RunAsync"/> would do.</summary>
+    /// <inheritdoc cref="RunAsync"/>
+    public async Task<RestoreResult> PreviewAsync(RestoreRequest request, CancellationToken cancellationToken)
+    {
+        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var condemnationsSeen = ledger.Head.Condemnations;
+        var state = ledger.Committed;
+        if (await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is not var (past, scope))
+            return new RestoreResult(state.Sequence, state.Sequence, 0, 0);
+        await EnsureContentAsync(state, await FindMissingAsync(state, past, scope, cancellationToken), condemnationsSeen, cancellationToken);
+        return await RestoreRehearsal.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
+    }
+
+    private static async Task<(SubscriberState Past, RestoreScope Scope)?> FindAsync(
+        Ledger<SubscriberState> ledger, RestoreRequest request, CancellationToken cancellationToken)
+    {
+        var newest = ledger.Committed.Sequence;
+        var oldest = ledger.Head.Beginning?.Sequence ?? 1;
+        var moments = ledger.Head.Moments.Select(moment => moment.Sequence).ToList();
+        if (request.Sequence > newest || (request.Sequence < oldest && !moments.Contains(request.Sequence)))
+        {
+            throw new InvalidException(
+                InvalidReason.NotFound,
+                $"A restore leads to an entry from {oldest} to {newest}{string.Concat(moments.Select(moment => $", or to {moment}"))}.");
+        }
+
+        var past = await ledger.ReplayAsync(request.Sequence, cancellationToken);
+        if (request.Item is { } item)
+            return ItemPast.Of(ledger.Committed, past, request.Collection ?? default, item);
+        var scope = RestoreScope.Of(request);
+        if (request.OnlyMissing && request.Sequence >= oldest && ledger.Committed.Deletions.Find(request.Sequence, request.Collection) is { } window)
+        {
+            var trace = new MassDeletionTrace(window, past);
+            await ledger.AggregateAsync(request.Sequence, DateTimeOffset.MinValue, past, trace.Follow, cancellationToken);
+            (past, scope) = (trace.Past, scope with { Origins = trace.Origins });
+        }
+
+        // What phones did while the history was read is theirs as well. What they deleted comes back all the same, if only that is asked for.
+        if (request.OnlyEntries is { } runs)
+        {
+            var entries = EntryRuns.Read(runs, newest);
+            if (request.OnlyEntriesOfRestores)
+                entries.IntersectWith(await FindRestoresAsync(ledger, request, cancellationToken));
+            return (past, scope with { LastSeen = request.Sequence, Own = entries });
+        }
+
+        var restores = request.OnlyRestores || request.OnlyOnce ? await FindRestoresAsync(ledger, request, cancellationToken) : [];
+        if (request.OnlyRestores)
+            scope = scope with { LastSeen = request.Sequence, Own = restores };
+        else if (!request.OnlyMissing)
+            scope = scope with { LastSeen = newest };
+        return request.OnlyOnce && restores.Count > 0 && await HasLedToAsync(ledger, restores.Max(), past, scope, cancellationToken) ? null : (past, scope);
+    }
+
+    private static async Task<bool> HasLedToAsync(
+        Ledger<SubscriberState> ledger, long restore, SubscriberState past, RestoreScope scope, CancellationToken cancellationToken)
+    {
+        var state = await ledger.ReplayAsync(restore, cancellationToken);
+        var differences = await new RestoreWork(past, scope).CompareAsync(state, cancellationToken);
+        return RestoreDecider.Decide(state, past, scope, new EntryStamp(restore + 1, 0), differences, first: 0).Mutations.Count == 0;
+    }
+
+    /// <summary>Brings back what a release overwrote or deleted.</summary>
+    /// <exception cref="InvalidException">This silo runs the release, or content of that time was deleted since.</exception>
+    public async Task<RestoreResult> RevertAsync(RevertRequest request, CancellationToken cancellationToken)
+    {
+        // It would name itself as the writer of what it brings back, and a second call would take that away again.
+        if (request.Release == subscriber.Settings.WriterRelease)
+            throw new InvalidException(InvalidReason.ReleaseInUse, $"This silo runs release {request.Release} itself: replace all silos of that release first.");
+        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var condemnationsSeen = ledger.Head.Condemnations;
+        BeganAfter = ledger.Committed.Sequence;
+        var (past, scope) = await HistoryGap.ExplainAsync(ledger, () => ReleaseHistory.FindDamageAsync(ledger, request, cancellationToken), cancellationToken);
+        return await BringBackAsync(ledger, past, scope, condemnationsSeen, RestoreIdentity.New(subscriber.Settings.Ids), cancellationToken);
+    }
+
+    /// <summary>The newest entry that was made at or before a time.</summary>
+    public async Task<long> FindAsync(DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Bounded, cancellationToken);
+        var beginning = ledger.Head.Beginning;
+        if (beginning is not null && time < StateViews.ToTime(beginning.TimeUnixMs))
+        {
+            // Of older days one state each is left.
+            var earliest = StateViews.ToTime(ledger.Head.Moments.Append(beginning).First().TimeUnixMs);
+            return ledger.Head.Moments.LastOrDefault(moment => StateViews.ToTime(moment.TimeUnixMs) <= time)?.Sequence
+                ?? throw new InvalidException(
+                    InvalidReason.NotFound, $"The history has become too long, and reaches back to {earliest:u} only: choose a later time.");
+        }
+
+        try
+        {
+            return await ledger.AggregateAsync(
+                0, DateTimeOffset.MinValue, beginning?.Sequence ?? 0, (found, entry) => entry.Time <= time ? entry.Sequence : found, cancellationToken);
+        }
+        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+        {
+            return await HistoryGap.FindAsync(ledger, time, cancellationToken);
+        }
+    }
+
+    private static async Task<HashSet<long>> FindRestoresAsync(Ledger<SubscriberState> ledger, RestoreRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ledger.AggregateAsync(request.Sequence, DateTimeOffset.MinValue, new HashSet<long>(), Add, cancellationToken);
+        }
+        catch (CorruptReplicasException exception) when (!request.OnlyRestores && !exception.IsTooNew)
+        {
+            // Behind a gap in the history nobody knows whether it was done: it is done again, as without a list.
+            return [];
+        }
+
+        static HashSet<long> Add(HashSet<long> found, Entry entry)
+        {
+            if (EntryContent.Parser.ParseFrom(entry.Content).Result?.Kind == RequestKind.Restore)
+                found.Add(entry.Sequence);
+            return found;
+        }
+    }
+
+    /// <summary>Makes everything in the scope as it was in a state, wherever that was kept.</summary>
+    /// <param name="ledger">The ledger as it is.</param>
+    /// <param name="past">The state; its content lies on a quorum.</param>
+    /// <param name="scope">What may be touched.</param>
+    /// <param name="condemnationsSeen">How often blobs had been condemned when the content was looked for.</param>
+    /// <param name="identity">Which order this is: one that was begun before is gone on with.</param>
+    /// <param name="cancellationToken">Ends it after an entry.</param>
+    public async Task<RestoreResult> BringBackAsync(
+        Ledger<SubscriberState> ledger, SubscriberState past, RestoreScope scope, long condemnationsSeen, RestoreIdentity identity, CancellationToken cancellationToken)
+    {
+        var now = ledger.Committed;
+        var earlier = identity.FindEarlier(now, subscriber.Settings.Time.GetUtcNow());
+        var last = earlier?.Sequence ?? now.Sequence;
+        var sofar = earlier?.Restore ?? new StoredRestore { BeforeSequence = now.Sequence, SeenSequence = Math.Min(scope.LastSeen, now.Sequence) };
+        var (before, restored, removed) = (sofar.BeforeSequence, sofar.Restored, sofar.Removed);
+
+        // A phone that wipes again after the restore: whoever asks again for what is missing gets that back as well.
+        var seen = scope.Overwrites || identity.IsNamed ? sofar.SeenSequence : now.Sequence;
+
+        // What phones do while this goes on is theirs: a restore that took it away could not be undone.
+        var own = scope.Own.Concat(earlier is null ? [] : await FindEntriesAsync(ledger, before, identity, cancellationToken)).ToHashSet();
+        scope = scope with { LastSeen = Math.Min(scope.LastSeen, seen), Own = own };
+
+        var missing = await FindMissingAsync(now, past, scope, cancellationToken);
+        await EnsureContentAsync(now, missing, condemnationsSeen, cancellationToken);
+        past = await Bodies.KeepLimitAsync(past, now, missing, condemnationsSeen, cancellationToken);
+        var work = _work = new RestoreWork(past, scope);
+        try
+        {
+            await work.RunAsync(async () => (await subscriber.OpenAsync(cancellationToken)).Committed, CommitAsync, cancellationToken);
+        }
+        finally
+        {
+            _work = null;
+        }
+
+        return new RestoreResult(before, last, restored, removed) { IsRepeated = earlier?.Sequence == last };
+
+        async Task<RestoreStep> CommitAsync(RestoreWork.Decider decide)
+        {
+            var step = new RestoreStep([], 0, 0, 0, IsLast: false);
+            var committed = await changes.RunAsync(
+                identity.Id,
+                DeviceId.Administration,
+                (state, time) => Decide(step = decide(state, time), new StoredRestore
+                {
+                    BeforeSequence = before,
+                    SeenSequence = seen,
+                    Restored = restored + step.Restored,
+                    Removed = removed + step.Removed,
+                    AtUnixMs = time.ToUnixTimeMilliseconds(),
+                    Complete = step.IsLast,
+                    Collection = identity.Collection?.ToKey(),
+                    By = identity.By?.Value ?? string.Empty,
+                }),
+                subscriber.Settings.Time.GetTimestamp(),
+                condemnationsSeen,
+                cancellationToken);
+            if (step.Mutations.Count == 0)
+                return step;
+            own.Add(committed);
+            (last, restored, removed) = (committed, restored + step.Restored, removed + step.Removed);
+            return step;
+        }
+    }
+
+    /// <summary>What an order has done before it broke off.</summary>
+    private static Task<HashSet<long>> FindEntriesAsync(Ledger<SubscriberState> ledger, long before, RestoreIdentity identity, CancellationToken cancellationToken)
+    {
+        return ledger.AggregateAsync(before, DateTimeOffset.MinValue, new HashSet<long>(), Add, cancellationToken);
+
+        HashSet<long> Add(HashSet<long> found, Entry entry)
+        {
+            if (entry.RequestId == identity.Id.Value)
+                found.Add(entry.Sequence);
+            return found;
+        }
+    }
+
+    private static Decision<long> Decide(RestoreStep step, StoredRestore sofar)
+    {
+        if (step.Mutations.Count == 0)
+            return Decision<long>.Nothing(0);
+        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Restore, Restore = sofar } };
+        content.Mutations.AddRange(step.Mutations);
+        return Decision<long>.Commit(content, sequence => sequence);
+    }
+
+    /// <summary>The items whose bodies are to come back.</summary>
+    private static async Task<IReadOnlyList<(CollectionId Collection, StoredItem Item)>> FindMissingAsync(
+        SubscriberState now, SubscriberState past, RestoreScope scope, CancellationToken cancellationToken)
+    {
+        var missing = new List<(CollectionId Collection, StoredItem Item)>();
+        await Slices.ForEachAsync(await new RestoreWork(past, scope).CompareAsync(now, cancellationToken), Add, cancellationToken);
+        return missing;
+
+        void Add(RestoreDifference difference)
+        {
+            var (id, name) = difference;
+            if (name is not null && past.FindCollection(id)?.Items.Find(name) is { } item
+                && (now.FindCollection(id)?.Items.Find(name) is not { } present || ItemTag.Of(present) != ItemTag.Of(item)))
+                missing.Add((id, item));
+        }
+    }
+
+    // What an item names now is there, or known to be lost.
+    private async Task EnsureContentAsync(
+        SubscriberState now, IReadOnlyList<(CollectionId Collection, StoredItem Item)> missing, long condemnationsSeen, CancellationToken cancellationToken)
+    {
+        var wanted = missing.SelectMany(one => SubscriberState.ChunksOf(one.Item.Content)).ToHashSet();
+        if (wanted.Count > 0)
+            await Slices.ForEachAsync(now.Chunks(), chunk => wanted.Remove(chunk), cancellationToken);
+        await chunks.EnsureAsync(wanted, condemnationsSeen, cancellationToken);
+    }
+}

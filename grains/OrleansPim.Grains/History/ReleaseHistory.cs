@@ -1,0 +1,59 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.History;
+
+/// <summary>What each release of the service wrote to a ledger.</summary>
+internal static class ReleaseHistory
+{
+    /// <summary>All that wrote since a time, in the order of their first entries.</summary>
+    public static async Task<IReadOnlyList<ReleaseActivity>> ListAsync(
+        Ledger<SubscriberState> ledger, DateTimeOffset since, CancellationToken cancellationToken)
+    {
+        var releases = new Dictionary<string, ReleaseActivity>(StringComparer.Ordinal);
+        await ledger.AggregateAsync(0, since, releases, Add, cancellationToken);
+        return [.. releases.Values.OrderBy(release => release.FirstSequence)];
+
+        Dictionary<string, ReleaseActivity> Add(Dictionary<string, ReleaseActivity> found, Entry entry)
+        {
+            if (entry.Time < since)
+                return found;
+            Count(found, entry.WriterRelease, entry);
+            if (entry.SenderRelease.Length > 0)
+                Count(found, entry.SenderRelease, entry);
+            return found;
+        }
+    }
+
+    private static void Count(Dictionary<string, ReleaseActivity> found, string release, Entry entry)
+    {
+        var sofar = found.GetValueOrDefault(release, new ReleaseActivity(release, 0, entry.Sequence, entry.Time, entry.Sequence, entry.Time));
+        found[release] = sofar with { Entries = sofar.Entries + 1, LastSequence = entry.Sequence, LastAt = entry.Time };
+    }
+
+    /// <summary>What a release overwrote or deleted and nobody changed after it.</summary>
+    /// <returns>That as a state which holds nothing else, and what may be touched to bring it back.</returns>
+    public static async Task<(SubscriberState Past, RestoreScope Scope)> FindDamageAsync(
+        Ledger<SubscriberState> ledger, RevertRequest request, CancellationToken cancellationToken)
+    {
+        var trace = new ReleaseTrace(request);
+        var first = await ledger.AggregateAsync(
+            0, DateTimeOffset.MinValue, 0L, (found, entry) => found == 0 && trace.IsMeant(entry) ? entry.Sequence : found, cancellationToken);
+        if (first == 0)
+            return (SubscriberState.Empty, ScopeOf(trace, 0));
+        var start = await ledger.ReplayAsync(first - 1, cancellationToken);
+        var end = await ledger.AggregateAsync(first - 1, DateTimeOffset.MinValue, start, Follow, cancellationToken);
+        return (trace.ToPast(end), ScopeOf(trace, end.Sequence));
+
+        SubscriberState Follow(SubscriberState before, Entry entry)
+        {
+            var after = before.Apply(entry);
+            trace.Follow(before, after, entry);
+            return after;
+        }
+    }
+
+    /// <summary>What a revert may touch.</summary>
+    public static RestoreScope ScopeOf(ReleaseTrace trace, long lastSeen) =>
+        new(Collection: null, Overwrites: true, Removes: false) { LastSeen = lastSeen, Repairable = trace.DamagedCollections, Origins = trace.Origins };
+}

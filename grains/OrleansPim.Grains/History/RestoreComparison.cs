@@ -1,0 +1,56 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.History;
+
+/// <summary>Finds what is not as it was. Pure.</summary>
+/// <remarks>Looks at everything once. A restore of many entries works off what was found, or each of them would look through all items again.</remarks>
+internal static class RestoreComparison
+{
+    /// <summary>Compares two states.</summary>
+    /// <param name="now">The state now.</param>
+    /// <param name="past">The state as it is to be again.</param>
+    /// <param name="scope">What may be touched.</param>
+    /// <returns>
+    /// One element for each thing that is looked at, made as they are enumerated, so that whoever has other work can pause anywhere: <see langword="null"/>
+    /// if it is as it was. A collection is always told, and comes before what is in it.
+    /// </returns>
+    public static IEnumerable<RestoreDifference?> Run(SubscriberState now, SubscriberState past, RestoreScope scope)
+    {
+        foreach (var then in past.Collections.Values.Where(collection => scope.Includes(collection.Id)))
+        {
+            yield return new RestoreDifference(then.Id, Item: null);
+            var present = now.FindCollection(then.Id);
+            foreach (var item in scope.Removes && present is not null ? present.Items.Items : [])
+                yield return then.Items.Find(item.Name) is null && !scope.IsOfOthers(item.Sequence) ? new RestoreDifference(then.Id, item.Name) : null;
+
+            // Of a collection that is made anew all items come back.
+            if (present is not null && !present.Stored.Components.Equals(then.Stored.Components))
+                present = null;
+            foreach (var item in then.Items.Items)
+                yield return present is null || IsToComeBack(present, item, scope) ? new RestoreDifference(then.Id, item.Name) : null;
+        }
+
+        foreach (var strange in scope.Removes ? now.Collections.Values.Where(collection => scope.Includes(collection.Id)) : [])
+            yield return past.FindCollection(strange.Id) is null ? new RestoreDifference(strange.Id, Item: null) : null;
+    }
+
+    /// <summary>Whether an item is missing or different, and nobody else has changed it since.</summary>
+    public static bool IsToComeBack(CollectionState now, StoredItem then, RestoreScope scope)
+    {
+        var existing = now.Items.Find(then.Name);
+        return (existing is null || (!IsSame(existing, then) && (scope.Overwrites || scope.Own.Contains(existing.Sequence) || ItemReturn.IsUnfinished(existing, then))))
+            && !scope.IsNewer(now, then.Name);
+    }
+
+    /// <summary>Whether two versions of an item differ in their properties at most.</summary>
+    public static bool HasSameBody(StoredItem now, StoredItem then) => ItemTag.Of(now) == ItemTag.Of(then) && now.ContentType == then.ContentType;
+
+    private static bool IsSame(StoredItem now, StoredItem then) =>
+        HasSameBody(now, then) && (then.Properties is null || then.Properties.Equals(now.Properties));
+}
+
+/// <summary>One thing that may not be as it was.</summary>
+/// <param name="Collection">The collection.</param>
+/// <param name="Item">The name of the item in it; <see langword="null"/> for the collection itself.</param>
+internal readonly record struct RestoreDifference(CollectionId Collection, string? Item);

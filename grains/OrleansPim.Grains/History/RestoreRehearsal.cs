@@ -1,0 +1,41 @@
+using Google.Protobuf;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.History;
+
+/// <summary>Tells what a restore would do, by doing it to a state that nobody keeps.</summary>
+internal static class RestoreRehearsal
+{
+    /// <summary>Restores in memory.</summary>
+    /// <param name="state">The state now.</param>
+    /// <param name="past">The state as it is to be again.</param>
+    /// <param name="scope">What may be touched.</param>
+    /// <param name="time">When.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    public static async Task<RestoreResult> RunAsync(
+        SubscriberState state, SubscriberState past, RestoreScope scope, DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        var (before, restored, removed) = (state.Sequence, 0, 0);
+        var own = scope.Own.ToHashSet();
+        var work = new RestoreWork(past, scope with { LastSeen = Math.Min(scope.LastSeen, before), Own = own });
+        await work.RunAsync(() => Task.FromResult(state), ApplyAsync, cancellationToken);
+        return new RestoreResult(before, state.Sequence, restored, removed);
+
+        async Task<RestoreStep> ApplyAsync(RestoreWork.Decider decide)
+        {
+            await Task.Yield();
+            var step = decide(state, time);
+            if (step.Mutations.Count == 0)
+                return step;
+            var content = new EntryContent();
+            content.Mutations.AddRange(step.Mutations);
+            var draft = new EntryDraft(time, DeviceId.Administration.Value, Guid.Empty, content.ToByteArray());
+            state = state.Apply(Entry.Create(draft, state.Sequence + 1, default, string.Empty));
+            own.Add(state.Sequence);
+            (restored, removed) = (restored + step.Restored, removed + step.Removed);
+            return step;
+        }
+    }
+}

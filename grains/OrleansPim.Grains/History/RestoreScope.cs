@@ -1,0 +1,40 @@
+using OrleansPim.Grains.State;
+
+namespace OrleansPim.Grains.History;
+
+/// <summary>What a restore may touch.</summary>
+/// <param name="Collection">Only this collection, with the folders below it; <see langword="null"/> for all of them.</param>
+/// <param name="Overwrites">Whether what is different becomes as it was; otherwise only what is missing comes back.</param>
+/// <param name="Removes">Whether what was not there then is deleted.</param>
+internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, bool Removes)
+{
+    /// <summary>Items that were changed or deleted after this entry stay as they are now.</summary>
+    public long LastSeen { get; init; } = long.MaxValue;
+
+    /// <summary>The entries of this restore so far: what they put there is not somebody else's.</summary>
+    public IReadOnlySet<long> Own { get; init; } = System.Collections.Immutable.ImmutableHashSet<long>.Empty;
+
+    /// <summary>Whether somebody else wrote an entry after what was looked at.</summary>
+    public bool IsOfOthers(long sequence) => sequence > LastSeen && !Own.Contains(sequence);
+
+    /// <summary>Whether somebody else changed or deleted an item after what was looked at.</summary>
+    public bool IsNewer(CollectionState now, string name) => IsOfOthers(now.Items.Find(name)?.Sequence ?? now.Items.Tombstones.GetValueOrDefault(name));
+
+    /// <summary>Whether a collection is to be looked at.</summary>
+    public bool Includes(CollectionId id) => Collection is not { } only || FolderTree.Contains(only, id);
+
+    /// <summary>The collections that may be made again, or get their properties back; <see langword="null"/> for all of them.</summary>
+    public IReadOnlySet<CollectionId>? Repairable { get; init; }
+
+    /// <summary>The only items and collections that may be touched, a collection before what is in it; <see langword="null"/> for whatever is different.</summary>
+    public IReadOnlyList<RestoreDifference>? Places { get; init; }
+
+    /// <summary>Where the items came from, if the past is assembled from several states; <see langword="null"/> if it is one state.</summary>
+    public ItemOrigins? Origins { get; init; }
+
+    /// <summary>Everything as it was, or only what is missing: as the caller asked.</summary>
+    public static RestoreScope Of(RestoreRequest request) => new(request.Collection, !request.OnlyMissing, !request.OnlyMissing);
+
+    /// <summary>Whether a collection itself may be changed, and not only what is in it.</summary>
+    public bool MayRepair(CollectionId id) => Repairable is null || Repairable.Contains(id);
+}

@@ -1,0 +1,182 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+
+namespace OrleansPim.Grains.Items;
+
+/// <summary>Decides a <see cref="ChangeRequest"/>: all of it, or nothing. Pure.</summary>
+internal static class ChangeDecider
+{
+    /// <summary>Decides against a state.</summary>
+    /// <param name="state">The state, with everything that waits for a commit.</param>
+    /// <param name="request">Checked by <see cref="ChangeRules"/>.</param>
+    /// <param name="time">Labels the entry.</param>
+    /// <param name="mayStore">Whether the device may have anything stored now, or only deleted.</param>
+    /// <param name="bar">Why whoever asks may change nothing now; <see langword="null"/> if they may.</param>
+    /// <exception cref="InvalidException">The request id was used for something else, or the entry would be too long.</exception>
+    public static Decision<ChangeResult> Decide(SubscriberState state, ChangeRequest request, DateTimeOffset time, bool mayStore = true, RefusalReason? bar = null)
+    {
+        if (state.Requests.Find(request.RequestId) is { } done)
+            return Decision<ChangeResult>.Nothing(Repeat(request, done.Sequence, done.Result));
+
+        if (bar is { } barred)
+            return Refuse(request, new StoredRefusal { Reason = (int)barred });
+        var stamp = new EntryStamp(state.Sequence + 1, time.ToUnixTimeMilliseconds());
+        var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Change }, Batch = ToStored(request.Batch) };
+        for (var index = 0; index < request.Changes.Count; index++)
+        {
+            var step = Decide(state, request.Changes[index]);
+            if (step.Refusal is null && FindLimit(state, request, request.Changes[index], step, stamp, mayStore) is { } limit)
+                step = Step.Refuse(limit);
+            if (step.Refusal is { } reason)
+                return Refuse(request, new StoredRefusal { Index = index, Reason = (int)reason, Existing = step.Existing ?? string.Empty, Limit = ToStored(step.Limit) });
+            content.Mutations.AddRange(step.Mutations);
+            content.Result.Outcomes.Add(step.Outcome);
+
+            // The next change of the request is decided against what this one does.
+            if (index + 1 < request.Changes.Count)
+                state = After(state, step, stamp);
+        }
+
+        content.Result.Targets = RequestTargets.Of(request.Changes);
+        return Decision<ChangeResult>.Commit(content, sequence => Answer(sequence, content.Result));
+    }
+
+    private static ChangeResult Repeat(ChangeRequest request, long sequence, RequestResult result) => result.Kind == RequestKind.RefusedChange
+        ? Answer(RequestAgreement.ExpectRefused(request, result).Refusal)
+        : Answer(sequence, RequestAgreement.Expect(request, RequestKinds.Expect(result, RequestKind.Change)));
+
+    // An earlier attempt that reaches its silo later would be decided anew, perhaps against what somebody has made meanwhile: it has to find this.
+    private static Decision<ChangeResult> Refuse(ChangeRequest request, StoredRefusal refusal) => request.IsRepeated
+        ? Decision<ChangeResult>.Commit(
+            new EntryContent { Result = new RequestResult { Kind = RequestKind.RefusedChange, Refusal = refusal, Targets = RequestTargets.Of(request.Changes) } },
+            _ => Answer(refusal))
+        : Decision<ChangeResult>.Nothing(Answer(refusal));
+
+    private static SubscriberState After(SubscriberState state, Step step, EntryStamp stamp) =>
+        step.Mutations.Aggregate(state, (current, mutation) => EntryTransition.Apply(current, mutation, stamp));
+
+    // Of what is possible otherwise.
+    private static ReachedLimit? FindLimit(SubscriberState state, ChangeRequest request, Change change, Step step, EntryStamp stamp, bool mayStore)
+    {
+        if (!mayStore && change is not (DeleteItem or DeleteCollection))
+            return new ReachedLimit(LimitKind.DeviceBytes, state.Bytes, request.Quota ?? 0);
+        if (StorageQuota.IsExceeded(state, change, request.Quota))
+            return new ReachedLimit(LimitKind.Bytes, state.Bytes, request.Quota ?? 0);
+        return MayAddProperties(change) && IsOverfull(state, step, stamp)
+            ? new ReachedLimit(LimitKind.PropertyBytes, state.PropertyBytes, SubscriberLimits.PropertyBytes)
+            : null;
+    }
+
+    private static StoredBatch? ToStored(ChangeBatch? batch) => batch is null ? null : new StoredBatch
+    {
+        Id = FormerEpochs.ToBytes(batch.Id.Value),
+        FileName = string.Concat((batch.FileName ?? string.Empty).EnumerateRunes().Take(ChangeBatch.MaximumFileNameLength)),
+    };
+
+    private static StoredLimit? ToStored(ReachedLimit? limit) =>
+        limit is null ? null : new StoredLimit { Kind = (int)limit.Kind, Present = limit.Present, Maximum = limit.Maximum };
+
+    private static bool MayAddProperties(Change change) =>
+        change is PutItemProperties or PutCollectionProperties or CreateCollection or MoveItem { Copy: true } or TransferCollection { Copy: true };
+
+    /// <summary>Whether a change adds properties beyond what a subscriber may have; one that takes some away never does.</summary>
+    private static bool IsOverfull(SubscriberState state, Step step, EntryStamp stamp) =>
+        After(state, step, stamp).PropertyBytes is > SubscriberLimits.PropertyBytes and var bytes && bytes > state.PropertyBytes;
+
+    private static Step Decide(SubscriberState state, Change change)
+    {
+        if (change is CreateCollection create)
+            return CollectionDecider.Decide(state, create);
+        if (state.FindCollection(change.Collection) is not { } collection)
+            return Step.Refuse(RefusalReason.CollectionMissing);
+        return change switch
+        {
+            PutItem put => ItemDecider.Decide(state, collection, put),
+            DeleteItem delete => ItemDecider.Decide(collection, delete),
+            MoveItem move => MoveDecider.Decide(state, collection, move),
+            PutItemProperties properties => ItemDecider.Decide(collection, properties),
+            PutCollectionProperties properties => CollectionDecider.Decide(collection, properties),
+            TransferCollection transfer => TransferDecider.Decide(state, collection, transfer),
+            DeleteCollection delete => CollectionDecider.Decide(state, collection, delete),
+            _ => throw new InvalidException(InvalidReason.ChangeCount, $"This release does not know the change {change.GetType().Name}."),
+        };
+    }
+
+    private static ChangeResult Answer(long sequence, RequestResult result) => new()
+    {
+        Sequence = sequence,
+        Outcomes = [.. result.Outcomes.Select(outcome => new ChangeOutcome(outcome.Created, outcome.Tag is null ? null : ItemTag.Of(outcome.Tag).ToETag()))],
+    };
+
+    private static ChangeResult Answer(StoredRefusal refusal) => new()
+    {
+        Sequence = 0,
+        Refusal = new ChangeRefusal(refusal.Index, (RefusalReason)refusal.Reason, refusal.Existing.Length == 0 ? null : new ItemName(refusal.Existing))
+        {
+            Limit = refusal.Limit is { } limit ? new ReachedLimit((LimitKind)limit.Kind, limit.Present, limit.Maximum) : null,
+        },
+    };
+}
+
+/// <summary>Whether a request that carries a known id can be the one that was done under it. Pure.</summary>
+/// <remarks>
+/// Whoever uses an id twice, for two intentions, would be told of the second that it is stored, and it is nowhere. What is remembered
+/// of a request are its outcomes, so bodies and their order are compared, and the sum of what it was about (<see cref="RequestTargets"/>).
+/// </remarks>
+internal static class RequestAgreement
+{
+    /// <summary>The remembered result, if it can be that of the request.</summary>
+    /// <exception cref="InvalidException">The id was used for other changes.</exception>
+    public static RequestResult Expect(ChangeRequest request, RequestResult result)
+    {
+        var isSame = request.Changes.Count == result.Outcomes.Count
+            && request.Changes.Zip(result.Outcomes).All(pair => Agree(pair.First, pair.Second))
+            && (result.Targets == 0 || result.Targets == RequestTargets.Of(request.Changes));
+        if (!isSame)
+            throw NewConflict();
+        return result;
+    }
+
+    /// <summary>The remembered refusal, if it can be that of the request.</summary>
+    /// <exception cref="InvalidException">The id was used for other changes.</exception>
+    public static RequestResult ExpectRefused(ChangeRequest request, RequestResult result) => result.Targets == RequestTargets.Of(request.Changes)
+        ? result
+        : throw NewConflict();
+
+    private static InvalidException NewConflict() => new(InvalidReason.RequestId, "The request id was used for other changes: nothing was done now.");
+
+    private static bool Agree(Change change, StoredOutcome outcome) => change switch
+    {
+        PutItem put => outcome.Tag is { } tag && ItemTag.Of(tag) == ItemTag.Of(put),
+        DeleteItem => outcome.Tag is null,
+        _ => true,
+    };
+}
+
+/// <summary>Whether a change would store more than the subscriber may. Pure.</summary>
+internal static class StorageQuota
+{
+    /// <summary>Tells so of a change that is otherwise possible; one that makes nothing longer never exceeds it.</summary>
+    /// <param name="state">What is stored.</param>
+    /// <param name="change">The change.</param>
+    /// <param name="quota">In bytes; <see langword="null"/> for no limit.</param>
+    public static bool IsExceeded(SubscriberState state, Change change, long? quota)
+    {
+        if (quota is not { } limit)
+            return false;
+        var growth = change switch
+        {
+            PutItem put => (put.Content?.Length ?? put.Body!.Length) - LengthOf(state, put.Collection, put.Name),
+            MoveItem { Copy: true } copy => LengthOf(state, copy.Collection, copy.Name) - LengthOf(state, copy.Destination, copy.DestinationName),
+            TransferCollection { Copy: true, WithoutItems: false } copy => LengthOf(state, copy.Collection) - LengthOf(state, copy.Destination),
+            _ => 0,
+        };
+        return growth > 0 && state.Bytes + growth > limit;
+    }
+
+    private static long LengthOf(SubscriberState state, CollectionId collection) =>
+        FolderTree.Of(state, collection).Sum(one => one.Items.Items.Sum(item => item.Length));
+
+    private static long LengthOf(SubscriberState state, CollectionId collection, ItemName name) =>
+        state.FindCollection(collection)?.Items.Find(name.Value)?.Length ?? 0;
+}

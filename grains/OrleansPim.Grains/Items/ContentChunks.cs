@@ -1,0 +1,88 @@
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.Items;
+
+/// <summary>The chunks of one subscriber's content.</summary>
+/// <remarks>Stored without a frame: their name is the SHA-256 of exactly what the caller gave, and nobody interprets them.</remarks>
+internal sealed class ContentChunks(LedgerBlobs blobs)
+{
+    /// <summary>How many chunks are remembered to be on a quorum, so that naming them costs no question.</summary>
+    public const int MaximumRemembered = 1_024;
+
+    private readonly HashSet<BlobHash> _stored = [];
+    private long _storedAt;
+
+    /// <summary>Whether a request names content.</summary>
+    public static bool IsNamedBy(ChangeRequest request) => request.Changes.Any(change => change is PutItem { Content: not null });
+
+    /// <summary>Bytes of the content that a request names.</summary>
+    public static long LengthIn(ChangeRequest request)
+    {
+        long length = 0;
+        foreach (var change in request.Changes)
+            length += change is PutItem { Content: { } content } ? content.Length : 0;
+        return length;
+    }
+
+    /// <summary>Puts a chunk on a quorum of regions.</summary>
+    /// <param name="chunk">1 byte to <see cref="ContentReference.ChunkLength"/>.</param>
+    /// <param name="condemnationsSeen">How often blobs of the ledger were condemned before this call.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public async Task<ChunkId> WriteAsync(byte[] chunk, long condemnationsSeen, CancellationToken cancellationToken)
+    {
+        if (chunk is not { Length: > 0 and <= ContentReference.ChunkLength })
+            throw new InvalidException(InvalidReason.Content, $"A chunk has 1 to {ContentReference.ChunkLength} bytes.");
+        var hash = BlobHash.Of(chunk);
+        await blobs.Blobs.WriteAsync(blobs.Keys.Content(hash), chunk, cancellationToken);
+        Remember(hash, condemnationsSeen);
+        return new ChunkId(hash.ToString());
+    }
+
+    /// <summary>Reads a chunk; <see langword="null"/> if this subscriber never stored it.</summary>
+    public async Task<byte[]?> ReadAsync(ChunkId chunk, CancellationToken cancellationToken)
+    {
+        var hash = Parse(chunk);
+        return await blobs.Blobs.TryReadAsync(blobs.Keys.Content(hash), hash, cancellationToken) is { } content ? content.ToArray() : null;
+    }
+
+    /// <summary>Makes sure that everything a request names is on a quorum before the request is decided.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="condemnationsSeen">How often blobs of the ledger were condemned before this call.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="InvalidException">A chunk was never stored, or was deleted as garbage.</exception>
+    public Task EnsureAsync(ChangeRequest request, long condemnationsSeen, CancellationToken cancellationToken) => EnsureAsync(
+        request.Changes.OfType<PutItem>().SelectMany(put => put.Content?.Chunks ?? []).Select(Parse), condemnationsSeen, cancellationToken);
+
+    /// <summary>Makes sure that chunks are on a quorum.</summary>
+    /// <inheritdoc cref="EnsureAsync(ChangeRequest, long, CancellationToken)"/>
+    public async Task EnsureAsync(IEnumerable<BlobHash> chunks, long condemnationsSeen, CancellationToken cancellationToken)
+    {
+        foreach (var group in chunks.Where(hash => _storedAt != condemnationsSeen || !_stored.Contains(hash)).Chunk(InlineBodies.Concurrency))
+            await Task.WhenAll(group.Select(hash => EnsureAsync(hash, condemnationsSeen, cancellationToken)));
+    }
+
+    private async Task EnsureAsync(BlobHash hash, long condemnationsSeen, CancellationToken cancellationToken)
+    {
+        if (!await blobs.Blobs.EnsureAsync(blobs.Keys.Content(hash), hash, cancellationToken))
+            throw new InvalidException(InvalidReason.ContentMissing, $"Chunk {hash} was not uploaded, or was collected since nothing named it: upload it again.");
+        Remember(hash, condemnationsSeen);
+    }
+
+    private static BlobHash Parse(ChunkId chunk) => BlobHash.TryParse(chunk.Value, out var hash)
+        ? hash
+        : throw new InvalidException(InvalidReason.Content, "A chunk is named by 64 lower-case hexadecimal digits.");
+
+    // What was seen before blobs were condemned proves nothing after it.
+    private void Remember(BlobHash hash, long condemnationsSeen)
+    {
+        if (condemnationsSeen < _storedAt)
+            return;
+
+        // Forgetting costs one question to the stores.
+        if (condemnationsSeen > _storedAt || _stored.Count >= MaximumRemembered)
+            _stored.Clear();
+        _storedAt = condemnationsSeen;
+        _stored.Add(hash);
+    }
+}

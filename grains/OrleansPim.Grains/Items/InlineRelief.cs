@@ -1,0 +1,103 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.Items;
+
+/// <summary>Makes content of what a silo of an older release left inline beyond the limit, beside the subscriber's requests.</summary>
+/// <remarks>
+/// With entries that every release understands: devices are told that such items have changed, and find the ETags that they know. Nobody waits for
+/// it; what broke off is gone on with later. Not thread-safe: all calls on the grain's scheduler.
+/// </remarks>
+internal sealed class InlineRelief(SubscriberLedger subscriber, SubscriberChanges changes, InlineBodies bodies)
+{
+    /// <summary>How long after one attempt the next is made.</summary>
+    public static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
+
+    /// <summary>Items of one entry, which has room for as many with the longest names.</summary>
+    public const int ItemsAtOnce = 40;
+
+    private long? _triedAt;
+    private bool _isRunning;
+    private bool _isEnded;
+
+    /// <summary>Begins if there is too much, by a tenth or more.</summary>
+    public void Begin(SubscriberState state)
+    {
+        var time = subscriber.Settings.Time;
+        if (_isEnded || _isRunning || state.Size.InlineBytes <= bodies.Limit + (bodies.Limit / 10)
+            || (_triedAt is { } tried && time.GetElapsedTime(tried) < RetryInterval))
+            return;
+        _isRunning = true;
+        subscriber.Blobs.Blobs.Background.Add(RunAsync());
+    }
+
+    /// <summary>Ends with the activation: nothing may open its ledger any more.</summary>
+    public void End() => _isEnded = true;
+
+    private async Task RunAsync()
+    {
+        try
+        {
+            while (!_isEnded)
+            {
+                var ledger = await subscriber.OpenAsync(CancellationToken.None);
+                var chosen = Choose(ledger.Committed);
+                if (chosen.Count > 0)
+                {
+                    await MoveOutAsync(ledger, chosen);
+                    continue;
+                }
+
+                // The last snapshot still has them inline, and is as long as all that could follow it: it would open the ledger for years.
+                await ledger.SnapshotAsync();
+                await CommitAsync(static _ => new EntryContent(), condemnationsSeen: null);
+                return;
+            }
+        }
+        catch (Exception exception) when (exception is ReplicationException or PimException)
+        {
+            // Logged where it failed.
+        }
+        finally
+        {
+            (_isRunning, _triedAt) = (false, subscriber.Settings.Time.GetTimestamp());
+        }
+    }
+
+    private List<(CollectionId Collection, StoredItem Item)> Choose(SubscriberState state) => state.Size.InlineBytes <= bodies.Limit
+        ? []
+        : [.. state.Collections.Values
+            .SelectMany(collection => collection.Items.Items.Where(ShortBody.MayMoveOut).Select(item => (collection.Id, item))).Take(ItemsAtOnce)];
+
+    private async Task MoveOutAsync(Ledger<SubscriberState> ledger, List<(CollectionId Collection, StoredItem Item)> chosen)
+    {
+        var condemnationsSeen = ledger.Head.Condemnations;
+        await bodies.WriteAsync(chosen.Select(one => one.Item), condemnationsSeen, CancellationToken.None);
+        await CommitAsync(state => ToContent(state, chosen), condemnationsSeen);
+    }
+
+    private Task<bool> CommitAsync(Func<SubscriberState, EntryContent> decide, long? condemnationsSeen) => changes.RunAsync(
+        new RequestId(subscriber.Settings.Ids.NextId()), DeviceId.Administration, (state, _) => Decision<bool>.Commit(decide(state), _ => true),
+        subscriber.Settings.Time.GetTimestamp(), condemnationsSeen, CancellationToken.None);
+
+    // What was changed or deleted since it was chosen is left alone.
+    private static EntryContent ToContent(SubscriberState state, List<(CollectionId Collection, StoredItem Item)> chosen)
+    {
+        var content = new EntryContent();
+        foreach (var (id, item) in chosen)
+        {
+            if (state.FindCollection(id)?.Items.Find(item.Name) is not { Body.IsEmpty: false } now || ItemTag.Of(now) != ItemTag.Of(item))
+                continue;
+            var put = ShortBody.ToContent(now);
+
+            // They stay with the name.
+            put.Properties = null;
+            content.Mutations.Add(new Mutation { ItemPut = new ItemPut { Key = id.ToKey(), Item = put } });
+        }
+
+        return content;
+    }
+}
