@@ -43,7 +43,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         if (await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is not var (past, scope))
             return new RestoreResult(state.Sequence, state.Sequence, 0, 0);
         await EnsureContentAsync(state, await FindMissingAsync(state, past, scope, cancellationToken), condemnationsSeen, cancellationToken);
-        return await RestoreRehearsal.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
+        return await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
     }
 
     private static async Task<(SubscriberState Past, RestoreScope Scope)?> FindAsync(

@@ -56,7 +56,7 @@ internal sealed partial class SubscriberGrain
     /// <inheritdoc/>
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
     {
-        _relief.End();
+        _offload.End();
         _restores.End();
         return _ledger.FinishAsync(FlushTimeout);
     }

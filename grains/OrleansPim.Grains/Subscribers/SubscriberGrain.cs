@@ -34,7 +34,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     private readonly ProfileChanges _profile;
     private readonly ContentChunks _chunks;
     private readonly InlineBodies _bodies;
-    private readonly InlineRelief _relief;
+    private readonly InlineOffload _offload;
     private readonly HistoryAllowance _allowance;
     private readonly HistoryRestore _historyRestore;
     private readonly RestoreQueue _restores;
@@ -67,7 +67,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         _profile = new ProfileChanges(_ledger, _changes);
         _chunks = new ContentChunks(_ledger.Blobs);
         _bodies = new InlineBodies(_chunks);
-        _relief = new InlineRelief(_ledger, _changes, _bodies);
+        _offload = new InlineOffload(_ledger, _changes, _bodies);
         _allowance = new HistoryAllowance(settings.Time);
         _historyRestore = new HistoryRestore(_ledger, _changes, _chunks);
         _restores = new RestoreQueue(_ledger, _historyRestore);
@@ -106,7 +106,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         var id = new DeviceId(device.Id);
         _logins.Note(id);
         _lastUse.Note(device);
-        _relief.Begin(state);
+        _offload.Begin(state);
         _history.Tidy();
         return new AuthenticationResult(id) { IsRollbackMessageDue = RollbackNotice.IsMessageDue(state, _ledger.Settings.Time.GetUtcNow()) };
     }

@@ -21,7 +21,7 @@ internal sealed partial class SubscriberLedger
             await ForgetAsync();
         }
 
-        if (_ledger is { IsDropped: false } ledger && !_judge.IsRecoveryNew)
+        if (_ledger is { IsDropped: false } ledger && !_holds.IsRecoveryNew)
             return ledger;
 
         _admission?.Promote(priority);
@@ -116,7 +116,7 @@ internal sealed partial class SubscriberLedger
         if (ledger is not null)
             await ReleaseAsync(ledger, recalled);
         else if (isActive || recalled.Count > 0)
-            throw _judge.HoldMissing(recalled);
+            throw _holds.HoldMissing(recalled);
 
         // Provisioned by this activation meanwhile.
         if (_ledger is { IsDropped: false } adopted)
@@ -146,16 +146,16 @@ internal sealed partial class SubscriberLedger
     private void HoldCorrupt(CorruptReplicasException exception)
     {
         SubscriberLog.Corrupt(settings.Logger, _ledgerId, exception);
-        _judge.HoldOn(HeldReason.Corrupt, detail: exception.Message);
+        _holds.HoldOn(HeldReason.Corrupt, detail: exception.Message);
     }
 
     private async ValueTask ReleaseAsync(Ledger<SubscriberState> ledger, List<LedgerSighting> recalled)
     {
         var state = ledger.Committed;
-        if (_judge.Examine(state, recalled) is { } finding)
+        if (_holds.Examine(state, recalled) is { } finding)
         {
             await ledger.DisposeAsync();
-            throw _judge.HoldOn(finding.Reason, state.Sequence, finding.Seen);
+            throw _holds.HoldOn(finding.Reason, state.Sequence, finding.Seen);
         }
 
         if (StateSummary.Contradicts(ledger.Head, state))
@@ -164,7 +164,7 @@ internal sealed partial class SubscriberLedger
             SubscriberLog.WrongSummary(settings.Logger, _ledgerId, ledger.Head.WriterRelease);
         }
 
-        if (_judge.Release())
+        if (_holds.Release())
             SubscriberLog.Released(settings.Logger, _ledgerId, state.Sequence);
 
         // A ledger whose creation broke off has no epoch yet, and nothing to remember.

@@ -10,7 +10,7 @@ namespace OrleansPim.Grains.Subscribers;
 /// <summary>One subscriber's ledger for as long as the activation lives: opened when needed, reopened when superseded.</summary>
 /// <remarks>
 /// Any number of activations may exist for one subscriber, alive or undead: every answer rests on what a quorum said, never on being
-/// the only one. <see cref="HoldJudge"/> says whether what was read may be served. Not thread-safe: all calls and continuations on the grain's scheduler.
+/// the only one. <see cref="HoldEvaluator"/> says whether what was read may be served. Not thread-safe: all calls and continuations on the grain's scheduler.
 /// </remarks>
 internal sealed partial class SubscriberLedger(
     SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos) : IAsyncDisposable
@@ -19,7 +19,7 @@ internal sealed partial class SubscriberLedger(
     public static readonly TimeSpan MaximumStaleness = TimeSpan.FromSeconds(5);
 
     private readonly LedgerId _ledgerId = new(id.Value);
-    private readonly HoldJudge _judge = new(id, settings, instruments, witness);
+    private readonly HoldEvaluator _holds = new(id, settings, instruments, witness);
     private Ledger<SubscriberState>? _ledger;
     private Task<Ledger<SubscriberState>?>? _opening;
     private Admission? _admission;
@@ -168,12 +168,12 @@ internal sealed partial class SubscriberLedger(
     public async Task<SubscriberState> WitnessAsync(LedgerSighting seen, DeviceId? device, CancellationToken cancellationToken)
     {
         var state = await ReadAsync(ReadConsistency.Linearizable, cancellationToken);
-        _judge.Compare(state, seen, device);
+        _holds.Compare(state, seen, device);
         return state;
     }
 
     /// <summary>A device asks while the subscriber is held for the recovery of everybody: what it has seen tells whether anything is missing.</summary>
-    public void Hear(LedgerSighting seen, DeviceId? device) => _judge.Hear(seen, device);
+    public void Hear(LedgerSighting seen, DeviceId? device) => _holds.Hear(seen, device);
 
     /// <summary>A device shows a token that nobody can prove: hold the subscriber if it was somebody before.</summary>
     /// <inheritdoc cref="WitnessAsync"/>
@@ -208,7 +208,7 @@ internal sealed partial class SubscriberLedger(
     public bool IsUnheardOf => _ledger is null && Hold is null && settings.Regions.Recovery is null && Recall().Count == 0;
 
     /// <summary>Why the subscriber is held; <see langword="null"/> if it is not.</summary>
-    public Hold? Hold => _judge.Hold;
+    public Hold? Hold => _holds.Hold;
 
     /// <summary>Remembers apart from the regions what was just committed.</summary>
     public void Note(SubscriberState state, long sequence)
@@ -252,7 +252,7 @@ internal sealed partial class SubscriberLedger(
     /// <summary>Whether a summary may be served: it is not behind anything that was seen before. If so, it counts as seen.</summary>
     public bool TryAccept(SubscriberState summary, List<LedgerSighting> recalled)
     {
-        if (!MayUseSummary || _judge.Examine(summary, recalled) is not null)
+        if (!MayUseSummary || _holds.Examine(summary, recalled) is not null)
             return false;
         var seen = new LedgerSighting(summary.Epoch, summary.Sequence);
         if (_carried != seen)
@@ -309,7 +309,7 @@ internal sealed partial class SubscriberLedger(
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        _judge.Release();
+        _holds.Release();
         Residency?.Dispose();
         await ForgetAsync();
     }

@@ -47,7 +47,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         var state = ledger.Committed;
         var scope = new RestoreScope(null, Overwrites: !onlyMissing, Removes: !onlyMissing) { LastSeen = onlyMissing ? long.MaxValue : state.Sequence };
         if (isDryRun)
-            return (past.Sequence, await RestoreRehearsal.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken));
+            return (past.Sequence, await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken));
 
         var condemnationsSeen = ledger.Head.Condemnations;
         var chunks = new ContentChunks(subscriber.Blobs);

@@ -94,9 +94,9 @@ public sealed class InlineBodiesTests
             await _world.ChangeAsync(NewContact(index));
         var before = await StateAsync(_world);
         Assert.True(before.Size.InlineBytes > 5 * Limit);
-        var relief = new InlineRelief(_world.Ledger, _world.Changes, _bodies);
+        var offload = new InlineOffload(_world.Ledger, _world.Changes, _bodies);
 
-        relief.Begin(before);
+        offload.Begin(before);
         await _world.Ledger.Blobs.Blobs.Background.WhenIdleAsync(TimeSpan.FromMinutes(1), _world.Cluster.Time);
 
         var after = await StateAsync(_world);

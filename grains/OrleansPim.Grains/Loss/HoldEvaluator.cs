@@ -6,9 +6,9 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Loss;
 
-/// <summary>Judges whether one subscriber is held: what was read of the ledger may not be behind what anybody has seen of it.</summary>
+/// <summary>Decides whether a subscriber is on hold: the ledger that was read must not be behind any earlier sighting of it.</summary>
 /// <remarks>Reads nothing itself. Not thread-safe: all calls on the grain's scheduler.</remarks>
-internal sealed class HoldJudge(SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness)
+internal sealed class HoldEvaluator(SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness)
 {
     private readonly LedgerId _ledgerId = new(id.Value);
 

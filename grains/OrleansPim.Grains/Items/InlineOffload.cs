@@ -6,12 +6,12 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Items;
 
-/// <summary>Makes content of what a silo of an older release left inline beyond the limit, beside the subscriber's requests.</summary>
+/// <summary>Moves inline bodies that an older version stored beyond the limit into content blobs, in the background.</summary>
 /// <remarks>
 /// With entries that every release understands: devices are told that such items have changed, and find the ETags that they know. Nobody waits for
 /// it; what broke off is gone on with later. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
-internal sealed class InlineRelief(SubscriberLedger subscriber, SubscriberChanges changes, InlineBodies bodies)
+internal sealed class InlineOffload(SubscriberLedger subscriber, SubscriberChanges changes, InlineBodies bodies)
 {
     /// <summary>How long after one attempt the next is made.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);

@@ -5,8 +5,8 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Tells what a restore would do, by doing it to a state that nobody keeps.</summary>
-internal static class RestoreRehearsal
+/// <summary>Computes the result of a restore by applying it to a temporary state.</summary>
+internal static class RestoreDryRun
 {
     /// <summary>Restores in memory.</summary>
     /// <param name="state">The state now.</param>
