@@ -13,7 +13,11 @@ using OrleansPim.Grains.Push;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;
+using OrleansPim.Tests.Grains.Subscribers;
 
 namespace OrleansPim.Tests.Grains.Access;
 
@@ -64,6 +68,43 @@ public sealed class LargestRecordTests
         Assert.Empty(revoked.Devices);
         Assert.Equal(Label(0), revoked.Access().SignedOut[0].Device.Id);
     }
+
+    // The longest entry with a record: it also revokes all other devices and adds one.
+    [Fact]
+    public void Largest_account_renews_a_device_with_all_others_derived_from_it()
+    {
+        var link = new OneTimeLink(SubscriberId.Parse("ann"), new string('s', OneTimeLink.SecretLength), Now.AddHours(1));
+        var request = new LinkRequest(LinkPurpose.Phone, DeviceId.Administration) { Replaces = new DeviceId(Label(0)) };
+        var linked = Apply(_largest, LinkDecider.Decide(_largest, request, link, Now));
+
+        var decision = RedemptionDecider.Decide(linked, link.Secret, AppPassword.Generate(_world.Ids), Now);
+
+        var renewed = Apply(linked, decision);
+        Assert.Equal([Label(0)], renewed.Devices.Keys);
+        var unusedAccessBytes = AccountRecord.MaximumAccessBytes - renewed.Access().CalculateSize();
+        Assert.InRange(decision.Content!.Value.Length + unusedAccessBytes, 1, Entry.MaximumContentLength);
+    }
+
+    [Fact]
+    public Task Largest_account_is_committed_then_polled_without_a_summary_and_revoked_by_other_activations() => GrainScheduler.RunAsync(async () =>
+    {
+        var cluster = new SimulatedCluster(3, seed: 15);
+        await new SubscriberWorld(cluster).ProvisionAsync();
+        await CommitAsync((_, _) => AccessEntry.Commit(true, _largest.Devices.Values.Select(DeviceDecider.Return)));
+        await CommitAsync((state, _) =>
+            AccessEntry.Commit(true, [AccountRecord.Replace(new StoredSubscriber(_largest.Stored) { Epoch = state.Stored.Epoch })]));
+
+        var polled = await new SubscriberWorld(cluster).Ledger.ReadSummaryAsync(ReadConsistency.Linearizable, CancellationToken.None);
+        await CommitAsync((state, time) => SignOutDecider.DecideRevocation(state, new RequestId(cluster.Ids.NextId()), new DeviceId(Label(0)), time));
+
+        Assert.False(polled.IsSummary);
+        Assert.Equal(_largest.Stored.Grants, polled.Stored.Grants);
+        var revoked = await new SubscriberWorld(cluster).Ledger.ReadAsync(ReadConsistency.Linearizable, CancellationToken.None);
+        Assert.Equal([SubscriberWorld.Device.Value], revoked.Devices.Keys);
+
+        Task CommitAsync(Func<SubscriberState, DateTimeOffset, Decision<bool>> decide) =>
+            new SubscriberWorld(cluster).Changes.RunAsync(new RequestId(cluster.Ids.NextId()), DeviceId.Administration, decide, CancellationToken.None);
+    });
 
     [Fact]
     public void Largest_account_begins_a_new_epoch()
@@ -130,8 +171,10 @@ public sealed class LargestRecordTests
         (record.Profile.Language, record.Profile.TimeZone) = (new string('l', 30), new string('z', text.Length));
         record.FormerLives.AddRange(Enumerable.Range(0, FormerEpochs).Select(_ => new StoredFormerLife { Epoch = Bytes(16), Sequence = Sequence }));
         record.DeletionsOnPurpose.AddRange(Enumerable.Repeat(Sequence, DeletionWindows.Maximum));
+
+        // After the limit was checked, a grant may gain two flags of 2 bytes each, and its view sequence 4 bytes.
         record.Grants.AddRange(Fill(
-            SharingInfo.MaximumGrants, AccountRecord.MaximumGrantBytes,
+            SharingInfo.MaximumGrants, AccountRecord.MaximumGrantBytes + (SharingInfo.MaximumGrants * 8),
             () => new StoredGrant { Id = NewId(), Key = key, With = "bob" }, (one, pad) => one.WithName = pad));
         record.ShareLinks.AddRange(Fill(
             SharingInfo.MaximumLinks, AccountRecord.MaximumShareLinkBytes,
