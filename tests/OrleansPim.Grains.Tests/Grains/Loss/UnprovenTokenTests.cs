@@ -3,7 +3,7 @@ using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;
 
-namespace OrleansPim.Tests.Grains.Decisions;
+namespace OrleansPim.Tests.Grains.Loss;
 
 /// <summary>Goal: no phone loses its last copy, and nobody is locked out for nothing. Method: a ledger, and tokens that no key of today has signed.</summary>
 public sealed class UnprovenTokenTests

@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Tests.Grains.State;
 
-namespace OrleansPim.Tests.Grains.Decisions;
+namespace OrleansPim.Tests.Grains.Items;
 
 /// <summary>An address keeps its UID for as long as something is there: another one would be another contact to every device.</summary>
 public sealed class UidRuleTests

@@ -3,7 +3,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Items;
 using OrleansPim.Tests.Grains.State;
 
-namespace OrleansPim.Tests.Grains.Decisions;
+namespace OrleansPim.Tests.Grains.Items;
 
 /// <summary>Goal: a request id is never taken for another request's, nor by another release. Method: every kind of change, and a sum that was written down.</summary>
 public sealed class RequestTargetsTests

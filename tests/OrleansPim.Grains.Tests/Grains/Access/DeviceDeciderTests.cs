@@ -4,7 +4,7 @@ using OrleansPim.Grains.Access;
 using OrleansPim.Grains.State;
 using OrleansPim.Tests.Grains.State;
 
-namespace OrleansPim.Tests.Grains.Decisions;
+namespace OrleansPim.Tests.Grains.Access;
 
 public sealed class DeviceDeciderTests
 {

@@ -7,7 +7,7 @@ using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Tests.Grains.State;
 
-namespace OrleansPim.Tests.Grains.Decisions;
+namespace OrleansPim.Tests.Grains.Items;
 
 public sealed class ChangeDeciderTests
 {

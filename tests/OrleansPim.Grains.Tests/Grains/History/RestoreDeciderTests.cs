@@ -5,7 +5,7 @@ using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Tests.Grains.State;
 
-namespace OrleansPim.Tests.Grains.Decisions;
+namespace OrleansPim.Tests.Grains.History;
 
 /// <summary>Single histories that a restore once did not lead back from.</summary>
 public sealed class RestoreDeciderTests

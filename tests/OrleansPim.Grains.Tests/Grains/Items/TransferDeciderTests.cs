@@ -5,7 +5,7 @@ using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.State;
 using OrleansPim.Tests.Grains.State;
 
-namespace OrleansPim.Tests.Grains.Decisions;
+namespace OrleansPim.Tests.Grains.Items;
 
 /// <summary>Goal: a collection is copied or moved whole, in one entry, or not at all. Method: the real decider and state, and the same state read back.</summary>
 public sealed class TransferDeciderTests

@@ -7,22 +7,18 @@ using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Accounts;
-using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.Loss;
-using OrleansPim.Grains.Push;
-using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
-using OrleansPim.Tests.Grains.State;
 using OrleansPim.Tests.Grains.Subscribers;
 
-namespace OrleansPim.Tests.Grains.Access;
+namespace OrleansPim.Tests.Grains.State;
 
 /// <summary>Goal: no account is too large to be deleted, returned or secured. Method: fill every part of the record to its limit, and decide on that.</summary>
-public sealed class LargestRecordTests
+public sealed class AccountRecordTests
 {
     /// <summary>Former epochs have no limit, but each takes a disaster and an operator.</summary>
     private const int FormerEpochs = 16;
@@ -35,7 +31,7 @@ public sealed class LargestRecordTests
     private readonly StateWorld _world = new(seed: 15);
     private readonly SubscriberState _largest;
 
-    public LargestRecordTests()
+    public AccountRecordTests()
     {
         // A recovery code adds the own password beyond the limit.
         var devices = Enumerable.Range(0, SubscriberLimits.Devices + 1).Select(NewDevice).ToDictionary(device => device.Id);
