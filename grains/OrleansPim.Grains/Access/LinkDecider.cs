@@ -19,9 +19,11 @@ internal static class LinkDecider
     {
         Check(request.Lifetime);
         if (request.Name is { } name && !LinkRequest.IsName(name))
-            throw new InvalidException(InvalidReason.DeviceId, $"The name of a device is one line of at most {LinkRequest.MaximumNameLength} characters.");
+            throw new InvalidException(InvalidReason.DeviceId, $"A device name must be a single line of at most {LinkRequest.MaximumNameLength} characters.");
         if (!Enum.IsDefined(request.Purpose) || (request.Replaces is { } replaced && (request.Purpose != LinkPurpose.Phone || !DeviceId.IsValid(replaced.Value))))
-            throw new InvalidException(InvalidReason.Limit, "A link is for a phone, which may replace one, or for the account.");
+            throw new InvalidException(
+                InvalidReason.Limit,
+                "A one-time link must be for a phone or for the account. Only a phone link can replace a device, and it must name a valid device id.");
     }
 
     /// <summary>Checks for how long a link is to work.</summary>
@@ -29,7 +31,7 @@ internal static class LinkDecider
     public static void Check(TimeSpan lifetime)
     {
         if (lifetime <= TimeSpan.Zero || lifetime > LinkRequest.MaximumLifetime)
-            throw new InvalidException(InvalidReason.Limit, $"The lifetime of a link is above zero, and {LinkRequest.MaximumLifetime.TotalDays:0} days at most.");
+            throw new InvalidException(InvalidReason.Limit, $"A link's lifetime must be positive and at most {LinkRequest.MaximumLifetime.TotalDays:0} days.");
     }
 
     /// <summary>Makes a link.</summary>

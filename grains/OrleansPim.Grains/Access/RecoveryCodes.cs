@@ -41,7 +41,7 @@ internal static class RecoveryCodes
         {
             return state.Access().RecoverySalt == salt && Left(state) > 0
                 ? Decision<IReadOnlyList<string>>.Nothing(printed)
-                : throw new InvalidException(InvalidReason.RequestId, "This attempt made recovery codes that have been replaced or revoked since.");
+                : throw new InvalidException(InvalidReason.RequestId, "The recovery codes that this request created have since been replaced or revoked.");
         }
 
         return AccessEntry.Commit(state, printed, access =>

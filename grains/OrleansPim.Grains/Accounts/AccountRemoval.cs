@@ -34,7 +34,8 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         if (ledger.Committed.Stored.Deletion is not { } deletion)
             throw new InvalidException(InvalidReason.NotDeleted, "The account is not deleted.");
         if (StateViews.ToTime(deletion.AtUnixMs) + Grace <= subscriber.Settings.Time.GetUtcNow())
-            throw new InvalidException(InvalidReason.HistoryLost, $"The account was deleted more than {Grace.TotalDays:0} days ago, and what it had is gone for good.");
+            throw new InvalidException(
+                InvalidReason.HistoryLost, $"The account was deleted more than {Grace.TotalDays:0} days ago, and its data can no longer be restored.");
         var past = await HistoryGap.ExplainAsync(ledger, () => ledger.ReplayAsync(deletion.BeforeSequence, cancellationToken), cancellationToken);
         await historyRestore.RunAsync(new RestoreRequest { Sequence = deletion.BeforeSequence }, cancellationToken);
         await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => AccountDecider.DecideDeviceReturn(state, past), cancellationToken);

@@ -27,7 +27,7 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         }
         catch (Exception exception) when (exception is ReplicationException or UnavailableException)
         {
-            throw new OutcomeUnknownException($"The change is made, but a search may not know of it: ask again. {exception.Message}");
+            throw new OutcomeUnknownException($"The profile was changed, but searches may not reflect it yet. Try again. {exception.Message}");
         }
     }
 

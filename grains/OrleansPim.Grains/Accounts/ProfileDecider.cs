@@ -16,7 +16,7 @@ internal static class ProfileDecider
         if (state.Sequence == 0)
             throw new InvalidException(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
         if (state.Stored.Deletion is not null)
-            throw new InvalidException(InvalidReason.Profile, "The account is deleted, and has no profile.");
+            throw new InvalidException(InvalidReason.Profile, "The account is deleted and has no profile.");
 
         // Committed even if nothing differs: an earlier attempt that reaches its silo later would take back a change that was made since.
         var subscriber = AccountRecord.Copy(state);

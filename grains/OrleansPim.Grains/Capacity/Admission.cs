@@ -49,7 +49,7 @@ internal sealed class Admission(SiloCapacity capacity, MemoryBudget.Account acco
         await EnterAsync((int)Math.Clamp(length / BytesPerUnit, 1, MaximumUnits));
         var bytes = Math.Min(MemoryBudget.ActivationBytes + (length * PeakFactor), budget.Limit);
         if (!await budget.TryReserveAsync(account, bytes))
-            throw capacity.Refuse(_priority, "The silo is overloaded: its memory budget is taken by subscribers that are in use.");
+            throw capacity.Refuse(_priority, "The silo is overloaded: active subscribers use its whole memory budget.");
         Reserved = bytes;
     }
 
@@ -69,6 +69,6 @@ internal sealed class Admission(SiloCapacity capacity, MemoryBudget.Account acco
         Dispose();
         _ticket = capacity.Queue.TryEnter(_priority, units);
         if (_ticket is null || !await capacity.Queue.WaitAsync(_ticket))
-            throw capacity.Refuse(_priority, "The silo is overloaded: too many subscribers wait to be loaded.");
+            throw capacity.Refuse(_priority, "The silo is overloaded: too many subscribers are waiting to be loaded.");
     }
 }

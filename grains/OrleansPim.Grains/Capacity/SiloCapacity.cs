@@ -30,9 +30,9 @@ internal sealed class SiloCapacity
         var meter = meters.Create("OrleansPim.Grains");
         meter.CreateObservableGauge("pim.memory.budget", () => Memory.Limit, "By", "The memory that the subscribers of this silo may use.");
         meter.CreateObservableGauge("pim.memory.charged", () => Memory.Charged, "By", "The estimated memory of the subscribers of this silo.");
-        meter.CreateObservableGauge("pim.open_queue.length", () => Queue.Length, description: "Ledgers that wait to be opened.");
-        _evictions = meter.CreateCounter<long>("pim.evictions", description: "Subscribers that were dropped from memory to stay within the budget.");
-        _refusals = meter.CreateCounter<long>("pim.overload_refusals", description: "Openings that were refused because the silo is overloaded.");
+        meter.CreateObservableGauge("pim.open_queue.length", () => Queue.Length, description: "Ledgers waiting to be opened.");
+        _evictions = meter.CreateCounter<long>("pim.evictions", description: "Subscribers evicted from memory to stay within the budget.");
+        _refusals = meter.CreateCounter<long>("pim.overload_refusals", description: "Subscriber loads rejected because the silo was overloaded.");
         _evictions.Add(0);
         foreach (var priority in Enum.GetValues<OpenPriority>())
             _refusals.Add(0, TagOf(priority));

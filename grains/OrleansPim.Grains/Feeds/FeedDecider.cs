@@ -15,15 +15,17 @@ internal static class FeedDecider
     {
         var refusal = change switch
         {
-            MakeCalendarLink make when make.Hash is not { Length: 2 * SHA256.HashSizeInBytes } => "A link is named by the SHA-256 of its secret.",
-            MakeCalendarLink { Calendar: not { Kind: CollectionKind.Calendar, IsValid: true } } => "Only calendars have secret links.",
-            MakeCalendarLink make when !CalendarLink.IsComment(make.Comment) => $"A comment is one line of 1 to {CalendarLink.MaximumCommentLength} characters.",
-            PutFeed put when !Feed.IsAddress(put.Id) => "This is not the address of a feed.",
+            MakeCalendarLink make when make.Hash is not { Length: 2 * SHA256.HashSizeInBytes } =>
+                "A secret calendar URL must be identified by the SHA-256 hash of its secret.",
+            MakeCalendarLink { Calendar: not { Kind: CollectionKind.Calendar, IsValid: true } } => "Only calendars can have secret URLs.",
+            MakeCalendarLink make when !CalendarLink.IsComment(make.Comment) =>
+                $"A comment must be a single line of 1 to {CalendarLink.MaximumCommentLength} characters.",
+            PutFeed put when !Feed.IsAddress(put.Id) => "The collection id does not identify a feed.",
             PutFeed { Source: { } source } put when put.Id == Feed.Birthdays || !IsSource(source) =>
-                $"An outside calendar has an http or https URL of at most {Feed.MaximumSourceLength} characters.",
-            PutFeed { Settings.IsValid: false } => "A setting of the feed is out of its range.",
+                $"An external calendar must have an http or https URL of at most {Feed.MaximumSourceLength} characters.",
+            PutFeed { Settings.IsValid: false } => "A feed setting is out of range.",
             MakeCalendarLink or EndCalendarLink or PutFeed or RemoveFeed => null,
-            _ => "This change of feeds is not known.",
+            _ => "This version does not support that feed change.",
         };
         if (refusal is not null)
             throw new InvalidException(InvalidReason.Feed, refusal);

@@ -15,7 +15,7 @@ internal static class EntryRuns
         if (runs.Count is 0 or > MaximumRuns * 2 || runs.Count % 2 != 0 || runs[0] < 1 || runs[^1] > newest || runs.Zip(runs.Skip(1)).Any(pair => pair.First > pair.Second)
             || Lengths(runs).Sum() > RestoreWork.MaximumEntries)
         {
-            throw new InvalidException(InvalidReason.Argument, "Entries are named by the first and the last of each run, in order.");
+            throw new InvalidException(InvalidReason.Argument, "Entries must be specified as ranges (first and last entry) in ascending order.");
         }
 
         var entries = new HashSet<long>();

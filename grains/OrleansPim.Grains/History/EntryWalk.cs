@@ -32,7 +32,7 @@ internal static class EntryWalk
             if (entry.Sequence > last)
                 return before;
             if (entry.Sequence != before.Sequence + 1)
-                throw new UnavailableException("The oldest part of the history was given up while it was read; ask again.");
+                throw new UnavailableException("The oldest part of the history was pruned while it was being read. Try again.");
             var changes = new EntryChanges(before, entry);
             follow(changes);
             return changes.After;

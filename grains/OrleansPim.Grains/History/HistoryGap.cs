@@ -48,6 +48,7 @@ internal static class HistoryGap
     {
         var after = head.Snapshots.FirstOrDefault(snapshot => snapshot.Sequence >= lost[^1].Last)?.Sequence;
         var possible = new[] { lost[0].First > 1 ? $"up to {lost[0].First - 1}" : null, after is null ? null : $"from {after} on" }.OfType<string>();
-        return $"Entries {string.Join(", ", lost)} are lost in every region, and what the subscriber had then cannot be told. A restore can lead to an entry {string.Join(", or ", possible)}.";
+        return $"Entries {string.Join(", ", lost)} are lost in every region, so the subscriber's state at that time is unknown. "
+            + $"You can restore to an entry {string.Join(", or ", possible)}.";
     }
 }

@@ -43,7 +43,9 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
     public async Task<HistoryPage> ReadAsync(HistoryRequest request, CancellationToken cancellationToken)
     {
         if (request.Limit is < 1 or > HistoryRequest.MaximumLimit || request.Text?.Length > HistoryRequest.MaximumTextLength)
-            throw new InvalidException(InvalidReason.Limit, $"A limit is 1 to {HistoryRequest.MaximumLimit}, and a text has {HistoryRequest.MaximumTextLength} characters at most.");
+            throw new InvalidException(
+                InvalidReason.Limit,
+                $"The limit must be 1 to {HistoryRequest.MaximumLimit}, and the search text at most {HistoryRequest.MaximumTextLength} characters.");
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Bounded, cancellationToken);
         var now = ledger.Committed;
         var last = Math.Clamp(request.Before is { } before ? Math.Max(before, 1) - 1 : await FindAsync(ledger, request.Until, cancellationToken), 0, now.Sequence);

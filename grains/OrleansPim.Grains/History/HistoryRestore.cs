@@ -56,7 +56,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         {
             throw new InvalidException(
                 InvalidReason.NotFound,
-                $"A restore leads to an entry from {oldest} to {newest}{string.Concat(moments.Select(moment => $", or to {moment}"))}.");
+                $"You can restore to an entry from {oldest} to {newest}{string.Concat(moments.Select(moment => $", or to {moment}"))}.");
         }
 
         var past = await ledger.ReplayAsync(request.Sequence, cancellationToken);
@@ -101,7 +101,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
     {
         // It would name itself as the writer of what it brings back, and a second call would take that away again.
         if (request.Release == subscriber.Settings.WriterRelease)
-            throw new InvalidException(InvalidReason.ReleaseInUse, $"This silo runs release {request.Release} itself: replace all silos of that release first.");
+            throw new InvalidException(InvalidReason.ReleaseInUse, $"This silo still runs version {request.Release}. Replace all silos of that version first.");
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         var condemnationsSeen = ledger.Head.Condemnations;
         BeganAfter = ledger.Committed.Sequence;
@@ -120,7 +120,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             var earliest = StateViews.ToTime(ledger.Head.Moments.Append(beginning).First().TimeUnixMs);
             return ledger.Head.Moments.LastOrDefault(moment => StateViews.ToTime(moment.TimeUnixMs) <= time)?.Sequence
                 ?? throw new InvalidException(
-                    InvalidReason.NotFound, $"The history has become too long, and reaches back to {earliest:u} only: choose a later time.");
+                    InvalidReason.NotFound, $"The history was pruned and only goes back to {earliest:u}. Choose a later time.");
         }
 
         try

@@ -15,7 +15,7 @@ internal static class ItemPast
     public static (SubscriberState Past, RestoreScope Scope) Of(SubscriberState now, SubscriberState then, CollectionId id, ItemName name)
     {
         if (then.FindCollection(id) is not { } collection || collection.Items.Find(name.Value) is not { } item)
-            throw new InvalidException(InvalidReason.NotFound, "There was no such item at that time.");
+            throw new InvalidException(InvalidReason.NotFound, "The item did not exist at that time.");
         var past = SubscriberState.Empty.With(new CollectionState(collection.Stored, ItemIndex.Empty.Put(item)));
         foreach (var folder in FolderTree.Above(id).Select(then.FindCollection).OfType<CollectionState>())
             past = past.With(new CollectionState(folder.Stored, ItemIndex.Empty));

@@ -83,7 +83,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         {
             throw new InvalidException(
                 InvalidReason.Argument,
-                $"An undo names 1 to {UndoRequest.MaximumChoices} spans of entries, each by its first and its last, and as many single changes at most.");
+                $"An undo must specify 1 to {UndoRequest.MaximumChoices} entry ranges (first and last entry), and at most as many individual changes.");
         }
     }
 
@@ -100,12 +100,12 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
     {
         var (now, first, start) = (ledger.Committed, request.Spans.Min(span => span.First), EntryWalk.StartOf(ledger));
         if (now.Stored.Deletion is not null)
-            throw new InvalidException(InvalidReason.Argument, "The account is deleted: it comes back as a whole, or not at all.");
+            throw new InvalidException(InvalidReason.Argument, "The account is deleted. It can only be restored as a whole.");
 
         // An order that was begun before is planned as it was then, so that it has the same effect and the same answer.
         var seen = new RestoreIdentity(request.Order, IsNamed: true).FindEarlier(now, subscriber.Settings.Time.GetUtcNow())?.Restore.SeenSequence;
         if (first <= start)
-            throw new InvalidException(InvalidReason.HistoryLost, $"The history has become too long, and tells single changes from entry {start + 1} on only.");
+            throw new InvalidException(InvalidReason.HistoryLost, $"The history was pruned: individual changes are only available from entry {start + 1} on.");
         if (seen is { } then)
             now = await HistoryGap.ExplainAsync(ledger, () => ledger.ReplayAsync(then, cancellationToken), cancellationToken);
         var trace = new UndoTrace(request);

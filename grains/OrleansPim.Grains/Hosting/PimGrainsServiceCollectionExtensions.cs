@@ -13,12 +13,12 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Hosting;
 
-/// <summary>Registers what the grains need.</summary>
+/// <summary>Extension methods that register the grains and their services.</summary>
 public static class PimGrainsServiceCollectionExtensions
 {
-    /// <summary>Adds the grains to a silo, whose container must hold a <see cref="RegionSet"/>.</summary>
+    /// <summary>Adds the grains to a silo, whose service collection must contain a <see cref="RegionSet"/>.</summary>
     /// <param name="silo">The silo.</param>
-    /// <param name="configure">Changes the options; checked at start.</param>
+    /// <param name="configure">Configures the options, which are validated at startup.</param>
     public static ISiloBuilder AddPimGrains(this ISiloBuilder silo, Action<PimGrainsOptions>? configure = null)
     {
         silo.Services.AddPimGrains(configure);
@@ -34,9 +34,9 @@ public static class PimGrainsServiceCollectionExtensions
         return silo;
     }
 
-    /// <summary>Adds what the grains need to a container that holds a <see cref="RegionSet"/>.</summary>
-    /// <param name="services">The container.</param>
-    /// <param name="configure">Changes the options; checked at start.</param>
+    /// <summary>Adds the services that the grains depend on to a service collection that contains a <see cref="RegionSet"/>.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options, which are validated at startup.</param>
     public static IServiceCollection AddPimGrains(this IServiceCollection services, Action<PimGrainsOptions>? configure = null)
     {
         var options = services.AddOptions<PimGrainsOptions>().ValidateOnStart();

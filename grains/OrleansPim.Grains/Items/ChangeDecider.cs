@@ -98,7 +98,7 @@ internal static class ChangeDecider
             PutCollectionProperties properties => CollectionDecider.Decide(collection, properties),
             TransferCollection transfer => TransferDecider.Decide(state, collection, transfer),
             DeleteCollection delete => CollectionDecider.Decide(state, collection, delete),
-            _ => throw new InvalidException(InvalidReason.ChangeCount, $"This release does not know the change {change.GetType().Name}."),
+            _ => throw new InvalidException(InvalidReason.ChangeCount, $"This version does not support the change {change.GetType().Name}."),
         };
     }
 
@@ -143,7 +143,8 @@ internal static class RequestAgreement
         ? result
         : throw NewConflict();
 
-    private static InvalidException NewConflict() => new(InvalidReason.RequestId, "The request id was used for other changes: nothing was done now.");
+    private static InvalidException NewConflict() =>
+        new(InvalidReason.RequestId, "The request id was already used for different changes. This request changed nothing.");
 
     private static bool Agree(Change change, StoredOutcome outcome) => change switch
     {

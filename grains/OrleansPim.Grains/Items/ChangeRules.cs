@@ -19,7 +19,7 @@ internal static class ChangeRules
     {
         Check(request.RequestId, request.Device);
         if (request.Changes is not { Count: >= 1 and <= ChangeRequest.MaximumChanges })
-            throw new InvalidException(InvalidReason.ChangeCount, $"A request has 1 to {ChangeRequest.MaximumChanges} changes.");
+            throw new InvalidException(InvalidReason.ChangeCount, $"A request must contain 1 to {ChangeRequest.MaximumChanges} changes.");
         long bytes = 0;
         foreach (var change in request.Changes)
         {
@@ -36,9 +36,9 @@ internal static class ChangeRules
     public static void Check(RequestId requestId, DeviceId device)
     {
         if (requestId.Value == Guid.Empty)
-            throw new InvalidException(InvalidReason.RequestId, "A request id is not empty.");
+            throw new InvalidException(InvalidReason.RequestId, "The request id must not be empty.");
         if (!DeviceId.IsValid(device.Value))
-            throw new InvalidException(InvalidReason.DeviceId, $"A device id has 1 to {DeviceId.MaximumLength} characters from a-z 0-9 . _ -.");
+            throw new InvalidException(InvalidReason.DeviceId, $"A device id must have 1 to {DeviceId.MaximumLength} characters from a-z 0-9 . _ -.");
     }
 
     /// <summary>Checks a collection's name.</summary>
@@ -46,7 +46,7 @@ internal static class ChangeRules
     public static void Check(CollectionId collection)
     {
         if (!collection.IsValid)
-            throw new InvalidException(InvalidReason.CollectionId, "Not a collection id.");
+            throw new InvalidException(InvalidReason.CollectionId, "The collection id is invalid.");
     }
 
     /// <summary>Checks an item's name.</summary>
@@ -54,7 +54,8 @@ internal static class ChangeRules
     public static void Check(ItemName name)
     {
         if (!ItemName.IsValid(name.Value))
-            throw new InvalidException(InvalidReason.ItemName, $"An item name has 1 to {ItemName.MaximumLength} bytes, without slashes and control characters.");
+            throw new InvalidException(
+                InvalidReason.ItemName, $"An item name must have 1 to {ItemName.MaximumLength} bytes, without slashes or control characters.");
     }
 
     private static void Check(Change change)
@@ -85,12 +86,12 @@ internal static class ChangeRules
                 CheckNew(transfer.Destination);
                 Check(transfer.Destination);
                 if (transfer is { WithoutItems: true, Copy: false })
-                    throw new InvalidException(InvalidReason.CollectionId, "A collection is moved with all that is in it.");
+                    throw new InvalidException(InvalidReason.CollectionId, "A collection cannot be moved without its items.");
                 break;
             case CreateCollection create:
                 CheckNew(create.Collection);
                 if (create.Components.Count > MaximumComponents)
-                    throw new InvalidException(InvalidReason.TooLarge, $"A collection names at most {MaximumComponents} components.");
+                    throw new InvalidException(InvalidReason.TooLarge, $"A collection can list at most {MaximumComponents} components.");
                 Check(create.Properties!);
                 break;
         }
@@ -100,45 +101,49 @@ internal static class ChangeRules
     private static void CheckNew(ItemName name)
     {
         if (!ItemName.IsValidForNew(name.Value))
-            throw new InvalidException(InvalidReason.ItemName, $"An item name has 1 to {ItemName.MaximumLength} bytes that XML can carry, without slashes and control characters.");
+            throw new InvalidException(
+                InvalidReason.ItemName,
+                $"An item name must have 1 to {ItemName.MaximumLength} bytes of valid XML characters, without slashes or control characters.");
     }
 
     private static void CheckNew(CollectionId collection)
     {
         if (ShareId.Of(collection) is not null)
-            throw new InvalidException(InvalidReason.CollectionId, "Such names are kept for what others share.");
+            throw new InvalidException(InvalidReason.CollectionId, "This name is reserved for collections that other subscribers share.");
         if (Feed.IsAddress(collection))
-            throw new InvalidException(InvalidReason.CollectionId, "Such names are kept for birthdays and outside calendars.");
+            throw new InvalidException(InvalidReason.CollectionId, "This name is reserved for the birthday calendar and external calendars.");
         if (collection.Name.Length > 0 && !collection.Name.Split('/').All(ItemName.IsValidForNew))
-            throw new InvalidException(InvalidReason.CollectionId, "A new collection has a name that XML can carry.");
+            throw new InvalidException(InvalidReason.CollectionId, "The name of a new collection must consist of valid XML characters.");
     }
 
     private static void Check(PutItem put)
     {
         CheckNew(put.Name);
         if ((put.Body is null) == (put.Content is null))
-            throw new InvalidException(InvalidReason.Content, "An item has either a body or content.");
+            throw new InvalidException(InvalidReason.Content, "An item must have either a body or content, but not both.");
         if (put.Body is { Length: > PutItem.MaximumInlineLength })
-            throw new InvalidException(InvalidReason.TooLarge, $"A body over {PutItem.MaximumInlineLength} bytes is uploaded as content first.");
+            throw new InvalidException(InvalidReason.TooLarge, $"A body over {PutItem.MaximumInlineLength} bytes must be uploaded as content first.");
         if (put.Content is not null)
             Check(put.Content);
         if (put.ContentType is not { Length: > 0 and <= MaximumContentTypeLength })
-            throw new InvalidException(InvalidReason.TooLarge, $"A media type has 1 to {MaximumContentTypeLength} characters.");
+            throw new InvalidException(InvalidReason.TooLarge, $"A media type must have 1 to {MaximumContentTypeLength} characters.");
         if (put.Uid is { Length: 0 or > MaximumUidLength } || (put.Uid is null && put.Collection.Kind != CollectionKind.Photos))
-            throw new InvalidException(InvalidReason.Property, $"A vCard or calendar object has a UID of 1 to {MaximumUidLength} characters.");
+            throw new InvalidException(InvalidReason.Property, $"A vCard or calendar object must have a UID of 1 to {MaximumUidLength} characters.");
         if (put.Component is { Length: 0 or > MaximumContentTypeLength })
-            throw new InvalidException(InvalidReason.Property, "Not a component.");
+            throw new InvalidException(InvalidReason.Property, "The component is invalid.");
         if (put.TakenAt is { Length: not (LocalTimeLength or OffsetTimeLength) })
-            throw new InvalidException(InvalidReason.Property, "A photo is taken at an ISO 8601 date and time in seconds, with or without an offset.");
+            throw new InvalidException(
+                InvalidReason.Property, "A photo's capture time must be an ISO 8601 date and time in whole seconds, with or without an offset.");
     }
 
     private static void Check(ContentReference content)
     {
         var chunks = (content.Length + ContentReference.ChunkLength - 1) / ContentReference.ChunkLength;
         if (content.Length is < 1 or > ContentReference.MaximumLength || content.Chunks?.Count != chunks)
-            throw new InvalidException(InvalidReason.Content, $"Content has 1 to {ContentReference.MaximumLength} bytes, in chunks of {ContentReference.ChunkLength}.");
+            throw new InvalidException(
+                InvalidReason.Content, $"Content must have 1 to {ContentReference.MaximumLength} bytes, in chunks of {ContentReference.ChunkLength}.");
         if (!BlobHash.TryParse(content.Sha256, out _) || content.Chunks.Any(chunk => !BlobHash.TryParse(chunk.Value, out _)))
-            throw new InvalidException(InvalidReason.Content, "Content and chunks are named by 64 lower-case hexadecimal digits.");
+            throw new InvalidException(InvalidReason.Content, "Content and chunk hashes must be 64 lower-case hexadecimal digits.");
     }
 
     /// <summary>Checks properties that are to be set.</summary>
@@ -149,11 +154,12 @@ internal static class ChangeRules
         foreach (var (name, value) in properties)
         {
             if (++count > PutCollectionProperties.MaximumCount)
-                throw new InvalidException(InvalidReason.Property, $"At most {PutCollectionProperties.MaximumCount} properties are set at once.");
+                throw new InvalidException(InvalidReason.Property, $"At most {PutCollectionProperties.MaximumCount} properties can be set at once.");
             if (name.Length is 0 or > MaximumPropertyNameLength)
-                throw new InvalidException(InvalidReason.Property, $"A property's name has 1 to {MaximumPropertyNameLength} characters.");
+                throw new InvalidException(InvalidReason.Property, $"A property name must have 1 to {MaximumPropertyNameLength} characters.");
             if (value is { Length: > PutCollectionProperties.MaximumValueLength })
-                throw new InvalidException(InvalidReason.Property, $"A property's value has at most {PutCollectionProperties.MaximumValueLength} characters.");
+                throw new InvalidException(
+                    InvalidReason.Property, $"A property value must have at most {PutCollectionProperties.MaximumValueLength} characters.");
         }
     }
 }

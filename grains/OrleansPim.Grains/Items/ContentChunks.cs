@@ -32,7 +32,7 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
     public async Task<ChunkId> WriteAsync(byte[] chunk, long condemnationsSeen, CancellationToken cancellationToken)
     {
         if (chunk is not { Length: > 0 and <= ContentReference.ChunkLength })
-            throw new InvalidException(InvalidReason.Content, $"A chunk has 1 to {ContentReference.ChunkLength} bytes.");
+            throw new InvalidException(InvalidReason.Content, $"A chunk must have 1 to {ContentReference.ChunkLength} bytes.");
         var hash = BlobHash.Of(chunk);
         await blobs.Blobs.WriteAsync(blobs.Keys.Content(hash), chunk, cancellationToken);
         Remember(hash, condemnationsSeen);
@@ -65,13 +65,14 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
     private async Task EnsureAsync(BlobHash hash, long condemnationsSeen, CancellationToken cancellationToken)
     {
         if (!await blobs.Blobs.EnsureAsync(blobs.Keys.Content(hash), hash, cancellationToken))
-            throw new InvalidException(InvalidReason.ContentMissing, $"Chunk {hash} was not uploaded, or was collected since nothing named it: upload it again.");
+            throw new InvalidException(
+                InvalidReason.ContentMissing, $"Chunk {hash} was not uploaded, or was garbage-collected because no item referred to it. Upload it again.");
         Remember(hash, condemnationsSeen);
     }
 
     private static BlobHash Parse(ChunkId chunk) => BlobHash.TryParse(chunk.Value, out var hash)
         ? hash
-        : throw new InvalidException(InvalidReason.Content, "A chunk is named by 64 lower-case hexadecimal digits.");
+        : throw new InvalidException(InvalidReason.Content, "A chunk hash must be 64 lower-case hexadecimal digits.");
 
     // What was seen before blobs were condemned proves nothing after it.
     private void Remember(BlobHash hash, long condemnationsSeen)

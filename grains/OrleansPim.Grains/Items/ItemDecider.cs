@@ -74,5 +74,5 @@ internal static class ItemDecider
 
     private static ByteString Hash(string text) => BlobHash.TryParse(text, out var hash)
         ? hash.ToByteString()
-        : throw new InvalidException(InvalidReason.Content, "Content and chunks are named by 64 lower-case hexadecimal digits.");
+        : throw new InvalidException(InvalidReason.Content, "Content and chunk hashes must be 64 lower-case hexadecimal digits.");
 }

@@ -66,7 +66,7 @@ internal static class RequestTargets
                 Add(sum, transfer.Destination);
                 break;
             default:
-                throw new UnreachableException($"Nobody says what a {change.GetType().Name} is about.");
+                throw new UnreachableException($"No request targets are defined for {change.GetType().Name}.");
         }
     }
 

@@ -62,7 +62,7 @@ internal sealed class HoldEvaluator(SubscriberId id, LedgerSettings settings, Gr
     {
         var seen = recalled.Select(sighting => (LedgerSighting?)sighting).FirstOrDefault();
         return settings.Regions.Recovery is { IsFromVault: true }
-            ? HoldOn(HeldReason.Recovering, seen: seen, detail: "Not back from the vault yet.")
+            ? HoldOn(HeldReason.Recovering, seen: seen, detail: "Not yet restored from the vault.")
             : HoldOn(HeldReason.Lost, seen: seen);
     }
 
@@ -150,7 +150,8 @@ internal sealed record Hold(HeldReason Reason, DateTimeOffset Since, long Checke
     /// <summary>Whether something is known of this very subscriber, and not only that the whole deployment recovers.</summary>
     public bool IsProven => Reason != HeldReason.Recovering || Witnessed > 0;
 
-    public UnavailableException ToException(LedgerId id) => new($"Subscriber {id} is held ({Reason}): the state exists but cannot be trusted now.");
+    public UnavailableException ToException(
+        LedgerId id) => new($"Subscriber {id} is on hold ({Reason}): its state exists but cannot be trusted at the moment.");
 
     /// <summary>As operators see it.</summary>
     public SubscriberHold ToContract() => new()

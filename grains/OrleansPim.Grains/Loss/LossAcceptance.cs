@@ -34,7 +34,9 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
             await subscriber.Existence.DecideAsync(cancellationToken);
         var hold = await FindAsync(cancellationToken);
         if (IsSalvaged(hold) && !salvages)
-            throw new InvalidException(InvalidReason.NotHeld, "The regions themselves lack something, which may still be brought back: pim subscriber accept-loss gives it up.");
+            throw new InvalidException(
+                InvalidReason.NotHeld,
+                "Data is missing from the regions themselves and may still be recoverable. To give it up, run pim subscriber accept-loss.");
         if (history is null)
             await EnsureClearAsync(hold, cancellationToken);
 
@@ -56,17 +58,19 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
             () => LedgerSalvage.FindAsync(subscriber.Settings, LedgerId, NewNewborn(), cancellationToken)) ?? throw NothingLeft());
     }
 
-    private static InvalidException NothingLeft() => new(InvalidReason.NotHeld, "Nothing is left to go on from.");
+    private static InvalidException NothingLeft() => new(InvalidReason.NotHeld, "No data is left to recover from.");
 
     private async Task<Hold> FindAsync(CancellationToken cancellationToken)
     {
         if (!(await subscriber.ExamineAsync(cancellationToken)).Exists)
             throw new InvalidException(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
         if (subscriber.Hold is not { } hold)
-            throw new InvalidException(InvalidReason.NotHeld, "The subscriber is not held: nothing has to be accepted.");
+            throw new InvalidException(InvalidReason.NotHeld, "The subscriber is not on hold, so there is no loss to accept.");
 
         if (hold is { Reason: HeldReason.Recovering, Sequence: null })
-            throw new InvalidException(InvalidReason.NotHeld, "The subscriber is being brought back from the vault: wait, or go on with `pim vault restore --all` if it broke off.");
+            throw new InvalidException(
+                InvalidReason.NotHeld,
+                "The subscriber is being restored from the vault. Wait, or resume an interrupted restore with `pim vault restore --all`.");
 
         // A ledger without an entry has no epoch that could be left.
         return IsSalvaged(hold) || hold.Sequence > 0 ? hold : throw NothingLeft();
@@ -133,21 +137,21 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         }
         catch (CorruptReplicasException exception)
         {
-            throw new InvalidException(InvalidReason.NotHeld, $"What is left cannot be gone on from: {exception.Message}");
+            throw new InvalidException(InvalidReason.NotHeld, $"The remaining data cannot be used for recovery: {exception.Message}");
         }
     }
 
     private SubscriberHold Describe(Hold hold, SalvagedState<SubscriberState> left)
     {
         if (left.Missing == 0)
-            throw new InvalidException(InvalidReason.NotHeld, "Everything can be read again: nothing has to be accepted.");
+            throw new InvalidException(InvalidReason.NotHeld, "All data is readable again, so there is no loss to accept.");
         var lost = left switch
         {
-            { IsHeadLost: true } => $"Lost in every region: the head with all entries after {left.LastCommon}, and the way back in time.",
-            { IsHeadUndecided: true, Lost: [] } => $"The regions cannot tell whether anything came after entry {left.LastCommon}, the newest that is left.",
+            { IsHeadLost: true } => $"Lost in every region: the head, all entries after {left.LastCommon}, and the ability to restore earlier states.",
+            { IsHeadUndecided: true, Lost: [] } => $"The regions cannot determine whether any entry followed {left.LastCommon}, the newest remaining one.",
             _ => $"Lost in every region: entries {string.Join(", ", left.Lost)}.",
         };
-        var skipped = left.Skipped > 0 ? $" {left.Skipped} later ones are left out, since they change what only those had made." : string.Empty;
+        var skipped = left.Skipped > 0 ? $" Later entries skipped because they depend on lost ones: {left.Skipped}." : string.Empty;
         var locked = left.State.Devices.IsEmpty ? $" All app passwords are lost: pim device add {subscriber.Id} LABEL" : string.Empty;
         return hold.ToContract() with { Sequence = left.LastCommon, Missing = left.Missing, Detail = lost + skipped + locked };
     }
@@ -170,15 +174,17 @@ internal static class LeftChoices
     /// <param name="id">Whose they are.</param>
     /// <param name="left">At least one, the one that leads furthest first.</param>
     public static string Describe(SubscriberId id, IReadOnlyList<(LeftHistory History, SubscriberState State)> left) =>
-        "The head is lost in every region, and what is left leads further in some regions than in a quorum of them: it may be the newest that was stored, or made up by somebody. "
+        "The head is lost in every region, and some regions hold a longer history than a quorum does. "
+        + "That history may be the newest stored data, or it may be forged. "
         + $"{string.Join("; ", left.Select(choice => Describe(choice.History, choice.State)))}. "
-        + $"Where there is a vault, `pim vault restore {id}` brings back what is proven. Otherwise choose one of these: pim subscriber accept-loss {id} --history NAME";
+        + $"If there is a vault, `pim vault restore {id}` restores the verified data. "
+        + $"Otherwise choose one of these histories: pim subscriber accept-loss {id} --history NAME";
 
     private static string Describe(LeftHistory history, SubscriberState state)
     {
         var changed = state.Devices.Values.Select(device => Math.Max(device.LastChangedUnixMs, device.CreatedUnixMs)).DefaultIfEmpty().Max();
-        var when = changed == 0 ? "nobody knows from when" : $"last changed about {DateTimeOffset.FromUnixTimeMilliseconds(changed):u}";
-        var where = history.Regions.Count == 0 ? "in no region alone" : $"in {string.Join(", ", history.Regions)}";
+        var when = changed == 0 ? "time of last change unknown" : $"last changed about {DateTimeOffset.FromUnixTimeMilliseconds(changed):u}";
+        var where = history.Regions.Count == 0 ? "not complete in any single region" : $"in {string.Join(", ", history.Regions)}";
         return string.Create(CultureInfo.InvariantCulture, $"{history.Name} has {history.End.Sequence:N0} entries and {state.ItemCount:N0} items, {when}, {where}");
     }
 }

@@ -23,7 +23,7 @@ internal static class LossDecider
         long? lastCommon = null, DateTimeOffset? lastCommonTime = null)
     {
         if (state.Sequence != left)
-            throw new ConflictException($"The ledger was at entry {left}, and is at {state.Sequence} now: look again.");
+            throw new ConflictException($"The ledger has moved from entry {left} to entry {state.Sequence}. Check the subscriber again.");
         var subscriber = state.Stored.Clone();
         subscriber.Epoch = FormerEpochs.ToBytes(epoch);
         subscriber.FormerLives.Add(new StoredFormerLife { Epoch = state.Stored.Epoch, Sequence = lastCommon ?? state.Sequence });

@@ -20,14 +20,14 @@ internal sealed class GrainInstruments
     public GrainInstruments(IMeterFactory meters)
     {
         var meter = meters.Create("OrleansPim.Grains");
-        _commits = meter.CreateCounter<long>("pim.commits", description: "Changes that were to be committed, by outcome.");
-        _commitDuration = meter.CreateHistogram<double>("pim.commit.duration", "s", "From the decision until a quorum had it.");
+        _commits = meter.CreateCounter<long>("pim.commits", description: "Commit attempts, by outcome.");
+        _commitDuration = meter.CreateHistogram<double>("pim.commit.duration", "s", "Time from deciding a change until a quorum has stored it.");
         _heldSubscribers = meter.CreateUpDownCounter<long>(
-            "pim.held_subscribers", description: "Subscribers of this silo whose state cannot be trusted.");
-        _writerFenced = meter.CreateCounter<long>("pim.writer_fenced", description: "Times that an activation found itself superseded.");
-        _massDeletions = meter.CreateCounter<long>("pim.mass_deletions", description: "Times that one device deleted much of a collection.");
+            "pim.held_subscribers", description: "Subscribers on this silo that are on hold because their state cannot be trusted.");
+        _writerFenced = meter.CreateCounter<long>("pim.writer_fenced", description: "Times an activation was fenced by a newer writer.");
+        _massDeletions = meter.CreateCounter<long>("pim.mass_deletions", description: "Mass deletions: times one device deleted a large part of a collection.");
         _amnesiaGuardTrips = meter.CreateCounter<long>(
-            "pim.amnesia_guard_trips", description: "Times that answering from a state that forgot was refused.");
+            "pim.amnesia_guard_trips", description: "Times a subscriber was put on hold because its state was lost, corrupt or rolled back.");
         BeginAtZero();
     }
 

@@ -24,7 +24,7 @@ internal static class PushDecider
                 SenderSecret.Length: PushRegistration.SenderSecretLength,
             })
         {
-            throw new InvalidException(InvalidReason.Limit, "The address or a key of the registration has a wrong length.");
+            throw new InvalidException(InvalidReason.Limit, "The address or a key of the push registration has an invalid length.");
         }
     }
 

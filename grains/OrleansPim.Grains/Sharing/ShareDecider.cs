@@ -16,13 +16,15 @@ internal static class ShareDecider
             ChangeRules.Check(put.Properties);
         var fault = change switch
         {
-            GiveShare { With.Value: "" } => "A collection is shared with somebody.",
-            GiveShare give when give.With == subscriber => "This is your own name: you see the collection already.",
-            GiveShare give when give.Collection is not { IsValid: true, Kind: not CollectionKind.Photos } => "Calendars and address books can be shared.",
-            GiveShare give when !Enum.IsDefined(give.Access) => "The other person may read, or read and write.",
+            GiveShare { With.Value: "" } => "Specify the subscriber to share the collection with.",
+            GiveShare give when give.With == subscriber => "You cannot share a collection with yourself.",
+            GiveShare give when give.Collection is not { IsValid: true, Kind: not CollectionKind.Photos } => "Only calendars and address books can be shared.",
+            GiveShare give when !Enum.IsDefined(give.Access) => "The access level must be read-only or read-write.",
             AnswerShare { State: not (ShareState.Accepted or ShareState.Declined or ShareState.Left) }
-                or MoveLink { State: not (null or ShareState.Accepted or ShareState.Declined or ShareState.Left) } => "A share is accepted, declined or left.",
-            OfferLink offer when offer.Link.Owner.Value.Length == 0 || !offer.Link.Collection.IsValid => "A link names an owner and a collection.",
+                or MoveLink { State: not (null or ShareState.Accepted or ShareState.Declined or ShareState.Left) } =>
+                    "A share can only be accepted, declined or left.",
+            OfferLink offer when offer.Link.Owner.Value.Length == 0 || !offer.Link.Collection.IsValid =>
+                "A share mount must specify an owner and a collection.",
             _ => null,
         };
         if (fault is not null)
@@ -74,7 +76,7 @@ internal static class ShareDecider
         OfferLink offer => links.Offer(offer.Link),
         MoveLink move => links.Move(move),
         PutLinkProperties put => links.Put(put),
-        _ => throw new InvalidException(InvalidReason.Share, "This release does not know that change of a share."),
+        _ => throw new InvalidException(InvalidReason.Share, "This version does not support that share change."),
     };
 
     // A retry offers nothing of a later entry, which may not be committed yet.

@@ -13,10 +13,10 @@ internal sealed class ShareRateLimit(TimeProvider time)
     private readonly Dictionary<(SubscriberId Sender, Rate Rate), (double Used, long At)> _buckets = [];
 
     /// <summary>Answers, reminder switches and offers. Each repeats the subscriber's whole record in an entry.</summary>
-    public static Rate Entries { get; } = new(40, TimeSpan.FromMinutes(200), "40 changes of shares at once, then one in 5 minutes");
+    public static Rate Entries { get; } = new(40, TimeSpan.FromMinutes(200), "40 share changes at once, then one every 5 minutes");
 
     /// <summary>Uploaded bytes that no committed change names. They stay in the regions until garbage is collected.</summary>
-    public static Rate Uploads { get; } = new(ContentReference.MaximumLength, TimeSpan.FromDays(1), "128 MiB a day of uploads that are not stored");
+    public static Rate Uploads { get; } = new(ContentReference.MaximumLength, TimeSpan.FromDays(1), "128 MiB a day of uploads that no item refers to");
 
     /// <summary>Counts a write, unless it is beyond the limit.</summary>
     public bool TryTake(SubscriberId sender, Rate rate, long amount)
@@ -47,6 +47,6 @@ internal sealed class ShareRateLimit(TimeProvider time)
     /// <param name="Text">The same in words.</param>
     public sealed record Rate(long Burst, TimeSpan Refill, string Text)
     {
-        public InvalidException Refuse() => new(InvalidReason.RateLimited, $"Another subscriber's account takes from you at most {Text}. Try again later.");
+        public InvalidException Refuse() => new(InvalidReason.RateLimited, $"Another subscriber's account accepts from you at most {Text}. Try again later.");
     }
 }

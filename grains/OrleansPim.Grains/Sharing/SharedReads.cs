@@ -18,7 +18,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
     public async ValueTask CatchUpAsync(SharePass pass, CancellationToken cancellationToken)
     {
         var summary = await owner.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken)
-            ?? throw new UnavailableException("The owner of the share is not known here.");
+            ?? throw new UnavailableException("The owner of the share was not found.");
         if (StoredShares.Judge(summary.State, pass) == ShareStanding.Paused)
             await owner.ReadSummaryAsync(ReadConsistency.Linearizable, cancellationToken);
     }
@@ -64,7 +64,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
             return answer;
         var since = StoredShares.Find(state.Stored, pass)!.ViewSequence;
         if (page is null || (page.Token == SyncTokenState.Valid && page.LedgerSequence < since))
-            throw new UnavailableException("The share was changed while it was read.");
+            throw new UnavailableException("The share changed while it was being read.");
         page = Bind(state, page, FormerEpochs.Translate(state, request), since);
         List<ItemName> changed = [.. page.Changes.Where(change => answer.Grant.IsFiltered && change.Info is not null).Select(change => change.Name)];
         return answer with { Sync = page, Items = await bodies.FillAsync(StateReads.Get(state, grant.Collection, changed), cancellationToken) };

@@ -33,7 +33,7 @@ internal static class CollectionTransition
         var source = Find(state, mutation.Key, stamp.Sequence);
         var target = StoredShape.Check(mutation.Destination).ToId();
         if (target.Kind != source.Id.Kind || FolderTree.Contains(source.Id, target) || state.FindCollection(target) is not null)
-            throw new CorruptReplicasException($"Entry {stamp.Sequence} puts a collection where it cannot be.");
+            throw new CorruptReplicasException($"Entry {stamp.Sequence} places a collection at an invalid destination.");
 
         // That would lose what is in it.
         if (mutation.WithoutItems && !mutation.Copy)
@@ -77,5 +77,5 @@ internal static class CollectionTransition
 
     /// <summary>The collection that an entry names: it was there when the entry was decided.</summary>
     public static CollectionState Find(SubscriberState state, CollectionKey key, long sequence) => state.FindCollection(StoredShape.Check(key).ToId())
-        ?? throw new CorruptReplicasException($"Entry {sequence} names a collection that is not there.");
+        ?? throw new CorruptReplicasException($"Entry {sequence} refers to a collection that does not exist.");
 }

@@ -27,6 +27,6 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
             ? new Decision<TResult>(bytes, answer) { NamesContent = content.Mutations.Any(mutation => mutation.ItemPut?.Item?.Content is not null) }
             : throw new InvalidException(
                 InvalidReason.TooLarge,
-                $"The request makes an entry of {bytes.Length} bytes; at most {Replication.Ledger.Entry.MaximumContentLength} are stored at once.");
+                $"The request needs a ledger entry of {bytes.Length} bytes; the limit is {Replication.Ledger.Entry.MaximumContentLength}.");
     }
 }

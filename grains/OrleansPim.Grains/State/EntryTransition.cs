@@ -38,7 +38,7 @@ internal static class EntryTransition
         Mutation.KindOneofCase.ItemPropertiesSet => ItemTransition.SetProperties(state, mutation.ItemPropertiesSet, stamp),
         Mutation.KindOneofCase.TombstonesForgotten => CollectionTransition.ForgetTombstones(state, mutation.TombstonesForgotten),
         Mutation.KindOneofCase.CollectionTransferred => CollectionTransition.Transfer(state, mutation.CollectionTransferred, stamp),
-        _ => throw new CorruptReplicasException($"Entry {stamp.Sequence} holds a mutation that this release does not know.") { IsTooNew = true },
+        _ => throw new CorruptReplicasException($"Entry {stamp.Sequence} contains a mutation that this version does not support.") { IsTooNew = true },
     };
 
     // When a device changed something last is told to within this time, so that most entries leave the devices as they are.
@@ -155,5 +155,5 @@ internal static class ItemTransition
         state.With(collection.With(collection.Items.Bury(item.Name, stamp.Sequence), stamp.Sequence)) with { Size = state.Size - StateSize.Of(item) };
 
     private static StoredItem Find(CollectionState collection, string name, EntryStamp stamp) => collection.Items.Find(name)
-        ?? throw new CorruptReplicasException($"Entry {stamp.Sequence} names an item that is not there.");
+        ?? throw new CorruptReplicasException($"Entry {stamp.Sequence} refers to an item that does not exist.");
 }

@@ -9,5 +9,5 @@ internal static class RequestKinds
     /// <exception cref="InvalidException">The id was used for something else.</exception>
     public static RequestResult Expect(RequestResult result, RequestKind kind) => result.Kind == kind
         ? result
-        : throw new InvalidException(InvalidReason.RequestId, "The request id was used for another kind of request.");
+        : throw new InvalidException(InvalidReason.RequestId, "The request id was already used for a different kind of request.");
 }

@@ -88,7 +88,7 @@ internal static class StoredShape
     public static string CheckName(string name) => ItemName.IsValid(name) ? name : throw Refuse("name of an item");
 
     /// <summary>A part of a snapshot that comes where it cannot.</summary>
-    public static CorruptReplicasException Refuse(string what) => new($"A stored {what} is incomplete, twice there or out of its limits.");
+    public static CorruptReplicasException Refuse(string what) => new($"A stored {what} is incomplete, duplicated or out of range.");
 
     public static bool IsTime(long unixMilliseconds) => unixMilliseconds is >= Entry.EarliestTime and <= Entry.LatestTime;
 

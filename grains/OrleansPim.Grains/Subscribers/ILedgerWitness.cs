@@ -1,23 +1,24 @@
 namespace OrleansPim.Grains.Subscribers;
 
-/// <summary>Remembers apart from the regions how far each ledger was seen, so that regions which all went back in time are found out.</summary>
+/// <summary>Records a high-water mark for each ledger outside the regions, to detect that all regions were rolled back.</summary>
 /// <remarks>
-/// Thread-safe; never blocks on a disk and never fails. It may forget, and then proves nothing; what it recalls was on a quorum once, so
-/// a ledger that is behind it lost something. A client that keeps no sync tokens has no other protection from a copy of yesterday.
+/// Implementations must be thread-safe, never block on disk I/O and never throw. They may lose a mark, which then proves nothing. A mark was once
+/// stored on a quorum, so a ledger that is behind it has lost data. Clients without sync tokens have no other protection against a rollback.
 /// </remarks>
 public interface ILedgerWitness
 {
-    /// <summary>The furthest that a subscriber's ledger was seen; <see langword="null"/> if that is not remembered.</summary>
+    /// <summary>Returns the high-water mark of a subscriber's ledger, or <see langword="null"/> if none is recorded.</summary>
     LedgerSighting? Recall(SubscriberId subscriber);
 
-    /// <summary>Remembers a sighting, which is on a quorum of regions.</summary>
+    /// <summary>Records a ledger position that is stored on a quorum of regions.</summary>
     void Note(SubscriberId subscriber, LedgerSighting sighting);
 
-    /// <summary>Remembers, for who asks what was lost, that a device had seen more than there is: it keeps its copy, and what it changed since is missing here.</summary>
-    /// <param name="subscriber">Whose device.</param>
-    /// <param name="device">Which; <see langword="null"/> if that is not known.</param>
-    /// <param name="seen">The newest change that it has seen, in an epoch that was given up.</param>
-    /// <param name="common">The newest change of that epoch that is there.</param>
+    /// <summary>Records, for loss reports, that a device has seen entries that the ledger no longer has.</summary>
+    /// <remarks>The device keeps its copy, but its changes in those entries are missing on the server.</remarks>
+    /// <param name="subscriber">The subscriber that owns the device.</param>
+    /// <param name="device">The device, or <see langword="null"/> if it is unknown.</param>
+    /// <param name="seen">The newest sequence number that the device has seen in an abandoned epoch.</param>
+    /// <param name="common">The newest sequence number of that epoch that the ledger still has.</param>
     void NoteAhead(SubscriberId subscriber, DeviceId? device, long seen, long common)
     {
         // Whoever does not keep it has the log.

@@ -1,6 +1,6 @@
 namespace OrleansPim.Grains.Subscribers;
 
-/// <summary>How far a ledger was seen.</summary>
-/// <param name="Epoch">Which epoch of it.</param>
-/// <param name="Sequence">The newest entry that was on a quorum of regions.</param>
+/// <summary>A position that a ledger is known to have reached.</summary>
+/// <param name="Epoch">The epoch of the ledger.</param>
+/// <param name="Sequence">The sequence number of the newest entry that was stored on a quorum of regions.</param>
 public readonly record struct LedgerSighting(Guid Epoch, long Sequence);

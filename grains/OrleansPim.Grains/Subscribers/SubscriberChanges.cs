@@ -57,7 +57,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             // What was done elsewhere is found by its id, unless too much was written since.
             known ??= ledger.Committed.Sequence;
             if (subscriber.Settings.Time.GetElapsedTime(came) > MaximumAge || ledger.Committed.Sequence - known >= RequestId.Remembered)
-                throw new FencedException("The request slept: it may have been done elsewhere, and forgotten since.");
+                throw new FencedException("The request is too old: another activation may have executed it, and its id may no longer be remembered.");
             try
             {
                 return await CommitAsync(ledger, came, requestId, device, decide, condemnationsSeen, cancellationToken);
@@ -145,7 +145,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         }
 
         if (decision.NamesContent && condemnationsSeen is null)
-            throw new InvalidOperationException("An entry may name only content that was looked for: what was there once may have been collected.");
+            throw new InvalidOperationException("An entry may only refer to content that was just checked: older content may have been garbage-collected.");
         var start = time.GetTimestamp();
         try
         {

@@ -257,9 +257,9 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     {
         CheckLimit(request.Limit, SyncRequest.MaximumLimit);
         if (request.Since < 0)
-            throw new InvalidException(InvalidReason.Limit, "A sequence is not negative.");
+            throw new InvalidException(InvalidReason.Limit, "A sequence number must not be negative.");
         if (request.Wait < TimeSpan.Zero || request.Wait > SyncRequest.MaximumWait)
-            throw new InvalidException(InvalidReason.Limit, $"A wait is 0 to {SyncRequest.MaximumWait.TotalSeconds} s.");
+            throw new InvalidException(InvalidReason.Limit, $"The wait time must be 0 to {SyncRequest.MaximumWait.TotalSeconds} s.");
     }
 
     /// <inheritdoc/>
@@ -279,6 +279,6 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     private static void CheckLimit(int limit, int maximum)
     {
         if (limit < 1 || limit > maximum)
-            throw new InvalidException(InvalidReason.Limit, $"A limit is 1 to {maximum}.");
+            throw new InvalidException(InvalidReason.Limit, $"The limit must be 1 to {maximum}.");
     }
 }

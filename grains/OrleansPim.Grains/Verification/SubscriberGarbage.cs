@@ -139,9 +139,10 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         }
 
         if (state.Sequence < seen)
-            throw new UnavailableException($"The history ends at entry {state.Sequence}, and entry {seen} was seen: nothing is deleted that may bring back what is missing.");
+            throw new UnavailableException(
+                $"The history ends at entry {state.Sequence}, but entry {seen} was seen. Garbage is kept, because it may hold the missing data.");
         if (replicas.HasLost)
-            throw new UnavailableException($"What a blob that cannot be read would name is not known: {findings.Problems[0]}");
+            throw new UnavailableException($"A blob is unreadable, so the data that it refers to is unknown: {findings.Problems[0]}");
         history?.End(state);
         var keys = new LedgerKeys(new LedgerId(id.Value));
         content.UnionWith(state.Chunks());

@@ -36,7 +36,7 @@ internal sealed class SubscriberVerification(LedgerSettings settings)
         try
         {
             if (await CollectedMeanwhile.IsSoAsync(settings, keys, head, cancellationToken))
-                throw new UnavailableException("Garbage was collected meanwhile, so nothing is known to be wrong: verify again.");
+                throw new UnavailableException("Garbage collection ran during the verification, so the result is inconclusive. Verify again.");
         }
         catch (ReplicationException)
         {

@@ -57,14 +57,14 @@ public sealed class AmnesiaGuardTests(GuardedHousehold household) : IClassFixtur
         household.Restore(household.Current);
         household.RestoreRegions(household.Old);
         File.Delete(household.Node.WitnessFile);
-        var holds = household.Node.Log.Count("is held");
+        var holds = household.Node.Log.Count("is on hold");
 
         await household.Node.StartAsync();
         try
         {
             Assert.All(await household.Tablet.SyncAsync(), status => Assert.Equal(503, status));
             Assert.NotEqual(0, (await household.Phone.SyncAsync()).ExitCode);
-            Assert.True(household.Node.Log.Count("is held") > holds, household.Node.Log.ToString());
+            Assert.True(household.Node.Log.Count("is on hold") > holds, household.Node.Log.ToString());
             household.AssertKept("a copy of yesterday that only a token knows of");
         }
         finally
@@ -103,7 +103,7 @@ public sealed class AmnesiaGuardTests(GuardedHousehold household) : IClassFixtur
         await household.PrepareAsync();
         household.Restore(household.Current);
         damage();
-        var holds = household.Node.Log.Count("is held") + household.Node.Log.Count("cannot be trusted");
+        var holds = household.Node.Log.Count("is on hold") + household.Node.Log.Count("cannot be trusted");
         await household.Node.StartAsync();
         try
         {
@@ -111,7 +111,7 @@ public sealed class AmnesiaGuardTests(GuardedHousehold household) : IClassFixtur
             Assert.True(sync.ExitCode != 0, $"With {what} the sync went on as if nothing were amiss:\n{sync.Output}");
             Assert.All(await household.Tablet.SyncAsync(), status => Assert.True(status == 503 || (!isKnown && status == 401), $"With {what}: {status}"));
             Assert.True(
-                household.Node.Log.Count("is held") + household.Node.Log.Count("cannot be trusted") > holds, $"With {what} nobody is held:\n{household.Node.Log}");
+                household.Node.Log.Count("is on hold") + household.Node.Log.Count("cannot be trusted") > holds, $"With {what} nobody is held:\n{household.Node.Log}");
             household.AssertKept(what);
         }
         finally

@@ -40,7 +40,7 @@ public sealed class LogTests
 
         await node.Administration.AddSubscriberAsync(Subscriber, "phone", TestContext.Current.CancellationToken);
 
-        await Eventually.HoldsAsync("the alias is explained", () => Task.FromResult(node.Log.Contains($"Subscriber {Subscriber} is called")));
+        await Eventually.HoldsAsync("the alias is explained", () => Task.FromResult(node.Log.Contains($"Subscriber {Subscriber} has the alias")));
     }
 
     private static async Task RunSessionAsync(NodeProcess node)

@@ -93,7 +93,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         await AssertTrustAsync(silo, owner);
         Assert.Equal(2, (await silo.Administration.GetRegionsAsync(Stop)).Restoring?.Total);
         var away = Assert.Single((await silo.Administration.GetImpactAsync(after: null, limit: 100, Stop)).Affected);
-        Assert.Equal(("bob", "Not back from the vault yet."), (away.Id, away.Detail));
+        Assert.Equal(("bob", "Not yet restored from the vault."), (away.Id, away.Detail));
         await vault.StartAsync();
         kept = await vault.Administration.RunVaultAsync(Stop);
         Assert.True(kept is { Error: null, Forked.Count: 0 }, $"{kept}\n{vault.Log}");

@@ -40,7 +40,7 @@ public sealed class LostSegmentTests
         Assert.InRange(list.Hrefs.Count, Contacts - 40, Contacts);
         Assert.DoesNotContain("404", sync.Text, StringComparison.Ordinal);
         Assert.Equal((1, 0), (gap.ExitCode, past.ExitCode));
-        Assert.Contains("are lost in every region, and what the subscriber had then cannot be told. A restore can lead to an entry up to", gap.Error, StringComparison.Ordinal);
+        Assert.Contains("state at that time is unknown. You can restore to an entry up to", gap.Error, StringComparison.Ordinal);
         Assert.Equal(201, (await phone.PutCardAsync("new.vcf", Samples.Card("new"))).Code);
     }
 

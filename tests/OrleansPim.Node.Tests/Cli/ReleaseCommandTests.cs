@@ -86,7 +86,7 @@ public sealed class ReleaseCommandTests(RunningNode node)
         var refused = await CommandLine.RunAsync(node, "release", "revert", own, "cli-running");
 
         Assert.Equal(1, refused.ExitCode);
-        Assert.Contains("replace all silos of that release first", refused.Output, StringComparison.Ordinal);
+        Assert.Contains("Replace all silos of that version first", refused.Output, StringComparison.Ordinal);
     }
 
     /// <summary>The good silos that take the place of bad ones may be those of the release before.</summary>

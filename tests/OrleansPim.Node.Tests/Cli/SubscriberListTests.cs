@@ -48,7 +48,7 @@ public sealed class SubscriberListTests(RunningNode node)
 
         Assert.Equal((0, (0, 1, 0)), (piped.ExitCode, Counts(piped.Output)));
         Assert.Equal(1, single.ExitCode);
-        Assert.Contains("not held", single.Error, StringComparison.Ordinal);
+        Assert.Contains("not on hold", single.Error, StringComparison.Ordinal);
     }
 
     [Fact]

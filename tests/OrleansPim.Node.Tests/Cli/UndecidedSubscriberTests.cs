@@ -40,7 +40,7 @@ public sealed class UndecidedSubscriberTests
         Assert.Contains("ann", impact.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("bob", impact.Output, StringComparison.Ordinal);
         Assert.Equal((0, 0), (preview.ExitCode, accepted.ExitCode));
-        Assert.Contains("The regions cannot tell whether anything came after entry", accepted.Output, StringComparison.Ordinal);
+        Assert.Contains("The regions cannot determine whether any entry followed", accepted.Output, StringComparison.Ordinal);
         Assert.Contains(list.Hrefs, static href => href.EndsWith("a.vcf", StringComparison.Ordinal));
         Assert.Equal(201, (await ann.PutCardAsync("new.vcf", Samples.Card("new"))).Code);
     }
