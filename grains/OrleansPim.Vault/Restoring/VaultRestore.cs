@@ -2,7 +2,6 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
-using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;

@@ -4,7 +4,6 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Grains.History;
-using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;

@@ -3,7 +3,6 @@ using Orleans.TestingHost;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.History;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Register;
