@@ -1,7 +1,6 @@
 using OrleansPim.Gateway.Dispatch;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.JsonApi;
-using OrleansPim.Gateway.People;
 using OrleansPim.Gateway.Push;
 
 namespace OrleansPim.Gateway;
@@ -9,7 +8,10 @@ namespace OrleansPim.Gateway;
 /// <summary>Serves the handset front end.</summary>
 public static class GatewayEndpointRouteBuilderExtensions
 {
-    /// <summary>Maps <c>/</c>, <c>/principals/</c>, <c>/dav/</c> and <c>/.well-known/carddav|caldav</c> for every method, <c>/api/</c>, <c>/feed/</c>, and people's pages.</summary>
+    /// <summary>
+    /// Maps <c>/</c>, <c>/principals/</c>, <c>/dav/</c> and <c>/.well-known/carddav|caldav</c> for every method, <c>/api/</c> and <c>/feed/</c>.
+    /// The web portal is mapped separately, by <c>MapPimPortal</c> of OrleansPim.Portal.
+    /// </summary>
     /// <param name="endpoints">The application, with the services of <see cref="GatewayServiceCollectionExtensions.AddPimGateway"/>.</param>
     /// <returns>A builder for all of them, for example to require a host or port.</returns>
     public static IEndpointConventionBuilder MapPimGateway(this IEndpointRouteBuilder endpoints)
@@ -20,13 +22,12 @@ public static class GatewayEndpointRouteBuilderExtensions
         var instruments = endpoints.ServiceProvider.GetRequiredService<RequestInstruments>();
         var registrations = endpoints.ServiceProvider.GetRequiredService<PushRegistrations>();
         var group = endpoints.MapGroup(string.Empty);
-        var firstPage = group.MapPeoplePages();
 
         // One route for the whole tree: addresses are read from the raw target, and methods are told apart by ourselves.
         group.Map("/dav/{**path}", AnswerAsync);
         group.MapDelete(PushRegistrations.Folder + "{id}", http => instruments.MeasureAsync(http, registrations.DeleteAsync));
         group.Map("/principals/{**path}", AnswerAsync);
-        group.Map("/", http => PeoplePages.IsBrowser(http.Request) ? firstPage(http) : AnswerAsync(http));
+        group.Map("/", AnswerAsync);
         group.Map("/.well-known/carddav", RedirectAsync);
         group.Map("/.well-known/caldav", RedirectAsync);
         group.Map("/feed/{**path}", http => instruments.MeasureAsync(http, links.HandleAsync));

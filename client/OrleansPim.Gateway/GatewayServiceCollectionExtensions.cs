@@ -5,7 +5,6 @@ using OrleansPim.Gateway.Dispatch;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.JsonApi;
 using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.People;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Push;
 using OrleansPim.Gateway.Resources;
@@ -70,7 +69,6 @@ public static class GatewayServiceCollectionExtensions
         services.AddPimMail();
         services.AddPimPush().TryAddSingleton<PushRegistrations>();
         services.AddFeeds();
-        services.AddPeoplePages();
         return services;
     }
 

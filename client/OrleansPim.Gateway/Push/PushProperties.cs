@@ -9,8 +9,6 @@ namespace OrleansPim.Gateway.Push;
 /// <remarks>No answer binds a prefix for their namespace at its root: each binds <c>x</c> itself.</remarks>
 internal static class PushProperties
 {
-    public const string Namespace = "https://bitfire.at/webdav-push";
-
     // A listing has the same key for each collection, and it costs a multiplication on the curve.
     private static readonly ConditionalWeakTable<PropertyContext, string> PublicKeys = [];
 
@@ -21,14 +19,14 @@ internal static class PushProperties
         new(Named("supported-triggers"), Has, (_, _, output) => output.Raw("<x:content-update><d:depth>1</d:depth></x:content-update>"u8)),
     ];
 
-    public static PropertyName Named(string local) => new(Namespace, local);
+    public static PropertyName Named(string local) => new(PushSender.Namespace, local);
 
     /// <summary>Whether the changes of a collection are commits in a ledger, the subscriber's own or another's. Photos are not told of.</summary>
     public static bool IsOffered(CollectionId id, CollectionOrigin? origin) => id.Kind != CollectionKind.Photos && (origin is null || ShareId.Of(id) is not null);
 
     private static bool Has(DavResource resource, PropertyContext context) => resource.Collection is { } collection && IsOffered(collection.Id, collection.Origin);
 
-    private static PushKeys KeysOf(PropertyContext context) => PushKeys.Of(context.Options, context.Subscriber);
+    private static PushKeys KeysOf(PropertyContext context) => PushKeys.Of(context.Options.SyncTokenKey, context.Subscriber);
 
     private static void WriteTransports(DavResource resource, PropertyContext context, Utf8XmlWriter output)
     {

@@ -84,7 +84,7 @@ internal sealed class PushRegistrations(
             Address = CheckAddress(TextOf(subscription, "push-resource")),
             PublicKey = publicKey,
             AuthSecret = authSecret,
-            SenderSecret = PushKeys.Of(options.Value, call.Subscriber.Id).Secret,
+            SenderSecret = PushKeys.Of(options.Value.SyncTokenKey, call.Subscriber.Id).Secret,
         };
     }
 

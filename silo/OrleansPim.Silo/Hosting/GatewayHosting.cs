@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using OrleansPim.Gateway;
+using OrleansPim.Portal;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
@@ -31,12 +32,12 @@ internal static class GatewayHosting
         });
     }
 
-    /// <summary>Adds the front end of phones, which signs sync tokens with a key that outlives the process.</summary>
+    /// <summary>Adds the gateway and the web portal. Sync tokens are signed with a key that outlives the process.</summary>
     public static void AddGateway(this IServiceCollection services, NodeSettings settings) => services.AddPimGateway(gateway =>
     {
         if (string.IsNullOrEmpty(gateway.SyncTokenKey))
             gateway.SyncTokenKey = SecretFile.ReadOrCreate(NodeFiles.SyncTokenKey(settings.Node));
-    });
+    }).AddPimPortal();
 
     /// <summary>Adds a gateway that knows no regions. It listens before it has found a silo, and says 503 until then.</summary>
     public static void AddGatewayAlone(this WebApplicationBuilder builder, NodeSettings settings)

@@ -1,6 +1,7 @@
 using OpenTelemetry.Metrics;
 using OrleansPim.Gateway;
 using OrleansPim.Grains.Subscribers;
+using OrleansPim.Portal;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Hosting.Demo;
 using OrleansPim.Silo.Monitoring.Capacity;
@@ -63,7 +64,11 @@ internal sealed class PimNode : IAsyncDisposable
         if (!settings.KnowsRegions)
             application.UseSiloAbsence();
         if (settings.Node.Role.ServesPhones())
+        {
             application.MapPimGateway();
+            application.MapPimPortal();
+        }
+
         return new PimNode(application, settings, console);
     }
 

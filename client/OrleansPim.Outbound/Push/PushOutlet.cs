@@ -1,0 +1,122 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using OrleansPim.Contracts.Push;
+
+namespace OrleansPim.Gateway.Push;
+
+/// <summary>Takes the hints of a silo's grains, and sees to them apart from any commit: merges, sends, tries again, and forgets devices that are gone.</summary>
+/// <remarks>Thread-safe; one for a process.</remarks>
+internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
+{
+    /// <summary>Changes of a collection within this time are one message.</summary>
+    public static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time between two attempts, unless the push service names another.</summary>
+    public static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(1);
+
+    /// <summary>A registration is forgotten when its messages have failed for so long.</summary>
+    public static readonly TimeSpan GiveUpAfter = TimeSpan.FromDays(3);
+
+    // The released name of the meter, which is not the name of this assembly.
+    private const string MeterName = "OrleansPim.Gateway";
+
+    private const int MaximumFailing = 50_000;
+
+    /// <summary>The same as <see cref="Window"/> on the way to another subscriber's grain, which comes before that.</summary>
+    private static readonly TimeSpan LinkWindow = TimeSpan.FromMilliseconds(100);
+
+    private readonly PushSender _sender;
+    private readonly PimClient _client;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly HintQueue<(string, CollectionId), PushRegistration> _messages;
+    private readonly HintQueue<CollectionId, LinkHint> _links;
+    private readonly ConcurrentDictionary<(SubscriberId, PushId), DateTimeOffset> _failingSince = new();
+    private readonly Counter<long> _outcomes;
+
+    public PushOutlet(PushSender sender, PimClient client, IMeterFactory meters, TimeProvider time, ILogger<PushOutlet> logger)
+    {
+        (_sender, _client, _time, _logger) = (sender, client, time, logger);
+        _messages = new(Window, (_, newer) => newer, (subscriber, registration, stop) => GuardAsync(SendAsync(subscriber, registration, stop), stop), time);
+        _links = new(LinkWindow, Merge, (holder, hint, stop) => GuardAsync(ForwardAsync(holder, hint, stop), stop), time);
+        var meter = meters.Create(MeterName);
+        _outcomes = meter.CreateCounter<long>("pim.push.messages", description: "Attempts to tell a device of a change, by what became of them.");
+        meter.CreateObservableGauge("pim.push.waiting", () => Waiting, description: "Push messages that wait or are under way.");
+    }
+
+    /// <summary>How much is in both queues.</summary>
+    public int Waiting => _messages.Count + _links.Count;
+
+    /// <inheritdoc/>
+    public void Send(SubscriberId subscriber, PushRegistration registration)
+    {
+        if (!_messages.Offer(subscriber, (registration.Address, registration.Collection), registration))
+            Count(PushOutcome.Dropped);
+    }
+
+    /// <inheritdoc/>
+    public void Forward(SubscriberId holder, LinkHint hint)
+    {
+        if (!_links.Offer(holder, hint.Address, hint))
+            Count(PushOutcome.Dropped);
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // Both end only by being stopped, and what was under way then is given up.
+        var queues = Task.WhenAll(_messages.RunAsync(stoppingToken), _links.RunAsync(stoppingToken));
+        await queues.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    // Only who has made all of the changes knows them all.
+    private static LinkHint Merge(LinkHint older, LinkHint newer) => older.Omission == newer.Omission ? newer : newer with { Omission = null };
+
+    private async Task<TimeSpan?> SendAsync(SubscriberId subscriber, PushRegistration registration, CancellationToken cancellationToken)
+    {
+        var answer = await _sender.SendAsync(registration, cancellationToken).ConfigureAwait(false);
+        Count(answer.Outcome);
+        var key = (subscriber, registration.Id);
+        if (answer.Outcome is not (PushOutcome.Sent or PushOutcome.Gone) && !HasFailedTooLong(key))
+            return answer.Outcome == PushOutcome.Refused ? null : answer.RetryAfter ?? RetryInterval;
+        _failingSince.TryRemove(key, out _);
+        if (answer.Outcome != PushOutcome.Sent)
+            await _client.Subscriber(subscriber).Push.UnregisterAsync(registration.Id, DeviceId.Administration, cancellationToken).ConfigureAwait(false);
+        return null;
+    }
+
+    private async Task<TimeSpan?> ForwardAsync(SubscriberId holder, LinkHint hint, CancellationToken cancellationToken)
+    {
+        await _client.Subscriber(holder).Push.HintAsync(hint, cancellationToken).ConfigureAwait(false);
+        return null;
+    }
+
+    private bool HasFailedTooLong((SubscriberId, PushId) key)
+    {
+        // Those that have run out by themselves stay in here, so it begins anew when it is full.
+        if (_failingSince.Count >= MaximumFailing)
+            _failingSince.Clear();
+        var now = _time.GetUtcNow();
+        return now - _failingSince.GetOrAdd(key, now) >= GiveUpAfter;
+    }
+
+    // Whatever goes wrong with one hint, the next one is delivered.
+    private async Task<TimeSpan?> GuardAsync(Task<TimeSpan?> delivery, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await delivery.ConfigureAwait(false);
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            Count(PushOutcome.Dropped);
+            LogDropped(_logger, exception is PimException ? LogLevel.Debug : LogLevel.Warning, exception);
+            return null;
+        }
+    }
+
+    private void Count(PushOutcome outcome) => _outcomes.Add(1, new KeyValuePair<string, object?>("outcome", outcome.ToString().ToLowerInvariant()));
+
+    [LoggerMessage(EventId = 4302, Message = "A hint of a change was dropped; devices find the change when they ask next.")]
+    private static partial void LogDropped(ILogger logger, LogLevel level, Exception exception);
+}

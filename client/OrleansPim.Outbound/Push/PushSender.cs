@@ -1,0 +1,133 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Extensions.Options;
+using OrleansPim.Contracts.Push;
+using OrleansPim.Gateway.Outbound;
+
+namespace OrleansPim.Gateway.Push;
+
+/// <summary>Hands one message to a push service (RFC 8030 section 5). It names a topic, and nothing of what has changed.</summary>
+/// <remarks>Thread-safe; one for a process.</remarks>
+internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptions> options, TimeProvider time, ILogger<PushSender> logger) : IDisposable
+{
+    /// <summary>The XML namespace of WebDAV-Push.</summary>
+    public const string Namespace = "https://bitfire.at/webdav-push";
+
+    /// <summary>How long a push service keeps a message for a device that is away, and the longest that it can make us wait.</summary>
+    public static readonly TimeSpan TimeToLive = TimeSpan.FromDays(1);
+
+    private const int MaximumAtOnce = 1024;
+    private const int MaximumAnswerLength = 1024;
+
+    private readonly HttpClient _http = NewClient(guard);
+    private readonly SemaphoreSlim _places = new(MaximumAtOnce);
+
+    public async Task<PushAnswer> SendAsync(PushRegistration registration, CancellationToken cancellationToken)
+    {
+        // The settings may have changed since it was registered.
+        if (!Uri.TryCreate(registration.Address, UriKind.Absolute, out var address) || !guard.Allows(address))
+            return new PushAnswer(PushOutcome.Refused);
+        await _places.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            using var request = NewRequest(address, registration);
+            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+            if (!response.IsSuccessStatusCode)
+                LogNotTaken(address.Host, response.StatusCode);
+            return Judge(response);
+        }
+        catch (Exception exception) when (exception is HttpRequestException or CryptographicException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            LogNotSent(address.Host, exception.Message);
+
+            // A kept connection that the other side has just closed says nothing against the next one.
+            return new PushAnswer(PushOutcome.Failed, exception is HttpRequestException { InnerException: IOException } ? TimeSpan.Zero : null);
+        }
+        finally
+        {
+            _places.Release();
+        }
+    }
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _places.Dispose();
+    }
+
+    private static HttpClient NewClient(OutboundGuard guard)
+    {
+        var handler = guard.NewHandler();
+        handler.MaxResponseDrainSize = MaximumAnswerLength;
+        return new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(10) };
+    }
+
+    private HttpRequestMessage NewRequest(Uri address, PushRegistration registration)
+    {
+        var keys = new PushKeys(registration.SenderSecret);
+        var topic = keys.TopicOf(registration.Collection);
+        var text = $"""<?xml version="1.0" encoding="utf-8"?><push-message xmlns="{Namespace}"><topic>{topic}</topic><content-update/></push-message>""";
+        var content = new ByteArrayContent(PushEncryption.Encrypt(Encoding.UTF8.GetBytes(text), registration.PublicKey, registration.AuthSecret));
+        content.Headers.ContentType = new MediaTypeHeaderValue("application/xml", "UTF-8");
+        content.Headers.ContentEncoding.Add(PushEncryption.Coding);
+        var request = new HttpRequestMessage(HttpMethod.Post, address) { Content = content };
+        request.Headers.Add("TTL", FormattableString.Invariant($"{TimeToLive.TotalSeconds}"));
+        request.Headers.Add("Urgency", "normal");
+
+        // A newer message replaces one that waits. Keyed, so that the service cannot tell which devices have the same collection.
+        request.Headers.Add("Topic", Base64Url.EncodeToString(HMACSHA256.HashData(registration.AuthSecret, Encoding.ASCII.GetBytes(topic)).AsSpan(0, 24)));
+        request.Headers.TryAddWithoutValidation("Authorization", keys.Authorize(address, options.Value.Contact, time.GetUtcNow()));
+        return request;
+    }
+
+    private PushAnswer Judge(HttpResponseMessage response) => response.StatusCode switch
+    {
+        _ when response.IsSuccessStatusCode => new PushAnswer(PushOutcome.Sent),
+        HttpStatusCode.NotFound or HttpStatusCode.Gone => new PushAnswer(PushOutcome.Gone),
+        HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable => new PushAnswer(PushOutcome.Postponed, WaitOf(response.Headers.RetryAfter)),
+        _ => new PushAnswer(PushOutcome.Failed),
+    };
+
+    private TimeSpan? WaitOf(RetryConditionHeaderValue? header)
+    {
+        var wait = header?.Delta ?? (header?.Date - time.GetUtcNow());
+        return wait > TimeToLive ? TimeToLive : wait;
+    }
+
+    [LoggerMessage(4301, LogLevel.Debug, "The push service {Host} answered a message with {Status}.")]
+    private partial void LogNotTaken(string host, HttpStatusCode status);
+
+    [LoggerMessage(4303, LogLevel.Debug, "No message could be sent to the push service {Host}: {Reason}")]
+    private partial void LogNotSent(string host, string reason);
+}
+
+/// <summary>What a push service has said.</summary>
+/// <param name="Outcome">What became of the message.</param>
+/// <param name="RetryAfter">How long the next attempt waits, if not as long as usual.</param>
+internal sealed record PushAnswer(PushOutcome Outcome, TimeSpan? RetryAfter = null);
+
+/// <summary>What became of a message; the names are the labels of a metric.</summary>
+internal enum PushOutcome
+{
+    /// <summary>The push service has it.</summary>
+    Sent,
+
+    /// <summary>The push service does not know the device any more.</summary>
+    Gone,
+
+    /// <summary>The push service is too busy.</summary>
+    Postponed,
+
+    /// <summary>Any other answer, or none.</summary>
+    Failed,
+
+    /// <summary>The settings do not allow its address.</summary>
+    Refused,
+
+    /// <summary>The queue was full, or the grain of somebody with whom the collection is shared did not answer.</summary>
+    Dropped,
+}

@@ -1,0 +1,103 @@
+using NodaTime;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.Agenda;
+
+/// <summary>One instance of an event as lists show it.</summary>
+/// <param name="Title">What it is called.</param>
+/// <param name="Place">Where it is.</param>
+/// <param name="Start">When it begins.</param>
+/// <param name="End">When it ends; of whole days the day after the last.</param>
+/// <param name="Written">Its start as it is written.</param>
+/// <param name="Name">Which one of a series it is.</param>
+/// <param name="IsCancelled">Whether it was called off.</param>
+internal sealed record EventInstance(string Title, string Place, EventTime Start, EventTime End, ICalendarDate Written, DateTime? Name, bool IsCancelled)
+{
+    public static EventInstance Of(EventSeries series, Occurrence instance)
+    {
+        var (component, start) = (instance.Component, instance.Start!.Value);
+        return new(
+            ItemTitle.Shorten(LineText.Of(component.Find("SUMMARY"))),
+            ItemTitle.Shorten(LineText.Of(component.Find("LOCATION"))),
+            EventTime.Of(series, start),
+            EventTime.Of(series, instance.End ?? start),
+            start,
+            series.NameOf(instance),
+            LineText.Of(component.Find("STATUS")).Equals("CANCELLED", StringComparison.OrdinalIgnoreCase));
+    }
+}
+
+/// <summary>An event that happens once.</summary>
+internal sealed record EventDigest(CollectionId Collection, ItemName Name, EventInstance Instance) : ItemDigest(Collection, Name)
+{
+    public override int Size => Overhead + (sizeof(char) * (Instance.Title.Length + Instance.Place.Length));
+}
+
+/// <summary>A task.</summary>
+/// <param name="Collection">Its list.</param>
+/// <param name="Name">Its name there.</param>
+/// <param name="Version">Its tag.</param>
+/// <param name="Title">What it is called.</param>
+/// <param name="Due">When it is due, if ever.</param>
+/// <param name="DoneAt">When it was last changed if it is done or called off; <see langword="null"/> while it is open.</param>
+internal sealed record TaskDigest(CollectionId Collection, ItemName Name, ETag Version, string Title, EventTime? Due, DateTimeOffset? DoneAt) : ItemDigest(Collection, Name)
+{
+    public override int Size => Overhead + (sizeof(char) * Title.Length);
+
+    public string Address => ItemAddress.Of(Collection, Name, "VTODO");
+}
+
+/// <summary>What is in a calendar and on no page: a note of a day, or something that is malformed or damaged.</summary>
+internal sealed record UnlistedDigest(CollectionId Collection, ItemName Name, string? Component) : ItemDigest(Collection, Name);
+
+/// <summary>All events and tasks of a subscriber.</summary>
+internal sealed class CalendarList : IDigestList<CalendarList>
+{
+    private CalendarList(List<ItemDigest> all) =>
+        (Events, Series, Tasks, Unlisted) = ([.. all.OfType<EventDigest>()], [.. all.OfType<SeriesDigest>()], [.. all.OfType<TaskDigest>()], [.. all.OfType<UnlistedDigest>()]);
+
+    public static CollectionKind Kind => CollectionKind.Calendar;
+
+    public IReadOnlyList<EventDigest> Events { get; }
+
+    public IReadOnlyList<SeriesDigest> Series { get; }
+
+    public IReadOnlyList<TaskDigest> Tasks { get; }
+
+    public IReadOnlyList<UnlistedDigest> Unlisted { get; }
+
+    public static CalendarList Arrange(IEnumerable<ItemDigest> digests) => new([.. digests]);
+
+    public static ItemDigest Digest(ItemInfo item, ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            // Times without a zone stay as they are written, so any clock will do.
+            var series = new EventSeries(body, DatabaseClock.Utc);
+            return series.Calendar.ComponentName switch
+            {
+                "VTODO" => TaskOf(item, series),
+                "VEVENT" when series.IsSeries => SeriesDigest.Of(item, body, series),
+                "VEVENT" => new EventDigest(item.Collection, item.Name, EventInstance.Of(series, series.InstanceOf(series.Main))),
+                _ => new UnlistedDigest(item.Collection, item.Name, item.Component),
+            };
+        }
+        catch (Exception malformed) when (ItemDigest.IsMalformed(malformed))
+        {
+            return new UnlistedDigest(item.Collection, item.Name, item.Component);
+        }
+    }
+
+    /// <summary>The tasks that are open, those first that are due first.</summary>
+    public IEnumerable<TaskDigest> OpenTasks(DateTimeZone zone) => Tasks.Where(task => task.DoneAt is null)
+        .OrderBy(task => task.Due?.In(zone) ?? LocalDateTime.MaxIsoValue).ThenBy(task => task.Title, StringComparer.OrdinalIgnoreCase).ThenBy(task => task.Name);
+
+    private static TaskDigest TaskOf(ItemInfo item, EventSeries series)
+    {
+        var task = series.FieldsOf(series.Main);
+        return new(
+            item.Collection, item.Name, item.ETag, ItemTitle.Shorten(task.Title), task.End is { } due ? EventTime.Of(series, due) : null, task.IsDone || task.IsCancelled ? item.ModifiedAt : null);
+    }
+}

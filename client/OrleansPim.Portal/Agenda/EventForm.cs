@@ -1,0 +1,117 @@
+using System.Globalization;
+using NodaTime;
+using NodaTime.TimeZones;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.Agenda;
+
+/// <summary>Turns an event into the fields of its form, and back. Its times are those of its own zone; of the reader's if it has none.</summary>
+internal static class EventForm
+{
+    /// <summary>As browsers send a day.</summary>
+    public const string DayFormat = "yyyy-MM-dd";
+
+    /// <summary>The name of UTC among the zones.</summary>
+    public const string Utc = "UTC";
+
+    private const string TimeFormat = "yyyy-MM-dd'T'HH:mm";
+
+    // What whole days get, should they become a time.
+    private static readonly TimeSpan Morning = TimeSpan.FromHours(9), Usual = TimeSpan.FromHours(1);
+
+    /// <summary>The zones that can be chosen, by their towns.</summary>
+    public static IReadOnlyList<string> Zones { get; } =
+        [.. TzdbDateTimeZoneSource.Default.ZoneLocations!.Select(location => location.ZoneId).Append(Utc).Distinct().OrderBy(EventFacts.TownOf, StringComparer.Ordinal)];
+
+    /// <summary>The form of a new event in the morning of a day; its zone is left open if the reader's is not known.</summary>
+    public static FormFields New(LocalDate day, DateTimeZone? reader)
+    {
+        var start = day.ToDateTimeUnspecified() + Morning;
+        return Write(new EventFields(), start, start + Usual, reader?.Id ?? string.Empty);
+    }
+
+    public static FormFields Write(EventSeries series, EventFields fields, DateTimeZone reader)
+    {
+        var (start, end) = (fields.Start!.Value, fields.End!.Value);
+        if (start.IsDate)
+            return Write(fields, start.Local + Morning, (end.Local.Date > start.Local ? end.Local.Date.AddDays(-1) : start.Local) + Morning + Usual, reader.Id);
+
+        // A series in UTC does not follow the reader's summer time, so the form must not show it in the reader's zone.
+        var zone = series is { IsSeries: true, Anchor.IsUtc: true } ? Utc : start.ZoneId ?? reader.Id;
+        return Write(fields, series.InFormOf(start, At(start.Local, zone)).Local, series.InFormOf(end, At(start.Local, zone)).Local, zone);
+    }
+
+    /// <summary>The event; without a start or an end where the field holds no time.</summary>
+    public static EventFields Read(FormFields fields)
+    {
+        var (start, end, zone) = (FindTime(fields["from"]), FindTime(fields["to"]), fields.Line("zone"));
+        var isWholeDay = fields["day"].Length > 0;
+        return new EventFields
+        {
+            Title = fields.Line("title"),
+            Place = fields["place"],
+            Note = fields["note"],
+            Start = start is not { } from ? null : isWholeDay ? On(from) : At(from, zone),
+            End = end is not { } to ? null : isWholeDay ? On(to.AddDays(1)) : At(to, zone),
+            Repetition = fields.Choice<Repetition>("repeat"),
+            Until = FindTime(fields["until"]) is { } last ? DateOnly.FromDateTime(last) : null,
+            Reminder = fields.Number("remind") is { } minutes ? TimeSpan.FromMinutes(minutes) : null,
+            Guests = fields["guests"].Split(['\n', ',', ';'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+        };
+    }
+
+    /// <summary>Says in the form what is wrong with what was edited.</summary>
+    public static void Check(ItemForm form, Words words)
+    {
+        var (typed, shown, wanted) = (form.Typed, Read(form.Shown), Read(form.Typed));
+        if (wanted.Title.Length == 0 && (form.IsNew || shown.Title.Length > 0))
+            form.Errors["title"] = words["event.no-title"];
+        if (wanted.Start is null || wanted.End is null)
+            form.Errors[wanted.Start is null ? "from" : "to"] = words["event.no-time"];
+        else if ((wanted.Start, wanted.End) != (shown.Start, shown.End) && wanted.End.Value.Local.AddDays(wanted.End.Value.IsDate ? -1 : 0) < wanted.Start.Value.Local)
+            form.Errors["to"] = words["event.ends-early"];
+        var needsZone = typed["zone"] != form.Shown["zone"] || (form.IsNew && wanted is { Start.IsDate: false, Repetition: not Repetition.Never });
+        if (needsZone && DateTimeZoneProviders.Tzdb.GetZoneOrNull(typed["zone"]) is null)
+            form.Errors["zone"] = words["event.no-zone"];
+        if (typed["until"] != form.Shown["until"] && typed["until"].Length > 0 && !(wanted.Until?.ToDateTime(TimeOnly.MaxValue) >= wanted.Start?.Local))
+            form.Errors["until"] = words["event.until-early"];
+        else if (wanted.Until != shown.Until && wanted.Until is not null && wanted.Repetition == Repetition.Never)
+            form.Errors["repeat"] = words["event.until-alone"];
+        if (typed["which"] == "one" && (wanted.Repetition != shown.Repetition || wanted.Until != shown.Until || typed["collection"] != form.Shown["collection"]))
+            form.Errors["which"] = words["event.for-all"];
+        if (wanted.Guests.Except(shown.Guests).FirstOrDefault(guest => !FormFields.IsMailAddress(guest)) is { } odd)
+            form.Errors["guests"] = words["event.no-guest", ItemTitle.Shorten(odd)];
+    }
+
+    /// <summary>A time in a zone.</summary>
+    public static ICalendarDate At(DateTime local, string zone) => new(local, IsDate: false, IsUtc: zone == Utc, zone == Utc ? null : zone);
+
+    /// <summary>A whole day.</summary>
+    public static ICalendarDate On(DateTime day) => new(day.Date, IsDate: true, IsUtc: false, ZoneId: null);
+
+    /// <summary>Reads a day, or a day with a time, as browsers send them; far enough from the ends of the calendar for every clock and rule.</summary>
+    public static DateTime? FindTime(string text) =>
+        DateTime.TryParseExact(text, [TimeFormat, $"{TimeFormat}:ss", "yyyy-MM-dd HH:mm", DayFormat], CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
+            && time.Year is >= 1000 and <= 9000 ? time : null;
+
+    private static FormFields Write(EventFields fields, DateTime start, DateTime end, string zone)
+    {
+        var form = new FormFields
+        {
+            ["title"] = fields.Title,
+            ["from"] = start.ToString(TimeFormat, CultureInfo.InvariantCulture),
+            ["to"] = end.ToString(TimeFormat, CultureInfo.InvariantCulture),
+            ["day"] = fields.Start is { IsDate: true } ? "on" : string.Empty,
+            ["zone"] = zone,
+            ["place"] = fields.Place,
+            ["remind"] = fields.Reminder is { } before ? ((int)before.TotalMinutes).ToString(CultureInfo.InvariantCulture) : string.Empty,
+            ["repeat"] = $"{fields.Repetition}",
+            ["until"] = fields.Until?.ToString(DayFormat, CultureInfo.InvariantCulture) ?? string.Empty,
+            ["guests"] = string.Join('\n', fields.Guests),
+        };
+        form.SetNote(fields.Note);
+        return form;
+    }
+}

@@ -1,0 +1,90 @@
+using NodaTime;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.Agenda;
+
+/// <summary>The instances of a series that may touch a month of a zone.</summary>
+/// <param name="Zone">By whose clocks times without a zone are read.</param>
+/// <param name="Month">The month.</param>
+/// <param name="Instances">In no order.</param>
+/// <param name="IsIncomplete">Whether there may be more: too many, or by a rule that nobody here follows.</param>
+internal sealed record SeriesMonth(string Zone, YearMonth Month, IReadOnlyList<EventInstance> Instances, bool IsIncomplete);
+
+/// <summary>An event that is repeated. It keeps its body, and the instances of the months that were last looked at.</summary>
+/// <param name="Collection">Its calendar.</param>
+/// <param name="Name">Its name there.</param>
+/// <param name="Body">All of it.</param>
+/// <param name="First">No instance begins before, by more than clocks differ.</param>
+/// <param name="Last">None ends after, likewise.</param>
+/// <remarks>Thread-safe.</remarks>
+internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, ReadOnlyMemory<byte> Body, DateTime First, DateTime Last) : ItemDigest(Collection, Name)
+{
+    /// <summary>More than any two clocks differ.</summary>
+    public static readonly TimeSpan ClockSpread = TimeSpan.FromDays(2);
+
+    /// <summary>The most instances of one month: four a day.</summary>
+    private const int MaximumInstances = 150;
+
+    /// <summary>The most instances that are gone through to find the last one.</summary>
+    private const int MaximumCounted = 200;
+
+    private const int RememberedMonths = 3;
+
+    private volatile SeriesMonth[] _months = [];
+
+    /// <summary>Its months are reckoned as those of a weekly series.</summary>
+    public override int Size => Body.Length + (Overhead * 5 * RememberedMonths);
+
+    public static SeriesDigest Of(ItemInfo item, ReadOnlyMemory<byte> body, EventSeries series)
+    {
+        var own = series.Calendar.Instances.Select(component => EventInstance.Of(series, series.InstanceOf(component))).ToList();
+        var isPlain = series.Calendar.Instances.All(component => component.Find("RDATE") is null && component.Find("RECURRENCE-ID")?.Parameter("RANGE") is null);
+        if (!isPlain)
+            return new(item.Collection, item.Name, body, DateTime.MinValue, DateTime.MaxValue);
+        var (first, last) = (own.Min(instance => instance.Start.Value), own.Max(instance => instance.End.Value));
+        var end = FindEnd(series, first, own.Max(instance => instance.End.Value - instance.Start.Value)) ?? DateTime.MaxValue;
+        return new(item.Collection, item.Name, body, first, end > last ? end : last);
+    }
+
+    /// <summary>Its instances around a month.</summary>
+    /// <param name="zone">The reader's.</param>
+    /// <param name="month">The month.</param>
+    /// <param name="budget">What all series of a page may cost.</param>
+    public SeriesMonth In(DateTimeZone zone, YearMonth month, StepBudget budget)
+    {
+        if (Array.Find(_months, known => known.Month == month && known.Zone == zone.Id) is { } remembered)
+            return remembered;
+        var (from, to) = (month.OnDayOfMonth(1).ToDateTimeUnspecified() - ClockSpread, month.PlusMonths(1).OnDayOfMonth(1).ToDateTimeUnspecified() + ClockSpread);
+        SeriesMonth found;
+        try
+        {
+            var series = new EventSeries(CalendarObject.Read(Body), new DatabaseClock(zone), budget.NewForObject());
+            var instances = series.Between(from, to).Where(instance => instance.StartUtc <= to && instance.EndUtc >= from).Take(MaximumInstances + 1)
+                .Select(instance => EventInstance.Of(series, instance)).ToList();
+            found = new SeriesMonth(zone.Id, month, instances, series.IsIncomplete || instances.Count > MaximumInstances);
+        }
+        catch (Exception malformed) when (IsMalformed(malformed))
+        {
+            found = new SeriesMonth(zone.Id, month, [], IsIncomplete: true);
+        }
+
+        // What other series have used up says nothing about this one.
+        if (!budget.IsExhausted)
+            _months = [found, .. _months.Take(RememberedMonths - 1)];
+        return found;
+    }
+
+    /// <returns><see langword="null"/> if it has none, or a late one.</returns>
+    private static DateTime? FindEnd(EventSeries series, DateTime first, TimeSpan length)
+    {
+        var rules = series.Calendar.Instances.SelectMany(component => component.Lines).Where(line => line.Name == "RRULE").ToList();
+        if (rules.Count != 1 || !RecurrenceRule.TryParse(rules[0].Value, out var rule))
+            return rules.Count == 0 ? first : null;
+        if (rule.Until is { Local: var until })
+            return DateTime.MaxValue - until > length + ClockSpread ? until + length : null;
+        var ends = rule.Count <= MaximumCounted ? series.Between(first, DateTime.MaxValue).Select(instance => instance.EndUtc).ToList() : [];
+        return series.IsIncomplete ? null : ends.Max();
+    }
+}

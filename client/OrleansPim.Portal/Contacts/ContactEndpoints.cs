@@ -1,0 +1,104 @@
+using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.Contacts;
+
+/// <summary>One page of the list.</summary>
+/// <param name="List">All contacts.</param>
+/// <param name="Found">Those that were asked for.</param>
+/// <param name="Skip">How many of them come before this page.</param>
+internal sealed record ContactsView(ContactList List, IReadOnlyList<ContactDigest> Found, int Skip)
+{
+    public const int PageSize = 100;
+}
+
+/// <summary>One contact, and the first other one that seems to be the same person, with its place among all doubles.</summary>
+internal sealed record ContactView(ItemInfo Item, ContactFields Fields, bool HasPortrait, (int Index, ContactDigest Contact)? Double);
+
+/// <summary>The form of a contact.</summary>
+/// <param name="Form">Its fields.</param>
+/// <param name="Stored">The contact as it is stored; an empty one for a new contact.</param>
+/// <param name="Address">Its page; <see langword="null"/> for a new contact.</param>
+internal sealed record ContactEditView(ItemForm Form, ContactFields Stored, string? Address);
+
+/// <summary>Lists, shows, edits and deletes contacts.</summary>
+internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) : IPortalArea
+{
+    private const string One = "/contacts/{collection}/{item}";
+    private const CollectionKind Kind = CollectionKind.AddressBook;
+
+    public void Map(PortalRoutes routes)
+    {
+        routes.Get("/contacts", ListAsync);
+        routes.Get("/contacts/new", visit => Task.FromResult(ShowForm(visit, ItemForm.Open(ContactForm.Write(new ContactFields()), null), null)));
+        routes.Post("/contacts/new", CreateAsync);
+        routes.Get(One, ItemPages.Readable(ShowAsync));
+        routes.Get($"{One}/portrait", ItemPages.Readable(SendPortraitAsync));
+        routes.Get($"{One}/edit", ItemPages.Readable(OpenAsync));
+        routes.Post($"{One}/edit", ItemPages.Readable(SaveAsync));
+        routes.Post($"{One}/delete", visit => writer.DeleteAsync(visit, Kind, "/contacts"));
+    }
+
+    private async Task<IResult> ListAsync(Visit visit)
+    {
+        var list = await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false);
+        var (text, book) = (visit.Query("q").Trim(), visit.Query("book"));
+        var found = (text.Length == 0 ? list.All : list.Find(text)).Where(contact => book.Length == 0 || contact.Collection.Name == book).ToList();
+        return visit.Show<ContactsPage>(new ContactsView(list, found, visit.Skip(found.Count, ContactsView.PageSize)));
+    }
+
+    private async Task<IResult> ShowAsync(Visit visit)
+    {
+        if (await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is not { Info: var item } whole)
+            return visit.NotFound();
+        var contact = ContactFields.Read(whole.Body);
+        var list = await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false);
+        var same = list.Doubles.Index().Where(pair => IsIt(pair.Item.First) || IsIt(pair.Item.Second))
+            .Select(pair => ((int, ContactDigest)?)(pair.Index, IsIt(pair.Item.First) ? pair.Item.Second : pair.Item.First)).FirstOrDefault();
+        return visit.Show<ContactPage>(new ContactView(item, contact, Portrait.Find(contact.Portrait) is not null, same));
+
+        bool IsIt(ContactDigest other) => other.Name == item.Name && other.Collection == item.Collection;
+    }
+
+    private static async Task<IResult> SendPortraitAsync(Visit visit)
+    {
+        if (await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is not { } item || Portrait.Find(ContactFields.Read(item.Body).Portrait) is not { } portrait)
+            return visit.NotFound();
+        PageResult.Protect(visit.Http.Response);
+        return Results.Bytes(portrait.Bytes, portrait.ContentType);
+    }
+
+    private static async Task<IResult> OpenAsync(Visit visit) => await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is { } item
+        ? ShowForm(visit, ItemForm.Open(ContactForm.Write(ContactFields.Read(item.Body)), item.Info), item)
+        : visit.NotFound();
+
+    private async Task<IResult> CreateAsync(Visit visit)
+    {
+        var form = ItemForm.Read(visit);
+        ContactForm.Check(form, visit.Words);
+        if (visit.Chosen(form, Kind) is not { } book || form.Errors.Count > 0)
+            return ShowForm(visit, form, null);
+        var item = await writer.CreateAsync(visit, book, uid => ContactEdit.Create(uid, ContactForm.Read(form.Typed))).ConfigureAwait(false);
+        return visit.Saved(ItemAddress.Of(item.Info), ItemTitle.Of(item.Body), Undo.Of(visit, item.Info.Sequence));
+    }
+
+    private async Task<IResult> SaveAsync(Visit visit)
+    {
+        var form = ItemForm.Read(visit);
+        ContactForm.Check(form, visit.Words);
+        if (form.Errors.Count > 0)
+            return await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is { } stored ? ShowForm(visit, form, stored) : ShowForm(visit, form.AsOrphan(), null);
+        var edit = new ItemEdit(
+            Kind, body => ContactEdit.Apply(body, ContactForm.Read(form.Shown), ContactForm.Read(form.Typed)), (item, undo) => visit.Saved(ItemAddress.Of(item.Info), ItemTitle.Of(item.Body), undo))
+        {
+            Gone = () => ShowForm(visit, form.AsOrphan(), null),
+        };
+        return await writer.SaveAsync(visit, edit).ConfigureAwait(false);
+    }
+
+    private static IResult ShowForm(Visit visit, ItemForm form, WholeItem? item) => visit.Show<ContactEditPage>(
+        item is null ? new ContactEditView(form, new ContactFields(), null) : new ContactEditView(form, ContactFields.Read(item.Body), ItemAddress.Of(item.Info)), form.Status);
+}

@@ -1,0 +1,152 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Gateway;
+using OrleansPim.Gateway.Archives;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.Contacts;
+
+/// <summary>Two contacts that seem to be one person.</summary>
+/// <param name="Index">Which pair it is, from 0.</param>
+/// <param name="Count">How many there are.</param>
+/// <param name="Contacts">The two, the one that says more first; none if there are no doubles.</param>
+/// <param name="Together">What the first one would be afterwards.</param>
+internal sealed record DoubleView(int Index, int Count, IReadOnlyList<WholeItem> Contacts, byte[] Together)
+{
+    /// <summary>The limit that the merged contact would exceed, as a sentence; <see langword="null"/> if the two can be merged.</summary>
+    public string? Limit { get; init; }
+}
+
+/// <summary>Puts doubles together, or notes down that they are two people.</summary>
+internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IOptions<GatewayOptions> options) : IPortalArea
+{
+    private const string Address = "/contacts/same";
+
+    /// <summary>Of how many others a contact remembers that they are other people.</summary>
+    private const int MaximumOthers = 100;
+
+    /// <summary>How long a group may be that travels with its commit: there may be as many as a commit has changes.</summary>
+    private const int InlineGroupLength = 128;
+
+    public void Map(PortalRoutes routes)
+    {
+        routes.Get(Address, ItemPages.Readable(ShowAsync));
+        routes.Post(Address, ItemPages.Readable(MergeAsync));
+        routes.Post("/contacts/different", KeepApartAsync);
+    }
+
+    /// <summary>One contact with all that another one says besides. Phones show one note, so both become one, and a birthday gets the year that either knows.</summary>
+    /// <exception cref="ItemTooLargeException">The result is too large.</exception>
+    internal static byte[] Merge(byte[] kept, byte[] other, int maximumLength)
+    {
+        var (own, theirs) = (ContactFields.Read(kept), ContactFields.Read(other));
+
+        // Searching one text in another costs the product of their lengths at worst.
+        var hasNote = own.Note.Length <= FormFields.MaximumTextLength || theirs.Note.Length == 0
+            ? own.Note.Contains(theirs.Note, StringComparison.Ordinal)
+            : own.Note.StartsWith(theirs.Note, StringComparison.Ordinal) || own.Note.EndsWith(theirs.Note, StringComparison.Ordinal);
+        var wanted = own with
+        {
+            Note = hasNote ? own.Note : $"{own.Note}\n{theirs.Note}".Trim(),
+            Birthday = own.Birthday is { Year: null } && theirs.Birthday is { } day ? day : own.Birthday,
+        };
+        kept = ContactEdit.Apply(kept, own, wanted);
+        var withoutNote = ContactEdit.Apply(other, theirs, theirs with { Note = string.Empty });
+        return ContactMerge.Add(kept, VCard.Read(kept), withoutNote, maximumLength) ?? kept;
+    }
+
+    private async Task<IResult> ShowAsync(Visit visit)
+    {
+        var doubles = (await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false)).Doubles;
+        if (doubles.Count == 0)
+            return visit.Show<DoublePage>(new DoubleView(0, 0, [], []));
+        var index = visit.Skip(doubles.Count, 1);
+        var (first, second) = doubles[index];
+        if (await WholeItem.FindAsync(visit, first.Collection, first.Name).ConfigureAwait(false) is not { } one
+            || await WholeItem.FindAsync(visit, second.Collection, second.Name).ConfigureAwait(false) is not { } other)
+        {
+            return visit.NotFound();
+        }
+
+        (one, other) = one.Body.Length >= other.Body.Length ? (one, other) : (other, one);
+        var view = new DoubleView(index, doubles.Count, [one, other], []);
+        try
+        {
+            return visit.Show<DoublePage>(view with { Together = Merge(one.Body, other.Body, options.Value.MaximumItemLength) });
+        }
+        catch (ItemTooLargeException tooLarge)
+        {
+            return visit.Show<DoublePage>(view with { Limit = PageFailures.LimitOf(tooLarge, visit.Words) });
+        }
+    }
+
+    private async Task<IResult> MergeAsync(Visit visit)
+    {
+        var (keep, drop) = visit.Field("keep") == "1" ? (1, 0) : (0, 1);
+        var (kept, dropped) = (await FindAsync(visit, keep).ConfigureAwait(false), await FindAsync(visit, drop).ConfigureAwait(false));
+        if (kept is null || PlaceOf(visit, keep) == PlaceOf(visit, drop))
+            return ChangedMeanwhile(visit);
+        var delete = new DeleteItem { Collection = PlaceOf(visit, drop).Book, Name = PlaceOf(visit, drop).Name, IfMatch = ItemWriter.VersionOf(visit, $"version{drop}") };
+        long? sequence = null;
+        if (dropped is not null)
+        {
+            var merged = Merge(kept.Body, dropped.Body, options.Value.MaximumItemLength);
+            var put = await writer.NewPutAsync(visit, kept.Info.Collection, kept.Info.Name, merged).ConfigureAwait(false);
+            var groups = await FollowInGroupsAsync(visit, kept.Info, dropped.Info).ConfigureAwait(false);
+            var result = await writer.CommitAsync(
+                visit, ItemWriter.IntentionOf(visit), [put with { IfMatch = ItemWriter.VersionOf(visit, $"version{keep}") }, delete, .. groups]).ConfigureAwait(false);
+            sequence = result.IsCommitted ? result.Sequence : null;
+        }
+
+        return (sequence ?? await writer.FindEntryAsync(visit, kept.Info.Collection, kept, [delete]).ConfigureAwait(false)) is { } entry
+            ? visit.Done(visit.With("skip", visit.Query("skip")), visit.Words["double.merged", visit.TitleOf(ItemTitle.Of(kept.Body))], Undo.Of(visit, entry))
+            : ChangedMeanwhile(visit);
+    }
+
+    /// <summary>The one who stays takes the place of the other in the groups of their address book.</summary>
+    private async Task<List<PutItem>> FollowInGroupsAsync(Visit visit, ItemInfo kept, ItemInfo dropped)
+    {
+        var references = new ContactReferences();
+        references.Add(dropped.Uid!, kept.Uid!);
+        var puts = new List<PutItem>();
+        var list = await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false);
+        foreach (var group in list.All.Where(contact => contact.IsGroup && contact.Collection == kept.Collection && contact.Collection == dropped.Collection))
+        {
+            if (await WholeItem.FindAsync(visit, group.Collection, group.Name).ConfigureAwait(false) is { } item && references.Follow(item.Body) is var body && body != item.Body)
+                puts.Add(await writer.NewPutAsync(visit, group.Collection, group.Name, body, InlineGroupLength).ConfigureAwait(false) with { IfMatch = item.Info.ETag });
+        }
+
+        return puts;
+    }
+
+    private async Task<IResult> KeepApartAsync(Visit visit)
+    {
+        if (await FindAsync(visit, 0).ConfigureAwait(false) is not { Info: var one } || await FindAsync(visit, 1).ConfigureAwait(false) is not { Info: var other })
+            return ChangedMeanwhile(visit);
+        var mark = DifferentPeople.MarkOf(other.Uid);
+        var isUndo = visit.Field("undo").Length > 0;
+        var known = DifferentPeople.Of(one).Others.Split(' ', StringSplitOptions.RemoveEmptyEntries).Except([mark]);
+        var others = string.Join(' ', (isUndo ? known : known.Append(mark)).TakeLast(MaximumOthers));
+        var change = new PutItemProperties
+        {
+            Collection = one.Collection,
+            Name = one.Name,
+            Properties = new Dictionary<string, string?> { [DifferentPeople.Property] = others.Length == 0 ? null : others },
+        };
+        if (!(await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [change]).ConfigureAwait(false)).IsCommitted)
+            return ChangedMeanwhile(visit);
+        var back = $"{Address}{QueryString.Create("skip", visit.Query("skip"))}";
+        var fields = visit.Form.Where(field => field.Key is "book0" or "name0" or "book1" or "name1").ToDictionary(field => field.Key, field => field.Value.ToString());
+        fields["undo"] = "yes";
+        return isUndo ? visit.Done(back, visit.Words["double.asked-again"], null) : visit.Done(back, visit.Words["double.apart"], new Undo(visit.Here, fields));
+    }
+
+    private static (CollectionId Book, ItemName Name) PlaceOf(Visit visit, int index) =>
+        (new CollectionId(CollectionKind.AddressBook, visit.Field($"book{index}")), new ItemName(visit.Field($"name{index}")));
+
+    private static Task<WholeItem?> FindAsync(Visit visit, int index) => WholeItem.FindAsync(visit, PlaceOf(visit, index).Book, PlaceOf(visit, index).Name);
+
+    private static IResult ChangedMeanwhile(Visit visit) => visit.Tell(Address, new Notice(visit.Words["double.changed"], visit.Words["double.changed.text"], null) { Kind = "wrong" });
+}

@@ -1,0 +1,110 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Mail;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.SignIn;
+
+namespace OrleansPim.Portal.Devices;
+
+/// <summary>The devices of an account: who used it when, adding one, signing one out.</summary>
+/// <remarks>Signing out and letting in have ids of their own: a form that is sent again after its Undo has to do it again.</remarks>
+internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSource requestIds) : IPortalArea
+{
+    private const string List = "/devices", SignOut = "/devices/sign-out", LetIn = "/devices/let-in";
+
+    public void Map(PortalRoutes routes)
+    {
+        routes.Get(List, async visit => visit.Show<DevicesPage>(await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false)));
+        routes.Get("/devices/add", visit => Task.FromResult(visit.Show<NameDevicePage>(new DeviceNameForm(visit.Words["add.usual-name"], null))));
+        routes.Post("/devices/add", Need.Password, AddAsync);
+        routes.Get("/devices/add/{token}", ShowCodeAsync);
+        routes.Post(SignOut, Need.Password, SignOutAsync);
+        routes.Post(LetIn, Need.Password, LetInAsync);
+        routes.Post("/devices/checked", Need.Owner, DismissRollbackAsync);
+    }
+
+    private static async Task<IResult> DismissRollbackAsync(Visit visit)
+    {
+        if (!Guid.TryParse(visit.Field("epoch"), out var epoch))
+            throw new BadHttpRequestException("The form names no rollback.");
+        return await visit.Access().DismissRollbackAsync(epoch, visit.Device, visit.Cancellation).ConfigureAwait(false)
+            ? visit.Done(List, visit.Words["rollback.dismissed"], undo: null)
+            : Refuse(visit, RefusalReason.NotAllowed);
+    }
+
+    private static async Task<IResult> AddAsync(Visit visit)
+    {
+        var name = visit.Field("name").Trim();
+        var replaces = visit.Form.ContainsKey("device") ? DeviceOf(visit) : (DeviceId?)null;
+        if (replaces is null && (name.Length == 0 || !LinkRequest.IsName(name)))
+            return visit.Show<NameDevicePage>(new DeviceNameForm(name, visit.Words["add.bad-name", LinkRequest.MaximumNameLength]), StatusCodes.Status422UnprocessableEntity);
+        var request = new LinkRequest(LinkPurpose.Phone, visit.Device) { Name = name, Replaces = replaces };
+        var result = await visit.Access().MakeLinkAsync(request, visit.Cancellation).ConfigureAwait(false);
+        return result.Link is { } link ? new SeeOther($"/devices/add/{link.Token}") : Refuse(visit, result.Refusal);
+    }
+
+    private async Task<IResult> ShowCodeAsync(Visit visit)
+    {
+        var token = visit.Route("token");
+        if (!OneTimeLink.TryParse(token, out var subscriber, out var secret) || subscriber != visit.Subscriber.Id)
+            return visit.NotFound();
+        return await visit.Access().FindLinkAsync(secret, visit.Cancellation).ConfigureAwait(false) is { } link
+            ? visit.Show<CodePage>(new PhoneCode(link, new Uri(PhoneSetup.SiteOf(visit, mail.Value), new OneTimeLink(subscriber, secret, link.Until).Path)))
+            : visit.Done(List, visit.Words["add.over"], undo: null, visit.Words["add.over.text"]);
+    }
+
+    private async Task<IResult> SignOutAsync(Visit visit)
+    {
+        // Its own pages would end, and the offer to undo it with them.
+        var device = DeviceOf(visit);
+        var refusal = device == visit.Device
+            ? RefusalReason.NotAllowed
+            : await visit.Access().SignOutAsync(requestIds.Next(), device, visit.Device, visit.Cancellation).ConfigureAwait(false);
+
+        // Another tab may have been quicker.
+        if (refusal is not (null or RefusalReason.ItemMissing))
+            return Refuse(visit, refusal);
+        var access = await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false);
+        if (access.Find(device) is not { } found)
+            return Refuse(visit, refusal);
+        var revoked = access.SignedOut.FirstOrDefault(former => former.Device.Id == device)?.RevokedIn(visit.Words);
+        var text = $"{revoked} {visit.Words["devices.signed-out.text"]}".TrimStart();
+        return visit.Done(List, visit.Words["devices.signed-out", found.NameIn(visit.Words)], UndoBy(LetIn, device), text);
+    }
+
+    private async Task<IResult> LetInAsync(Visit visit)
+    {
+        var device = DeviceOf(visit);
+        var refusal = await visit.Access().LetInAsync(requestIds.Next(), device, visit.Device, visit.Cancellation).ConfigureAwait(false);
+        if (refusal == RefusalReason.NotAllowed && SignInGate.Demand(visit, Need.Owner) is { } prompt)
+            return prompt;
+        return refusal is null or RefusalReason.PreconditionFailed && await FindNameAsync(visit, device).ConfigureAwait(false) is { } name
+            ? visit.Done(List, visit.Words["devices.let-in.done", name], UndoBy(SignOut, device))
+            : Refuse(visit, refusal);
+    }
+
+    private static async Task<string?> FindNameAsync(Visit visit, DeviceId device) =>
+        (await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false)).Find(device)?.NameIn(visit.Words);
+
+    private static Undo UndoBy(string action, DeviceId device) => new(action, new Dictionary<string, string> { ["device"] = device.Value });
+
+    private static DeviceId DeviceOf(Visit visit) =>
+        DeviceId.IsValid(visit.Field("device")) ? new DeviceId(visit.Field("device")) : throw new BadHttpRequestException("The form names no device.");
+
+    private static IResult Refuse(Visit visit, RefusalReason? reason)
+    {
+        var text = reason switch
+        {
+            RefusalReason.LimitReached => visit.Words["devices.full"],
+            RefusalReason.NotAllowed => visit.Words["devices.not-allowed"],
+            _ => visit.Words["devices.gone"],
+        };
+        return visit.Tell(List, new Notice(visit.Words["trouble.refused"], text, null) { Kind = "wrong" });
+    }
+}
+
+/// <summary>What the form for a new device shows.</summary>
+internal sealed record DeviceNameForm(string Name, string? Error);
+
+/// <summary>A link for a phone's camera.</summary>
+internal sealed record PhoneCode(LinkInfo Link, Uri Address);

@@ -1,0 +1,36 @@
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+
+namespace OrleansPim.Portal.Devices;
+
+/// <summary>Devices as pages find and name them.</summary>
+internal static class DeviceViews
+{
+    /// <summary>The calls on the ways into the account.</summary>
+    /// <exception cref="UnavailableException">The subscriber is on a silo of an older release, which knows neither them nor a profile.</exception>
+    public static SubscriberAccess Access(this Visit visit) =>
+        visit.Info.Profile is null ? throw new UnavailableException("The subscriber's silo is of a release without links and recovery codes.") : visit.Subscriber.Access;
+
+    /// <summary>A device that is let in, or was signed out lately.</summary>
+    public static DeviceInfo? Find(this AccessInfo access, DeviceId id) =>
+        access.Devices.Concat(access.SignedOut.Select(former => former.Device)).FirstOrDefault(device => device.Id == id);
+
+    public static string NameIn(this DeviceInfo device, Words words) => device.Kind == DeviceKind.Account ? words["devices.own-password"] : device.Name ?? device.Id.Value;
+
+    /// <summary>The name of a device, or its label if it is forgotten.</summary>
+    public static string NameOf(this AccessInfo access, DeviceId id, Words words) => access.Find(id)?.NameIn(words) ?? id.Value;
+
+    /// <summary>A sentence about what was revoked with a device; <see langword="null"/> if nothing was.</summary>
+    public static string? RevokedIn(this SignedOutDevice former, Words words)
+    {
+        if (former.Revoked is not { } revoked)
+            return null;
+        (string Key, int Count)[] kinds =
+        [
+            ("devices.revoked.codes", revoked.RecoveryCodes), ("devices.revoked.links", revoked.Links),
+            ("devices.revoked.secret", revoked.CalendarLinks), ("devices.revoked.devices", revoked.Devices),
+        ];
+        var parts = kinds.Where(kind => kind.Count > 0).Select(kind => words.Count(kind.Key, kind.Count)).ToList();
+        return parts.Count == 0 ? null : words["devices.revoked", words.List(parts)];
+    }
+}

@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Mail;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.SignIn;
+
+namespace OrleansPim.Portal.Devices;
+
+/// <summary>The page of a link that works once. Looking at it uses nothing up: mail programs and cameras do that by themselves.</summary>
+internal sealed class LinkEndpoints(PimClient client, Sessions sessions, IOptions<MailOptions> mail) : IPortalArea
+{
+    private const string ProfilePath = "/pim.mobileconfig", ProfileParameter = "for";
+
+    public void Map(PortalRoutes routes)
+    {
+        routes.GetOpen("/add/{token}", ShowAsync);
+        routes.PostOpen("/add/{token}", RedeemAsync);
+        routes.GetOpen(ProfilePath, guest => Task.FromResult(SendProfile(guest)));
+    }
+
+    private async Task<IResult> ShowAsync(Guest guest) => OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret)
+        && await client.Subscriber(subscriber).Access.FindLinkAsync(secret, guest.Cancellation).ConfigureAwait(false) is { } link
+            ? guest.Show<LinkPage>(new OpenLink(subscriber, link))
+            : Over(guest);
+
+    private async Task<IResult> RedeemAsync(Guest guest)
+    {
+        if (!OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret))
+            return Over(guest);
+        var result = await client.Subscriber(subscriber).Access.RedeemAsync(secret, guest.Request, guest.Cancellation).ConfigureAwait(false);
+        if (result.Credential is not { } credential)
+            return result.Refusal == RefusalReason.LimitReached ? guest.Trouble(StatusCodes.Status409Conflict, "link.full") : Over(guest);
+
+        // The form says which page is wanted, since a second click finds no link any more. What the password may do does not depend on it.
+        if (guest.Field("purpose") == nameof(LinkPurpose.Account))
+            return (await sessions.BeginAsync(guest, subscriber, credential.Password).ConfigureAwait(false))?.Show<NewPasswordPage>(credential) ?? Over(guest);
+        var setup = new PhoneSetup(PhoneSetup.SiteOf(guest, mail.Value), subscriber.Value, credential.Password, guest.Words.Now + LinkRequest.DefaultLifetime);
+        return guest.Show<SetupPage>(new SetupChoices(setup, $"{ProfilePath}?{ProfileParameter}={guest.Supplies.Envelope.Close(ProfilePath, setup)}"));
+    }
+
+    // By GET, which Safari may repeat when it hands the profile on.
+    private static IResult SendProfile(Guest guest)
+    {
+        if (guest.Supplies.Envelope.Open<PhoneSetup>(ProfilePath, guest.Query(ProfileParameter)) is not { } setup || guest.Words.Now >= setup.Until)
+            return Over(guest);
+        PageResult.Protect(guest.Http.Response);
+        return Results.Bytes(setup.ToAppleProfile(), PhoneSetup.ProfileType, ProfilePath[1..]);
+    }
+
+    private static IResult Over(Guest guest) => guest.Trouble(StatusCodes.Status410Gone, "link.over");
+}
+
+/// <summary>A link that still works.</summary>
+internal sealed record OpenLink(SubscriberId Subscriber, LinkInfo Link);
+
+/// <summary>A phone's new password, and where its profile is.</summary>
+internal sealed record SetupChoices(PhoneSetup Setup, string ProfileAddress);

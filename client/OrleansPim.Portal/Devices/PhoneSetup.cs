@@ -1,0 +1,65 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Xml.Linq;
+using OrleansPim.Gateway.Mail;
+using OrleansPim.Portal.Frame;
+
+namespace OrleansPim.Portal.Devices;
+
+/// <summary>What a phone has to be told, in the forms that phones take.</summary>
+/// <param name="Site">The gateway's URL.</param>
+/// <param name="User">The subscriber.</param>
+/// <param name="Password">The phone's password.</param>
+/// <param name="Until">Until when it may be fetched as a profile.</param>
+internal sealed record PhoneSetup(Uri Site, string User, string Password, DateTimeOffset Until)
+{
+    public const string ProfileType = "application/x-apple-aspen-config";
+
+    /// <summary>The gateway's URL as a phone reaches it.</summary>
+    public static Uri SiteOf(Guest guest, MailOptions options) => options.PagesUrl
+        ?? (Uri.TryCreate($"{guest.Http.Request.Scheme}://{guest.Http.Request.Host}/", UriKind.Absolute, out var site) ? site : throw new BadHttpRequestException("The request names no host."));
+
+    /// <summary>Opens the login of DAVx5 with everything filled in. Its own scheme means HTTPS, and <c>carddav</c> plain HTTP.</summary>
+    public string ToDavx5Link() => $"{(IsSecure() ? "davx5" : "carddav")}://{Uri.EscapeDataString(User)}:{Password}@{Site.Authority}/";
+
+    /// <summary>A configuration profile with a CalDAV and a CardDAV account. The same account has the same identifiers, so a new profile replaces the one before.</summary>
+    public byte[] ToAppleProfile()
+    {
+        var profile = Payload("Configuration", "profile", [("PayloadContent", new XElement("array", Account("CalDAV"), Account("CardDAV")))]);
+        var document = new XDocument(
+            new XDocumentType("plist", "-//Apple//DTD PLIST 1.0//EN", "http://www.apple.com/DTDs/PropertyList-1.0.dtd", null),
+            new XElement("plist", new XAttribute("version", "1.0"), profile));
+        return Encoding.UTF8.GetBytes($"<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n{document}\n");
+    }
+
+    /// <summary>Without the password, so that no log shows it.</summary>
+    public override string ToString() => $"PhoneSetup {{ User = {User} }}";
+
+    private bool IsSecure() => Site.Scheme == Uri.UriSchemeHttps;
+
+    private XElement Account(string protocol) => Payload($"com.apple.{protocol.ToLowerInvariant()}.account", protocol.ToLowerInvariant(),
+    [
+        ($"{protocol}AccountDescription", Text(Site.Host)),
+        ($"{protocol}HostName", Text(Site.IdnHost)),
+        ($"{protocol}Port", new XElement("integer", Site.Port)),
+        ($"{protocol}UseSSL", new XElement(IsSecure() ? "true" : "false")),
+        ($"{protocol}Username", Text(User)),
+        ($"{protocol}Password", Text(Password)),
+    ]);
+
+    private XElement Payload(string type, string part, (string Key, XElement Value)[] more)
+    {
+        var id = new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{Site.Authority} {User} {part}")).AsSpan(0, 16)).ToString().ToUpperInvariant();
+        (string Key, XElement Value)[] common =
+        [
+            ("PayloadType", Text(type)),
+            ("PayloadVersion", new XElement("integer", 1)),
+            ("PayloadIdentifier", Text($"orleanspim.{part}.{id}")),
+            ("PayloadUUID", Text(id)),
+            ("PayloadDisplayName", Text($"{Site.Host} ({User})")),
+        ];
+        return new XElement("dict", common.Concat(more).SelectMany(pair => new[] { new XElement("key", pair.Key), pair.Value }));
+    }
+
+    private static XElement Text(string text) => new("string", text);
+}

@@ -1,0 +1,101 @@
+using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Http.Features;
+using NodaTime;
+using OrleansPim.Pages;
+
+namespace OrleansPim.Portal.Frame;
+
+/// <summary>What all requests for pages share.</summary>
+internal sealed record PageSupplies(Vocabulary Vocabulary, Envelope Envelope, TimeProvider Time);
+
+/// <summary>One request for a page, of whom nothing is known. Components get it as a cascading parameter.</summary>
+internal class Guest
+{
+    /// <summary>The longest form without files, in bytes.</summary>
+    public const int MaximumFormLength = 1024 * 1024;
+
+    private static readonly FormOptions FormLimits = new() { ValueCountLimit = 4_096, ValueLengthLimit = MaximumFormLength };
+
+    public Guest(HttpContext http, PageSupplies supplies)
+    {
+        (Http, Supplies) = (http, supplies);
+        Words = supplies.Vocabulary.For(Language.Find(http.Request.Query["lang"]) ?? Language.Of(http.Request), DateTimeZone.Utc, supplies.Time.GetUtcNow());
+    }
+
+    protected Guest(Guest guest, Words words) => (Http, Supplies, Form, Words) = (guest.Http, guest.Supplies, guest.Form, words);
+
+    public HttpContext Http { get; }
+
+    public PageSupplies Supplies { get; }
+
+    public Words Words { get; }
+
+    /// <summary>What was typed; empty for a GET, and for a form with files, which its page reads as it comes.</summary>
+    public IFormCollection Form { get; private set; } = FormCollection.Empty;
+
+    public CancellationToken Cancellation => Http.RequestAborted;
+
+    /// <summary>The address that was asked for, without the message of something that was done.</summary>
+    public string Here => Http.Request.Path.ToUriComponent() + QueryString.Create(Http.Request.Query.Where(parameter => parameter.Key != Notice.Parameter));
+
+    /// <summary>The id that the form carries: sent twice, it has one effect.</summary>
+    /// <exception cref="BadHttpRequestException">It carries none.</exception>
+    public RequestId Request => Guid.TryParseExact(Field("request"), "N", out var id) && id != Guid.Empty
+        ? new RequestId(id)
+        : throw new BadHttpRequestException("The form has no id.");
+
+    /// <summary>For whom the forms of its answer are made.</summary>
+    protected virtual FormAccount Account => new(Id: null);
+
+    /// <summary>A field of the form; empty if there is none.</summary>
+    public string Field(string name) => Form[name] is [{ } first, ..] ? first : string.Empty;
+
+    /// <summary>A parameter of the address; empty if there is none.</summary>
+    public string Query(string name) => Http.Request.Query[name] is [{ } first, ..] ? first : string.Empty;
+
+    /// <summary>A part of the path, by its name in the pattern.</summary>
+    public string Route(string name) => Http.Request.RouteValues[name] as string ?? string.Empty;
+
+    /// <summary>A page as the answer.</summary>
+    /// <param name="model">What it shows: a cascading parameter of this very type.</param>
+    /// <param name="status">The HTTP status.</param>
+    public IResult Show<TPage>(object model, int status = StatusCodes.Status200OK)
+        where TPage : IComponent => new PageResult(typeof(TPage), Words, this, Account, model) { Status = status };
+
+    /// <summary>A page that says why there is no other one.</summary>
+    /// <param name="status">The HTTP status; with 503 it offers to try again, with all that was typed.</param>
+    /// <param name="key">Of its heading; the sentence below is <c>key.text</c>.</param>
+    public IResult Trouble(int status, string key) => Show<TroublePage>(new Trouble(key, status == StatusCodes.Status503ServiceUnavailable), status);
+
+    public IResult NotFound() => Trouble(StatusCodes.Status404NotFound, "trouble.not-found");
+
+    /// <summary>Goes on with a form that was kept while somebody signed in.</summary>
+    public void Resume(IFormCollection form) => Form = form;
+
+    /// <exception cref="BadHttpRequestException">It is too long.</exception>
+    /// <exception cref="InvalidDataException">It is no form.</exception>
+    public async Task ReadFormAsync()
+    {
+        if (Http.Request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) != true)
+            return;
+        if (Http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+            limit.MaxRequestBodySize = MaximumFormLength;
+        try
+        {
+            Form = Http.Request.HasFormContentType
+                ? await Http.Request.ReadFormAsync(FormLimits, Cancellation).ConfigureAwait(false)
+                : throw new InvalidDataException("Its type only begins as that of a form.");
+        }
+        catch (NotSupportedException exception)
+        {
+            throw new InvalidDataException("Its character set is not read.", exception);
+        }
+    }
+}
+
+/// <summary>Why a page cannot be shown.</summary>
+internal sealed record Trouble(string Key, bool IsPassing)
+{
+    /// <summary>A sentence that names the limit which was exceeded, if one was.</summary>
+    public string? Limit { get; init; }
+}

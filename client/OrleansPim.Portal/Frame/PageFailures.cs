@@ -1,0 +1,65 @@
+using OrleansPim.Formats.Editing;
+using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Pages;
+
+namespace OrleansPim.Portal.Frame;
+
+/// <summary>Turns a failure into a page. Whatever cannot be read now is said to be safe, and never shown as empty.</summary>
+internal sealed class PageFailures(FailureAnswer failures)
+{
+    /// <summary>Whether this failure is one that has an answer; a form beyond the limits of the server is one, and one that ends before its last boundary.</summary>
+    public static bool CanAnswer(Exception exception, HttpContext http) =>
+        exception is InvalidDataException or OtherAccountException or ItemTooLargeException
+        || (exception is IOException && http.Request.HasFormContentType) || FailureAnswer.CanAnswer(exception, http);
+
+    /// <summary>The sentence that names the limit which an item would exceed.</summary>
+    public static string LimitOf(ItemTooLargeException exception, Words words) =>
+        exception.CountsLines ? words["limit.item-lines", words.Number(exception.Limit)] : words["limit.item-bytes", words.Bytes(exception.Limit)];
+
+    public IResult Answer(Guest guest, Exception exception)
+    {
+        failures.Report(guest.Http, exception);
+        if (guest.Http.RequestAborted.IsCancellationRequested || guest.Http.Response.HasStarted)
+        {
+            guest.Http.Abort();
+            return Results.Empty;
+        }
+
+        return exception switch
+        {
+            ItemTooLargeException tooLarge => RefuseTooLarge(guest, LimitOf(tooLarge, guest.Words)),
+            BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } when IsPlainForm(guest.Http.Request) =>
+                RefuseTooLarge(guest, guest.Words["limit.form", guest.Words.Bytes(Guest.MaximumFormLength)]),
+            OtherAccountException => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-account"),
+            InvalidException { Reason: InvalidReason.HistoryLost } => guest.Trouble(StatusCodes.Status409Conflict, "trouble.history-lost"),
+            InvalidException { Reason: InvalidReason.RequestId } => guest.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before"),
+            InvalidException { Reason: not InvalidReason.ContentMissing } invalid => Refuse(guest, FailureAnswer.Translate(invalid).Status),
+            DavException { Status: < StatusCodes.Status500InternalServerError or StatusCodes.Status507InsufficientStorage } refusal => Refuse(guest, refusal.Status),
+            BadHttpRequestException bad => Refuse(guest, bad.StatusCode),
+            InvalidDataException or IOException => Refuse(guest, StatusCodes.Status400BadRequest),
+            _ => Postpone(guest, exception),
+        };
+    }
+
+    private static bool IsPlainForm(HttpRequest request) =>
+        request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) == true;
+
+    private static IResult RefuseTooLarge(Guest guest, string limit) =>
+        guest.Show<TroublePage>(new Trouble("trouble.too-large", IsPassing: false) { Limit = limit }, StatusCodes.Status413PayloadTooLarge);
+
+    private static IResult Refuse(Guest guest, int status) => guest.Trouble(status, status switch
+    {
+        StatusCodes.Status404NotFound => "trouble.not-found",
+        StatusCodes.Status413PayloadTooLarge => "trouble.too-large",
+        StatusCodes.Status423Locked => "trouble.locked",
+        StatusCodes.Status429TooManyRequests => "trouble.too-often",
+        StatusCodes.Status507InsufficientStorage => "trouble.full",
+        _ => "trouble.refused",
+    });
+
+    private IResult Postpone(Guest guest, Exception exception)
+    {
+        failures.Postpone(guest.Http.Response, exception);
+        return guest.Trouble(StatusCodes.Status503ServiceUnavailable, "trouble.safe");
+    }
+}

@@ -1,0 +1,76 @@
+using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Feeds;
+using OrleansPim.Portal.SignIn;
+
+namespace OrleansPim.Portal.Frame;
+
+/// <summary>Pages that belong together, such as those of contacts.</summary>
+internal interface IPortalArea
+{
+    void Map(PortalRoutes routes);
+}
+
+/// <summary>Takes every request for a page: where it comes from, who asks, and what is shown if it fails.</summary>
+internal sealed class PortalRoutes(
+    IEndpointRouteBuilder endpoints, PageSupplies supplies, SignInGate gate, PimClient client, ShownFeeds feeds, PageFailures failures, RequestInstruments instruments)
+{
+    /// <summary>What was given for <c>/</c>.</summary>
+    public RequestDelegate Root { get; private set; } = null!;
+
+    /// <summary>A page for whoever is signed in.</summary>
+    public void Get(string pattern, Func<Visit, Task<IResult>> answer) => GetOpen(pattern, SignedIn(Need.Session, answer));
+
+    /// <summary>A form of whoever is signed in; one that is <c>multipart</c> is left unread.</summary>
+    public void Post(string pattern, Func<Visit, Task<IResult>> answer) => Post(pattern, Need.Session, answer);
+
+    /// <summary>A form that needs more: a password is asked for if it has to be, and the form then goes on.</summary>
+    public void Post(string pattern, Need need, Func<Visit, Task<IResult>> answer) => PostOpen(pattern, SignedIn(need, answer));
+
+    /// <summary>A page for anybody.</summary>
+    public void GetOpen(string pattern, Func<Guest, Task<IResult>> answer)
+    {
+        if (pattern == "/")
+            Root = Serve(answer);
+        else
+            endpoints.MapMethods(pattern, [HttpMethods.Get, HttpMethods.Head], Serve(answer)).ExcludeFromDescription();
+    }
+
+    /// <summary>A form for anybody.</summary>
+    public void PostOpen(string pattern, Func<Guest, Task<IResult>> answer) => endpoints.MapPost(pattern, Serve(answer)).ExcludeFromDescription();
+
+    private Func<Guest, Task<IResult>> SignedIn(Need need, Func<Visit, Task<IResult>> answer) =>
+        guest => gate.PassAsync(guest, visit => AnswerAsync(visit, () => SignInGate.Demand(visit, need) is { } prompt ? Task.FromResult(prompt) : WithSharedAsync(visit, answer)));
+
+    private async Task<IResult> WithSharedAsync(Visit visit, Func<Visit, Task<IResult>> answer)
+    {
+        await visit.FindSharedAsync(client.Shares(visit.Subscriber.Id)).ConfigureAwait(false);
+        visit.Outside = await feeds.FindAsync(visit).ConfigureAwait(false);
+        return await answer(visit).ConfigureAwait(false);
+    }
+
+    private RequestDelegate Serve(Func<Guest, Task<IResult>> answer) => http => instruments.MeasureAsync(http, async _ =>
+    {
+        var guest = new Guest(http, supplies);
+        var result = await AnswerAsync(guest, async () =>
+        {
+            if (FormOrigin.IsForeign(http.Request))
+                return guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-site");
+            await guest.ReadFormAsync().ConfigureAwait(false);
+            return await answer(guest).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        await result.ExecuteAsync(http).ConfigureAwait(false);
+    });
+
+    private async Task<IResult> AnswerAsync(Guest guest, Func<Task<IResult>> answer)
+    {
+        try
+        {
+            return await answer().ConfigureAwait(false);
+        }
+        catch (Exception exception) when (PageFailures.CanAnswer(exception, guest.Http))
+        {
+            return failures.Answer(guest, exception);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using NodaTime;
+using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Gateway.Rfc4791CalDav;
+using OrleansPim.Gateway.Rfc4918WebDav;
+
+namespace OrleansPim.Portal.Frame;
+
+/// <summary>In which zone somebody lives. A page without a script is not told by the browser.</summary>
+internal static partial class ReaderZone
+{
+    /// <summary>How many events are looked at.</summary>
+    private const int Sample = 100;
+
+    /// <summary>The zone of a name; <see langword="null"/> if there is none.</summary>
+    public static DateTimeZone? Find(string? name) => name is null ? null : DatabaseClock.Find(name.Trim())?.Zone;
+
+    /// <summary>That of the profile; else that of a calendar; else the one that most of some events have; else <see langword="null"/>.</summary>
+    public static async Task<DateTimeZone?> FindAsync(SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken)
+    {
+        var calendars = info.Collections.Where(collection => collection.Id.Kind == CollectionKind.Calendar).OrderByDescending(collection => collection.ItemCount).ToList();
+        var ofCalendars = calendars.Select(calendar => calendar.Properties.GetValueOrDefault(CalDavProperties.TimeZone.Expanded)).OfType<string>().Select(DeadPropertyCodec.TextOf);
+        if ((Find(info.Profile?.TimeZone) ?? Commonest(ofCalendars)) is { } zone)
+            return zone;
+        if (calendars is not [{ ItemCount: > 0 } largest, ..])
+            return null;
+        try
+        {
+            var page = await subscriber.ListAsync(new ListRequest { Collection = largest.Id, Limit = Sample, WithBodies = true }, cancellationToken).ConfigureAwait(false);
+            return Commonest((page?.Items ?? []).Select(item => Encoding.UTF8.GetString(item.Body ?? [])));
+        }
+        catch (PimException)
+        {
+            // A body that cannot be read keeps nobody from signing in: the pages then ask for the zone.
+            return null;
+        }
+    }
+
+    private static DateTimeZone? Commonest(IEnumerable<string> texts) => texts.Select(text => Find(ZoneName().Match(text).Groups[1].Value)).OfType<DateTimeZone>()
+        .CountBy(zone => zone).OrderByDescending(count => count.Value).Select(count => count.Key).FirstOrDefault();
+
+    [GeneratedRegex(@"[;\n]TZID[:=]""?([^:;""\r\n]+)")]
+    private static partial Regex ZoneName();
+}

@@ -1,0 +1,43 @@
+using OrleansPim.Portal.Devices;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Messages;
+
+namespace OrleansPim.Portal.History;
+
+/// <summary>What the person calls those who changed something, devices that were signed out since among them.</summary>
+internal sealed class Authors(Visit visit, AccessInfo access)
+{
+    private readonly IReadOnlyList<DeviceInfo> _devices = [.. access.Devices.Concat(access.SignedOut.Select(gone => gone.Device)).DistinctBy(device => device.Id)];
+
+    /// <summary>Those by whom the history can be narrowed.</summary>
+    public IEnumerable<DeviceId> All => _devices.Select(device => device.Id).Prepend(visit.Author).Append(DeviceId.Administration);
+
+    public static async Task<Authors> ReadAsync(Visit visit) => new(visit, await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false));
+
+    /// <summary>As it stands by itself, or begins a sentence.</summary>
+    public string NameOf(DeviceId author) => NameOf(visit, _devices, author);
+
+    /// <summary>The same, as far as some devices tell.</summary>
+    public static string NameOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) => author == DeviceId.Administration ? visit.Words["history.by.staff"]
+        : author == DeletionMessenger.Author ? "OrleansPim"
+        : author == visit.Author ? visit.Words["history.by.you"]
+        : author.SignedInWith() is { } device ? BrowserOf(visit, devices, device)
+        : devices.FirstOrDefault(one => one.Id == author)?.NameIn(visit.Words) ?? PersonOf(visit, author) ?? author.Value;
+
+    /// <summary>Selects the text for an author, where a sentence cannot simply quote the name.</summary>
+    public static string KindOf(Visit visit, DeviceId author) => author == visit.Author ? "you"
+        : author == DeviceId.Administration ? "staff"
+        : author.SignedInWith() is not null ? "browser"
+        : "named";
+
+    private static string BrowserOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId device) =>
+        devices.Any(one => one.Id == device && one.Kind == DeviceKind.Account)
+            ? visit.Words["history.by.browser.account"]
+            : visit.Words["history.by.browser", NameOf(visit, devices, device)];
+
+    // Everybody chooses their own name, so the user name stands beside it.
+    private static string? PersonOf(Visit visit, DeviceId author) =>
+        visit.Info.Shares?.Grants.FirstOrDefault(grant => grant.WithName is not null && DeviceId.OfPerson(grant.With) == author) is { } known
+            ? $"{known.WithName} ({known.With})"
+            : author.Person();
+}

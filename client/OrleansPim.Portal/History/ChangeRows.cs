@@ -1,0 +1,94 @@
+using OrleansPim.Contracts.History;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Gateway.Resources;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.History;
+
+/// <summary>One change of one item or collection, in the reader's words.</summary>
+/// <param name="Change">What it is.</param>
+/// <param name="Name">Of the contact, event, task, photo or collection.</param>
+/// <param name="Fields">What differs; empty where that was not asked for.</param>
+internal sealed record NamedChange(ChangeDetail Change, string Name, IReadOnlyList<(string Label, string Before, string After)> Fields);
+
+/// <summary>One event of the history, in the reader's words.</summary>
+/// <param name="Event">What it is.</param>
+/// <param name="By">Who did it.</param>
+/// <param name="Samples">Those of its first changes that are worth telling.</param>
+internal sealed record ChangeRow(HistoryEvent Event, string By, IReadOnlyList<NamedChange> Samples)
+{
+    /// <summary>How many changes are worth telling.</summary>
+    public int Count { get; } = ChangeWords.Sum(Event.Counts).Sum(sum => sum.Count);
+
+    /// <summary>The only one; <see langword="null"/> if there are several.</summary>
+    public NamedChange? Single => Count == 1 && Samples is [var only] ? only : null;
+
+    /// <summary>How many items it removed.</summary>
+    public int Removed => Event.Counts.Where(count => count is { Change: ChangeKind.Removed, Kind: not ItemKind.Collection }).Sum(count => count.Count);
+}
+
+/// <summary>Gives the changes of the history their names, and reads the bodies that this takes.</summary>
+internal static class ChangeRows
+{
+    /// <summary>The most characters of a name, and of the value of a field.</summary>
+    private const int NameLength = 80, FieldLength = 300;
+
+    /// <summary>The most fields of one change.</summary>
+    private const int MaximumFields = 12;
+
+    private const int Concurrency = 8;
+
+    public static async Task<IReadOnlyList<ChangeRow>> ReadAsync(Visit visit, Authors authors, IReadOnlyList<HistoryEvent> events)
+    {
+        var rows = new List<ChangeRow>();
+        foreach (var some in events.Chunk(Concurrency))
+            rows.AddRange(await Task.WhenAll(some.Select(one => ReadAsync(visit, authors, one))).ConfigureAwait(false));
+        return rows;
+    }
+
+    public static async Task<IReadOnlyList<NamedChange>> NameAsync(Visit visit, IEnumerable<ChangeDetail> changes, bool withFields)
+    {
+        var named = new List<NamedChange>();
+        foreach (var some in changes.Chunk(Concurrency))
+            named.AddRange(await Task.WhenAll(some.Select(change => NameAsync(visit, change, withFields))).ConfigureAwait(false));
+        return named;
+    }
+
+    private static async Task<ChangeRow> ReadAsync(Visit visit, Authors authors, HistoryEvent one)
+    {
+        var sums = ChangeWords.Sum(one.Counts);
+        var samples = one.Samples.Where(change => sums.Any(sum => sum.Kind == change.What.Kind));
+        return new ChangeRow(one, authors.NameOf(one.Span.Author!.Value), await NameAsync(visit, samples, withFields: sums is [{ Count: 1 }]).ConfigureAwait(false));
+    }
+
+    private static async Task<NamedChange> NameAsync(Visit visit, ChangeDetail change, bool withFields)
+    {
+        var words = visit.Words;
+        if (change.What.Kind == ItemKind.Collection)
+        {
+            var (then, now) = (ChangeWords.Place(visit, change.What.Collection, change.FormerDisplayName), ChangeWords.Place(visit, change.What));
+            return new NamedChange(change, now, change.What.Change == ChangeKind.Changed && then != now ? [(words["history.name"], then, now)] : []);
+        }
+
+        var newest = (change.After ?? change.Before)!;
+        var body = await ReadBodyAsync(visit, change, newest).ConfigureAwait(false);
+        var name = change.What.Kind == ItemKind.Photo ? newest.Info.Name.Value : ItemTitle.Of(body);
+        var fields = !withFields ? []
+            : change.What.Change == ChangeKind.Moved ? [(words["history.place"], PlaceOf(change.Before!), PlaceOf(newest))]
+            : body is null ? []
+            : change.After is null ? ItemFacts.Compare(words, body, null)
+            : ItemFacts.Compare(words, await ReadBodyAsync(visit, change, change.Before).ConfigureAwait(false), body);
+        return new NamedChange(
+            change,
+            name.Length == 0 ? words["history.no-name"] : Notice.Shorten(name, NameLength),
+            [.. fields.Take(MaximumFields).Select(field => (field.Label, Notice.Shorten(field.Before, FieldLength), Notice.Shorten(field.After, FieldLength)))]);
+
+        string PlaceOf(Item item) => change.What.Kind == ItemKind.Photo ? $"{visit.NameOf(item.Info.Collection)} / {item.Info.Name}" : visit.NameOf(item.Info.Collection);
+    }
+
+    /// <returns><see langword="null"/> for a photo, and for what is damaged everywhere: the other changes are told all the same.</returns>
+    public static async Task<byte[]?> ReadBodyAsync(Visit visit, ChangeDetail change, Item? item) => item is null || change.What.Kind == ItemKind.Photo
+        ? null
+        : item.Body ?? (await ItemBody.TryReadAsync(visit.Subscriber, item, visit.Cancellation).ConfigureAwait(false))?.ToArray();
+}

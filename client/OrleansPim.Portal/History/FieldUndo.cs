@@ -1,0 +1,64 @@
+using OrleansPim.Contracts.History;
+using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.History;
+
+/// <summary>Undoes one edit of an item that was edited again since: the fields that later edits did not touch are reset.</summary>
+internal sealed class FieldUndo(ItemWriter writer)
+{
+    /// <param name="visit">The form.</param>
+    /// <param name="request">An undo of one span that left its only item unchanged.</param>
+    /// <param name="back">The page that shows the answer.</param>
+    /// <returns><see langword="null"/> if the request is not one such edit, or no field can be reset.</returns>
+    public async Task<IResult?> TryAsync(Visit visit, UndoRequest request, string back)
+    {
+        if (await FindEditAsync(visit, request).ConfigureAwait(false) is not { Before: { } before, After: { } after } change
+            || await WholeItem.FindAsync(visit, after.Info.Collection, after.Info.Name).ConfigureAwait(false) is not { } now || now.Info.Uid != before.Info.Uid
+            || await ChangeRows.ReadBodyAsync(visit, change, before).ConfigureAwait(false) is not { } old
+            || await ChangeRows.ReadBodyAsync(visit, change, after).ConfigureAwait(false) is not { } edited
+            || Reverse(old, edited, now.Body) is not { } body)
+        {
+            return null;
+        }
+
+        // Old values are restored data too: they must not reach a share that never covered them.
+        if ((await visit.Subscriber.History.PreviewUndoAsync(request with { Overwrites = true }, visit.Cancellation).ConfigureAwait(false)).Paused is not [])
+            return null;
+        return await StoreAsync(visit, now, body).ConfigureAwait(false) is { } sequence
+            ? visit.Done(back, visit.Words["history.fields", visit.TitleOf(ItemTitle.Of(body))], Undo.Of(visit, sequence), visit.Words["history.fields.text"])
+            : null;
+    }
+
+    private static async Task<ChangeDetail?> FindEditAsync(Visit visit, UndoRequest request)
+    {
+        var details = new DetailsRequest(request.Spans[0], request.Only?[0] ?? default, OnlyRemovals: false);
+        var changes = (await visit.Subscriber.History.GetDetailsAsync(details, visit.Cancellation).ConfigureAwait(false)).Changes;
+        return changes.Where(change => request.Only?.Contains(change.Id) ?? true).ToList() is [{ What.Change: ChangeKind.Changed } edit] ? edit : null;
+    }
+
+    private static byte[]? Reverse(byte[] before, byte[] after, byte[] now)
+    {
+        try
+        {
+            return EditReversal.Apply(before, after, now);
+        }
+        catch (ContentFormatException)
+        {
+            // A program may store bodies without fields. They can still be undone as a whole.
+            return null;
+        }
+    }
+
+    /// <returns>The entry that this form made, now or on an earlier click; <see langword="null"/> if it made none.</returns>
+    private async Task<long?> StoreAsync(Visit visit, WholeItem now, byte[] body)
+    {
+        if (body.AsSpan().SequenceEqual(now.Body))
+            return await writer.FindEntryAsync(visit, now.Info.Collection, now, []).ConfigureAwait(false);
+        var put = await writer.NewPutAsync(visit, now.Info.Collection, now.Info.Name, body).ConfigureAwait(false) with { IfMatch = now.Info.ETag };
+        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [put]).ConfigureAwait(false);
+        return result.IsCommitted ? result.Sequence : null;
+    }
+}

@@ -1,0 +1,102 @@
+using Microsoft.AspNetCore.WebUtilities;
+using NodaTime.Text;
+using OrleansPim.Contracts.History;
+using OrleansPim.Portal.Frame;
+
+namespace OrleansPim.Portal.History;
+
+/// <summary>What changed, what was deleted, and what going back would do.</summary>
+internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
+{
+    /// <summary>The events of one page.</summary>
+    public const int PageLength = 25;
+
+    public void Map(PortalRoutes routes)
+    {
+        routes.Get("/history", async visit => visit.Show<ChangesPage>(await ReadAsync(visit, onlyRemovals: false).ConfigureAwait(false)));
+        routes.Get("/history/deleted", async visit => visit.Show<DeletedPage>(await ReadAsync(visit, onlyRemovals: true).ConfigureAwait(false)));
+        routes.Get("/history/changes/{span}", ChooseAsync);
+        routes.Get("/history/before/{entry}", GoBackAsync);
+    }
+
+    private static DeviceId? AuthorOf(Visit visit) => visit.Query("by") is { Length: > 0 } author ? new DeviceId(author) : null;
+
+    private static async Task<IResult> ChooseAsync(Visit visit)
+    {
+        var request = new DetailsRequest(
+            SpanText.ReadSpan(visit.Route("span")), visit.Query("from") is { Length: > 0 } from ? SpanText.ReadChange(from) : default, OnlyRemovals: visit.Query("only") == "deleted");
+        var page = await visit.Subscriber.History.GetDetailsAsync(request, visit.Cancellation).ConfigureAwait(false);
+        if (page.Changes.Count == 0)
+            return visit.NotFound();
+        var by = request.Span.Author is { } author ? (await Authors.ReadAsync(visit).ConfigureAwait(false)).NameOf(author) : visit.Words["history.by.anybody"];
+        return visit.Show<ChoosePage>(new Choice(request, by, await ChangeRows.NameAsync(visit, page.Changes, withFields: false).ConfigureAwait(false), page.Next));
+    }
+
+    private static async Task<IResult> GoBackAsync(Visit visit)
+    {
+        if (SpanText.ReadEntry(visit.Route("entry")) is not { } entry || entry > visit.Info.Sequence)
+            return visit.NotFound();
+        var whole = new ChangeSpan(entry, visit.Info.Sequence, AuthorOf(visit));
+        var undo = new UndoRequest { Order = new RequestIdSource().Next(), Spans = [whole], WithContents = true };
+        var result = await visit.Subscriber.History.PreviewUndoAsync(undo, visit.Cancellation).ConfigureAwait(false);
+        var rows = await UndoPreview.ListAsync(visit, result).ConfigureAwait(false);
+        var title = await TitleAsync(visit, whole).ConfigureAwait(false);
+        return visit.Show<UndoPreviewPage>(new UndoPreview(title, [("changes", SpanText.Of(whole))], result, rows) { IsGoingBack = true });
+    }
+
+    private static async Task<string> TitleAsync(Visit visit, ChangeSpan span)
+    {
+        if (span.Author is { } author)
+            return visit.Words[$"history.go-back.by.{Authors.KindOf(visit, author)}", (await Authors.ReadAsync(visit).ConfigureAwait(false)).NameOf(author)];
+        var first = new HistoryRequest { After = span.First - 1, Before = span.First + 1, Limit = 1 };
+        return (await visit.Subscriber.History.ReadAsync(first, visit.Cancellation).ConfigureAwait(false)).Events is [var one, ..]
+            ? visit.Words["history.go-back.title", visit.Words.Moment(one.At)]
+            : visit.Words["history.go-back"];
+    }
+
+    private async Task<HistoryList> ReadAsync(Visit visit, bool onlyRemovals)
+    {
+        var (text, day) = (visit.Query("q").Trim(), LocalDatePattern.Iso.Parse(visit.Query("day")));
+        var request = new HistoryRequest
+        {
+            Before = SpanText.ReadEntry(visit.Query("before")),
+            Until = day is { Success: true, Value.Year: > 1 and < 9999 } ? visit.Words.Zone.AtStartOfDay(day.Value.PlusDays(1)).ToDateTimeOffset().AddMilliseconds(-1) : null,
+            Author = AuthorOf(visit),
+            OnlyRemovals = onlyRemovals,
+            Text = text.Length == 0 ? null : text[..Math.Min(text.Length, HistoryRequest.MaximumTextLength)],
+            Limit = PageLength,
+            WithContents = true,
+        };
+        var page = await visit.Subscriber.History.ReadAsync(request, visit.Cancellation).ConfigureAwait(false);
+        var authors = await Authors.ReadAsync(visit).ConfigureAwait(false);
+        var rows = await ChangeRows.ReadAsync(visit, authors, page.Events).ConfigureAwait(false);
+        var filters = visit.Http.Request.Query.Where(parameter => parameter.Key is "q" or "by");
+        var earlier = page.Earlier is { } next ? QueryHelpers.AddQueryString(visit.Http.Request.Path + QueryString.Create(filters), "before", $"{next}") : null;
+        return new HistoryList(request, authors, rows, await ReadOrdersAsync(visit, request, page).ConfigureAwait(false), earlier);
+    }
+
+    /// <summary>What staff did in the time of a page; on the first one all since, on the last one all before.</summary>
+    private async Task<IReadOnlyList<AccountOrder>> ReadOrdersAsync(Visit visit, HistoryRequest request, HistoryPage page)
+    {
+        if (request.OnlyRemovals || request.Text is not null || (request.Author is { } author && author != DeviceId.Administration))
+            return [];
+        var after = page is { Earlier: not null, Events: [.., var oldest] } ? oldest.At : DateTimeOffset.MinValue;
+        var until = request.Before is null ? request.Until : await FindTimeAsync(visit, request).ConfigureAwait(false);
+        return [.. (await client.GetOrdersAsync(visit.Subscriber.Id, visit.Cancellation).ConfigureAwait(false)).Where(order => order.At > after && !(order.At > until))];
+    }
+
+    /// <summary>Where the page before ended.</summary>
+    private static async Task<DateTimeOffset?> FindTimeAsync(Visit visit, HistoryRequest request) =>
+        (await visit.Subscriber.History.ReadAsync(new HistoryRequest { Before = request.Before + 1, Limit = 1 }, visit.Cancellation).ConfigureAwait(false)).Events is [var last, ..] ? last.At : null;
+}
+
+/// <summary>One page of the history.</summary>
+/// <param name="Request">What was asked for.</param>
+/// <param name="Authors">Who there is.</param>
+/// <param name="Rows">Newest first.</param>
+/// <param name="Orders">What staff did in that time.</param>
+/// <param name="Earlier">The address of the next page; <see langword="null"/> at the end.</param>
+internal sealed record HistoryList(HistoryRequest Request, Authors Authors, IReadOnlyList<ChangeRow> Rows, IReadOnlyList<AccountOrder> Orders, string? Earlier);
+
+/// <summary>Single changes to choose from.</summary>
+internal sealed record Choice(DetailsRequest Request, string By, IReadOnlyList<NamedChange> Changes, ChangeId? Next);

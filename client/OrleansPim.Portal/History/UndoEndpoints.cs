@@ -1,0 +1,131 @@
+using OrleansPim.Contracts.History;
+using OrleansPim.Gateway.Rfc4918Locking;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+
+namespace OrleansPim.Portal.History;
+
+/// <summary>Takes changes back, and says what came of it.</summary>
+internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortalArea
+{
+    public const string BringBack = "/history/bring-back", OnPurpose = "/history/on-purpose";
+
+    // The fields that name an undo; a preview repeats them.
+    private static readonly string[] UndoFields = ["changes", Undo.RunsField, "choice", "change", "only", "anyway"];
+
+    public void Map(PortalRoutes routes)
+    {
+        routes.Post(Undo.OfHistory, UndoAsync);
+        routes.Post(BringBack, BringBackAsync);
+        routes.Post(OnPurpose, SettleAsync);
+    }
+
+    private static string BackOf(Visit visit) => SeeOther.Local(visit.Field("back"), "/history");
+
+    /// <summary>The spans that a form names, or the runs to which it narrows its one span.</summary>
+    private static List<ChangeSpan> SpansOf(Visit visit)
+    {
+        var spans = visit.Form["changes"].Select(SpanText.ReadSpan).ToList();
+        return spans is [var whole] && visit.Field(Undo.RunsField) is { Length: > 0 } runs
+            ? [.. runs.Split(',').Select(run => SpanText.ReadSpan($"{run}-{whole.Author}"))]
+            : spans;
+    }
+
+    /// <summary>The mass deletions that a form names, as far as they are known.</summary>
+    private static List<MassDeletion> DeletionsOf(Visit visit)
+    {
+        var named = visit.Field("deletions").Split(',').Select(SpanText.ReadEntry).ToList();
+        return [.. visit.Info.MassDeletions.Where(deletion => named.Contains(deletion.Before))];
+    }
+
+    private static async Task<IResult> SettleAsync(Visit visit)
+    {
+        var isOnPurpose = visit.Field("undo").Length == 0;
+        await visit.Subscriber.History.SettleDeletionsAsync(visit.Request, visit.Author, [.. DeletionsOf(visit).Select(deletion => deletion.Before)], isOnPurpose, visit.Cancellation)
+            .ConfigureAwait(false);
+        var undo = new Undo(OnPurpose, new Dictionary<string, string> { ["deletions"] = visit.Field("deletions"), ["undo"] = "1" });
+        return isOnPurpose ? visit.Done(BackOf(visit), visit.Words["history.wipe.noted"], undo, visit.Words["history.wipe.noted.text"]) : new SeeOther(BackOf(visit));
+    }
+
+    private async Task<IResult> UndoAsync(Visit visit)
+    {
+        var isChoice = visit.Field("choice").Length > 0;
+        if (visit.Form["changes"].Count == 0 || (isChoice && visit.Form["change"].Count == 0)
+            || (visit.Form[UndoPreview.ListedField].Count > 0 && visit.Form[UndoPreview.TickedField].Count == 0))
+        {
+            return visit.Tell(BackOf(visit), new Notice(visit.Words["history.none-ticked"], null, null) { Kind = "wrong" });
+        }
+
+        var request = new UndoRequest
+        {
+            Order = visit.Request,
+            By = visit.Author,
+            Spans = SpansOf(visit),
+            Only = isChoice ? [.. visit.Form["change"].Select(SpanText.ReadChange)] : null,
+            Except = UndoPreview.ReadUnticked(visit),
+            OnlyRemovals = visit.Field("only") == "deleted",
+            Overwrites = visit.Field("anyway").Length > 0,
+        };
+        locks.CheckTree(visit.Subscriber.Id, collection: null);
+        if (await AskFirstAsync(visit, request).ConfigureAwait(false) is { } preview)
+            return preview;
+        var result = await visit.Subscriber.History.UndoAsync(request, visit.Cancellation).ConfigureAwait(false);
+
+        // One change is what the person has looked at; for more, going back shows first what it would do.
+        if (result is not { Span: null, Kept: 1 } || request is not { Overwrites: false, Except: [], Only: null or [_], Spans: [var only] })
+            return Answer(visit, result, anyway: null);
+        return (request.OnlyRemovals ? null : await fields.TryAsync(visit, request, BackOf(visit)).ConfigureAwait(false))
+            ?? Answer(visit, result, new Undo(Undo.OfHistory, AnywayFields(visit, only)) { Label = visit.Words["history.anyway"] });
+    }
+
+    /// <returns>The preview, if the undo removes more than a few items and the user has not seen it; otherwise <see langword="null"/>.</returns>
+    private static async Task<IResult?> AskFirstAsync(Visit visit, UndoRequest request)
+    {
+        var isSeen = visit.Field(UndoPreview.SeenField).Length > 0;
+        if (request is { Except: [] } && (isSeen || request.OnlyRemovals))
+            return null;
+        var result = await visit.Subscriber.History.PreviewUndoAsync(request with { WithContents = true }, visit.Cancellation).ConfigureAwait(false);
+        if (request is not { Except: [] } && result.Samples is null)
+            throw new UnavailableException("The subscriber's silo runs an older release, which would also undo what was unticked.");
+        if (isSeen || UndoPreview.RemovalsOf(result) <= UndoPreview.FewRemovals)
+            return null;
+        List<(string, string)> named = [.. UndoFields.SelectMany(name => visit.Form[name].Select(value => (name, value ?? string.Empty)))];
+        var rows = await UndoPreview.ListAsync(visit, result).ConfigureAwait(false);
+        return visit.Show<UndoPreviewPage>(new UndoPreview(visit.Words["history.remove.title"], named, result, rows) { Back = BackOf(visit) });
+    }
+
+    private async Task<IResult> BringBackAsync(Visit visit)
+    {
+        if (DeletionsOf(visit) is not [_, ..] deletions)
+            return visit.NotFound();
+        locks.CheckTree(visit.Subscriber.Id, collection: null);
+        var result = await visit.Subscriber.History.UndoMassDeletionAsync(deletions, visit.Request, visit.Author, visit.Cancellation).ConfigureAwait(false);
+        return Answer(visit, result, anyway: null);
+    }
+
+    private static IResult Answer(Visit visit, UndoResult result, Undo? anyway)
+    {
+        var (words, back) = (visit.Words, BackOf(visit));
+        var kept = result.Kept > 0 ? words.Count("history.kept", result.Kept) : null;
+        if (result.Span is not { } span)
+        {
+            return kept is null
+                ? visit.Done(back, words["history.nothing-to-do"], undo: null)
+                : visit.Tell(back, new Notice(words["history.not-undone"], kept, anyway) { Kind = "wrong" });
+        }
+
+        // An item that was removed or moved has no page at its address any more.
+        if (result.Counts.Any(count => count.Change is ChangeKind.Removed or ChangeKind.Moved) && !back.StartsWith("/history", StringComparison.Ordinal))
+            back = AreaOf(back);
+        var sentences = ChangeWords.Sentences(words, "undid", result.Counts);
+        string?[] more =
+            [ChangeWords.Paused(visit, "history.paused", result), .. sentences.Skip(1).Select(one => $"{one}."), kept, words["history.phones-follow"]];
+        return visit.Done(back, sentences[0], Undo.Of(visit.Author, span.First, span.Last), string.Join(' ', more.OfType<string>()));
+    }
+
+    private static Dictionary<string, string> AnywayFields(Visit visit, ChangeSpan span) =>
+        new(((string[])["choice", "change", "only"]).Select(name => KeyValuePair.Create(name, visit.Field(name)))) { ["changes"] = SpanText.Of(span), ["anyway"] = "1" };
+
+    /// <summary>The list that an item's page belongs to; any other page as it is.</summary>
+    private static string AreaOf(string address) => address.Split('?')[0].Split('/') is [_, var area, _, _, ..] ? $"/{area}" : address;
+}

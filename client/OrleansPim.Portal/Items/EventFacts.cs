@@ -1,0 +1,133 @@
+using NodaTime;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Pages;
+
+namespace OrleansPim.Portal.Items;
+
+/// <summary>When something is: a moment, or what every clock shows, as a whole day and a time without a zone do.</summary>
+/// <param name="Value">In UTC if it is a moment.</param>
+/// <param name="IsMoment">Whether it is one.</param>
+/// <param name="IsDay">Whether it is a whole day.</param>
+internal readonly record struct EventTime(DateTime Value, bool IsMoment, bool IsDay)
+{
+    // So that every clock can show it.
+    private static readonly DateTime First = new(2, 1, 1), Last = new(9998, 1, 1);
+
+    public static EventTime Of(EventSeries series, ICalendarDate date)
+    {
+        var isMoment = date.IsUtc || (date.ZoneId is { } zone && series.Clocks.Knows(zone));
+        var value = isMoment ? series.Clocks.ToUtc(date) : date.Local;
+        return new(value < First ? First : value > Last ? Last : value, isMoment, date.IsDate);
+    }
+
+    /// <summary>What the clocks of a zone show then.</summary>
+    public LocalDateTime In(DateTimeZone zone) =>
+        IsMoment ? Instant.FromDateTimeUtc(DateTime.SpecifyKind(Value, DateTimeKind.Utc)).InZone(zone).LocalDateTime : LocalDateTime.FromDateTime(Value);
+}
+
+/// <summary>An event or a task in the reader's words and zone.</summary>
+internal static class EventFacts
+{
+    /// <summary>The most exceptions of a series that are told; the newest are last in a body.</summary>
+    private const int MaximumExceptions = 30;
+
+    /// <summary>What the page of one instance lists below its title.</summary>
+    public static IEnumerable<Fact> Of(Words words, EventSeries series, EventFields fields) => new Fact[]
+    {
+        new(words["fact.state"], fields.IsCancelled ? words["fact.cancelled"] : !fields.IsTask ? string.Empty : fields.IsDone ? words["fact.done"] : words["fact.open"]),
+        new(words["fact.start"], TextOf(words, series, fields.Start)),
+        fields.IsTask ? new(words["fact.due"], TextOf(words, series, fields.End)) : new(words["fact.end"], TextOf(words, series, LastOf(fields))),
+        new(words["fact.repetition"], RepetitionOf(words, fields)),
+        new(words["fact.place"], fields.Place),
+        new(words["fact.reminder"], fields.Reminder is { } before ? ReminderOf(words, before) : string.Empty),
+        new(words["fact.guests"], string.Join(", ", fields.Guests)),
+        new(words["fact.note"], fields.Note),
+    }.Where(fact => fact.Text.Length > 0);
+
+    /// <summary>All that an event says: with its title, and of a series what is otherwise on single days.</summary>
+    public static IEnumerable<Fact> OfAll(Words words, EventSeries series)
+    {
+        var main = series.FieldsOf(series.Main);
+        var common = WithTitle(main);
+        var deleted = series.Main.Lines.Where(line => line.Name == "EXDATE")
+            .SelectMany(line => line.Value.Split(',').Select(text => ICalendarDate.TryParse(text.Trim(), line.Parameter("TZID"), out var date) ? date : (ICalendarDate?)null))
+            .OfType<ICalendarDate>().TakeLast(MaximumExceptions).Select(date => new Fact(DayOf(date), words["fact.left-out"]));
+        var changed = series.Overrides.TakeLast(MaximumExceptions).Select(component => new Fact(
+            DayOf(ComponentTiming.Date(component, "RECURRENCE-ID")!.Value),
+            string.Join("; ", WithTitle(series.FieldsOf(component)).Except(common).Select(fact => $"{fact.Label}: {fact.Text}"))));
+        return common.Concat(deleted).Concat(changed).Where(fact => fact.Text.Length > 0);
+
+        List<Fact> WithTitle(EventFields fields) => [new(words["fact.title"], fields.Title), .. Of(words, series, fields)];
+
+        string DayOf(ICalendarDate date) => words["fact.on", words.Date(EventTime.Of(series, date).In(words.Zone).Date)];
+    }
+
+    /// <summary>The town after which a zone is called: Stockholm.</summary>
+    public static string TownOf(string zone) => ItemTitle.Shorten(zone[(zone.LastIndexOf('/') + 1)..]).Replace('_', ' ');
+
+    /// <summary>What the clock of its own zone shows: 08:00 in Lisbon. Empty where the reader's shows the same.</summary>
+    public static string ElsewhereOf(Words words, string? zone, DateTime written, LocalDateTime here) =>
+        zone is null || here.ToDateTimeUnspecified() == written ? string.Empty : words["fact.elsewhere", words.Time(LocalDateTime.FromDateTime(written).TimeOfDay), TownOf(zone)];
+
+    public static string ReminderOf(Words words, TimeSpan before)
+    {
+        const int Hour = 60, Day = 24 * Hour;
+        var minutes = (long)before.Duration().TotalMinutes;
+        var length = minutes % Day == 0 ? words.Count("fact.days", minutes / Day) : minutes % Hour == 0 ? words.Count("fact.hours", minutes / Hour) : words.Count("fact.minutes", minutes);
+        return minutes == 0 ? words["fact.at-start"] : before > TimeSpan.Zero ? words["fact.before", length] : words["fact.after", length];
+    }
+
+    /// <summary>Every week, until 15 June; empty if it is not repeated.</summary>
+    public static string RepetitionOf(Words words, EventFields fields)
+    {
+        if (!RecurrenceRule.TryParse(fields.Rule, out var rule))
+            return fields.Repetition == Repetition.Never ? string.Empty : words["fact.own-rule"];
+        var hasOnlyWeekdays = rule.MonthDays.Count + rule.YearDays.Count + rule.Weeks.Count + rule.Positions.Count + rule.Months.Count + rule.Hours.Count == 0
+            && rule.Days.All(day => day.Ordinal == 0 || (rule.Frequency == RecurrenceFrequency.Monthly && day.Ordinal is >= -1 and <= 4));
+        var isTold = rule.Frequency >= RecurrenceFrequency.Daily && !rule.IsForeign && (fields.Repetition != Repetition.Other || hasOnlyWeekdays);
+        string[] parts =
+        [
+            isTold ? words.Count($"fact.every.{rule.Frequency}", rule.Interval) : words["fact.own-rule"],
+            isTold ? words.List([.. rule.Days.Distinct().Select(day => WeekdayOf(words, day))]) : string.Empty,
+            rule.Count is { } count ? words.Count("fact.times", count) : string.Empty,
+            fields.Until is { } last ? words["fact.until", words.Date(LocalDate.FromDateOnly(last))] : string.Empty,
+        ];
+        return string.Join(", ", parts.Where(part => part.Length > 0));
+    }
+
+    /// <summary>Every week, Tuesday. First event: Tuesday, 2 March, 19:00. <see langword="null"/> if the event is not repeated.</summary>
+    public static string? RuleOf(Words words, EventSeries series)
+    {
+        var fields = series.FieldsOf(series.Main);
+        return series.IsSeries ? words["fact.rule", RepetitionOf(words, fields), TextOf(words, series, fields.Start)] : null;
+    }
+
+    private static string WeekdayOf(Words words, RecurrenceDay day)
+    {
+        var name = words.Weekday(day.Day == DayOfWeek.Sunday ? IsoDayOfWeek.Sunday : (IsoDayOfWeek)day.Day);
+        return day.Ordinal switch
+        {
+            -1 => words["fact.weekday.last", name],
+            >= 1 and <= 4 => words[$"fact.weekday.{day.Ordinal}", name],
+            _ => name,
+        };
+    }
+
+    /// <summary>Whole days end on the last of them; what takes no time, or one day, has no end worth telling.</summary>
+    private static ICalendarDate? LastOf(EventFields fields)
+    {
+        var last = fields.End is { IsDate: true } end && end.Local > fields.Start?.Local ? end with { Local = end.Local.AddDays(-1) } : fields.End;
+        return last == fields.Start ? null : last;
+    }
+
+    private static string TextOf(Words words, EventSeries series, ICalendarDate? written)
+    {
+        if (written is not { } date)
+            return string.Empty;
+        var here = EventTime.Of(series, date).In(words.Zone);
+        var day = Words.Capital(words.LongDate(here.Date));
+        var text = date.IsDate ? day : $"{day}, {words.Time(here.TimeOfDay)}";
+        return ElsewhereOf(words, date.ZoneId, date.Local, here) is { Length: > 0 } elsewhere ? $"{text} ({elsewhere})" : text;
+    }
+}

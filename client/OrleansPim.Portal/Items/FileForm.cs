@@ -1,0 +1,74 @@
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Net.Http.Headers;
+using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+
+namespace OrleansPim.Portal.Items;
+
+/// <summary>One file of a form, to be read before the next one is asked for.</summary>
+/// <param name="Name">Without its folders.</param>
+/// <param name="Body">Of any length.</param>
+internal sealed record SentFile(string Name, Stream Body);
+
+/// <summary>Reads a form with files as it comes. Browsers send the fields in the order of the page, so those above a file are known with it.</summary>
+/// <remarks>For one request; not thread-safe.</remarks>
+internal sealed class FileForm
+{
+    private const int MaximumParts = 2_000;
+    private const int MaximumFieldLength = 1_024;
+
+    /// <summary>RFC 2046, 5.1.1.</summary>
+    private const int MaximumBoundaryLength = 70;
+
+    private readonly Visit _visit;
+    private readonly MultipartReader _reader;
+    private readonly Dictionary<string, string> _fields = [];
+    private int _parts;
+
+    /// <exception cref="BadHttpRequestException">It is no such form.</exception>
+    public FileForm(Visit visit)
+    {
+        _visit = visit;
+        _reader = BoundaryOf(visit.Http.Request) is { Length: <= MaximumBoundaryLength } boundary
+            ? new MultipartReader(boundary, visit.Http.Request.Body)
+            : throw new BadHttpRequestException("The form has no boundary between its files, or one that is too long.");
+        BodyReader.LiftServerLimit(visit.Http);
+    }
+
+    /// <inheritdoc cref="Guest.Request"/>
+    public RequestId Request => Guid.TryParseExact(Field("request"), "N", out var id) ? new RequestId(id) : throw new BadHttpRequestException("The form has no id.");
+
+    public static bool IsSent(HttpRequest request) => BoundaryOf(request) is not null;
+
+    /// <summary>A field that has come so far; empty if there is none.</summary>
+    public string Field(string name) => _fields.GetValueOrDefault(name, string.Empty);
+
+    /// <returns><see langword="null"/> at the end of the form.</returns>
+    /// <exception cref="InvalidDataException">The form is malformed.</exception>
+    /// <exception cref="DavException">It has too many parts.</exception>
+    /// <exception cref="OtherAccountException">It was made for somebody else.</exception>
+    public async Task<SentFile?> ReadFileAsync()
+    {
+        while (await _reader.ReadNextSectionAsync(_visit.Cancellation).ConfigureAwait(false) is { } section)
+        {
+            if (++_parts > MaximumParts)
+                throw new DavException(StatusCodes.Status413PayloadTooLarge, $"A form has at most {MaximumParts} files.");
+
+            // Browsers escape a quotation mark in a name, and nothing else that a name may have.
+            if (section.AsFileSection() is { FileName: { Length: > 0 } name })
+                return new SentFile(name[(name.LastIndexOfAny(['/', '\\']) + 1)..].Replace("%22", "\"", StringComparison.Ordinal), section.Body);
+            var value = new byte[MaximumFieldLength];
+            var length = await section.Body.ReadAtLeastAsync(value, value.Length, throwOnEndOfStream: false, _visit.Cancellation).ConfigureAwait(false);
+            _fields[section.AsFormDataSection()?.Name ?? string.Empty] = System.Text.Encoding.UTF8.GetString(value, 0, length);
+            _visit.CheckAccount(Field(FormAccount.Field));
+        }
+
+        return null;
+    }
+
+    private static string? BoundaryOf(HttpRequest request) =>
+        MediaTypeHeaderValue.TryParse(request.ContentType, out var type) && type.MediaType.Equals("multipart/form-data", StringComparison.OrdinalIgnoreCase) && type.Boundary.Length > 0
+            ? HeaderUtilities.RemoveQuotes(type.Boundary).Value
+            : null;
+}

@@ -1,0 +1,228 @@
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Extensions.Options;
+using OrleansPim.Formats.Editing;
+using OrleansPim.Gateway;
+using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Rfc4918Locking;
+using OrleansPim.Portal.Frame;
+
+namespace OrleansPim.Portal.Items;
+
+/// <summary>A contact, an event or a task with its whole body.</summary>
+internal sealed record WholeItem(ItemInfo Info, byte[] Body)
+{
+    /// <returns><see langword="null"/> if there is none.</returns>
+    public static async Task<WholeItem?> FindAsync(Visit visit, CollectionId collection, ItemName name) =>
+        collection.IsValid && ItemName.IsValid(name.Value) && await visit.SubscriberOf(collection).GetItemAsync(collection, name, visit.Cancellation).ConfigureAwait(false) is { } item
+            ? new(item.Info, BodyReader.ToArray(await ItemBody.ReadAsync(visit.SubscriberOf(collection), item, visit.Cancellation).ConfigureAwait(false)))
+            : null;
+
+    /// <summary>The item that the address names, by its parts <c>collection</c> and <c>item</c>.</summary>
+    public static Task<WholeItem?> FindAsync(Visit visit, CollectionKind kind) => FindAsync(visit, new CollectionId(kind, visit.Route("collection")), new ItemName(visit.Route("item")));
+}
+
+/// <summary>What a form does to the item that its address names.</summary>
+/// <param name="Kind">Of its collection.</param>
+/// <param name="Apply">Makes the new body of the present one; <see langword="null"/> if that cannot be done.</param>
+/// <param name="Done">The answer when it is stored: with the item as it is then, and no undo if it was so already.</param>
+internal sealed record ItemEdit(CollectionKind Kind, Func<byte[], byte[]?> Apply, Func<WholeItem, Undo?, IResult> Done)
+{
+    /// <summary>The collection in which it is to be afterwards, if that is another one.</summary>
+    public CollectionId? Destination { get; init; }
+
+    /// <summary>Splits the item: makes the body that it keeps. The result of <see cref="Apply"/> becomes a new item.</summary>
+    public Func<byte[], byte[]>? Remainder { get; init; }
+
+    /// <summary>The answer if there is no such item any more.</summary>
+    public Func<IResult>? Gone { get; init; }
+
+    /// <summary>The answer if <see cref="Apply"/> cannot be done.</summary>
+    public Func<IResult>? Impossible { get; init; }
+}
+
+/// <summary>Two versions of an item: what saving would make of it, and what it is since a device changed it.</summary>
+internal sealed record ItemConflict(WholeItem Theirs, byte[] Mine);
+
+/// <summary>Stores what forms say, under the limits and locks that hold for phones. It overwrites nothing that its reader has not seen.</summary>
+internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> options)
+{
+    private static readonly ETag NoVersion = new(new string('0', ETag.Length));
+
+    /// <summary>Names what a form says under its id. A double click is one intention; the same form with other words, after the back button, is another.</summary>
+    /// <param name="visit">The form.</param>
+    /// <param name="part">Tells several changes of one form apart.</param>
+    public static RequestId IntentionOf(Visit visit, string part = "") =>
+        IntentionOf(visit.Request, string.Join('\0', visit.Form.OrderBy(field => field.Key, StringComparer.Ordinal).Select(field => $"{field.Key}={field.Value}").Append(part)));
+
+    public static RequestId IntentionOf(RequestId form, string what) => new(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{form.Value}{what}")).AsSpan(0, 16)));
+
+    /// <summary>The UID of the item that a form creates; the same however often the form is sent.</summary>
+    public static string UidOf(Visit visit) => $"{IntentionOf(visit).Value}";
+
+    /// <summary>The tag that a field of the form names; that of no item if it names none.</summary>
+    public static ETag VersionOf(Visit visit, string field = "version") => visit.Field(field) is { Length: ETag.Length } tag && tag.All(char.IsAsciiHexDigitLower) ? new ETag(tag) : NoVersion;
+
+    /// <summary>Commits changes together, or none of them.</summary>
+    /// <returns>Committed, or refused because something is not as it was expected.</returns>
+    /// <exception cref="DavException">It is locked, not allowed, or there is no room.</exception>
+    public async Task<ChangeResult> CommitAsync(Visit visit, RequestId request, IReadOnlyList<Change> changes, RequestId? form = null)
+    {
+        locks.Check(visit.Subscriber.Id, changes);
+        var subscriber = visit.SubscriberOf(changes[0].Collection);
+        visit.ChangedElsewhere = subscriber.Source is null ? visit.ChangedElsewhere : changes[0].Collection;
+
+        // All commits of one form are one row of the history.
+        var batch = new ChangeBatch(form ?? IntentionOf(visit), FileName: null);
+        var change = new ChangeRequest { RequestId = request, Device = visit.Author, Changes = changes, Quota = options.Value.SubscriberQuota, Batch = batch };
+        var result = await subscriber.ChangeAsync(change, visit.Cancellation).ConfigureAwait(false);
+        return result.Refusal is { Reason: RefusalReason.LimitReached or RefusalReason.QuotaExceeded or RefusalReason.NotAllowed or RefusalReason.ComponentNotAccepted } refusal
+            ? throw Refusals.Translate(refusal, visit.Subscriber.Id, changes[refusal.Index].Collection)
+            : result;
+    }
+
+    /// <summary>The change that stores a body, which is checked as that of a phone is.</summary>
+    /// <param name="visit">Who asks.</param>
+    /// <param name="collection">Where to.</param>
+    /// <param name="name">Under which name.</param>
+    /// <param name="body">What.</param>
+    /// <param name="inline">How long it may be without being uploaded first.</param>
+    public async Task<PutItem> NewPutAsync(Visit visit, CollectionId collection, ItemName name, byte[] body, int inline = PutItem.MaximumInlineLength)
+    {
+        if (body.Length > options.Value.MaximumItemLength)
+            throw new ItemTooLargeException(options.Value.MaximumItemLength);
+        var (uid, component, type) = UploadReader.Identify(body, collection.Kind);
+        var put = new PutItem { Collection = collection, Name = name, Body = body, ContentType = type, Uid = uid, Component = component };
+        if (body.Length <= inline || visit.SubscriberOf(collection).Source is not null)
+            return put;
+        var room = await StorageRoom.FindAsync(visit.SubscriberOf(collection), options.Value.SubscriberQuota, collection, name, body.Length, visit.Cancellation).ConfigureAwait(false);
+        using var stream = body.Length <= room.Length ? new MemoryStream(body, writable: false) : throw room.Refuse();
+        return put with { Body = null, Content = await visit.SubscriberOf(collection).WriteContentAsync(stream, visit.Cancellation).ConfigureAwait(false) };
+    }
+
+    /// <summary>Stores a new item, once however often its form is sent.</summary>
+    /// <param name="visit">The form.</param>
+    /// <param name="collection">Where to.</param>
+    /// <param name="create">Makes its body with a UID.</param>
+    /// <returns>The item; its sequence is that of the entry which made it.</returns>
+    public async Task<WholeItem> CreateAsync(Visit visit, CollectionId collection, Func<string, byte[]> create)
+    {
+        var name = NewNameOf(visit, collection.Kind);
+        var put = await NewPutAsync(visit, collection, name, create(UidOf(visit))).ConfigureAwait(false) with { MustNotExist = true };
+        try
+        {
+            await CommitAsync(visit, IntentionOf(visit), [put]).ConfigureAwait(false);
+        }
+        catch (InvalidException sent) when (sent.Reason == InvalidReason.RequestId)
+        {
+            // The first click has stored the same, stamped a second earlier.
+        }
+
+        return await WholeItem.FindAsync(visit, collection, name).ConfigureAwait(false) ?? throw DavException.NotFound();
+    }
+
+    /// <summary>Stores an edit if the item is still the version that the form names; otherwise shows both.</summary>
+    public async Task<IResult> SaveAsync(Visit visit, ItemEdit edit)
+    {
+        var source = new CollectionId(edit.Kind, visit.Route("collection"));
+        var item = await WholeItem.FindAsync(visit, edit.Kind).ConfigureAwait(false);
+        if (item?.Info.ETag == VersionOf(visit))
+        {
+            if (edit.Apply(item.Body) is not { } body)
+                return (edit.Impossible ?? visit.NotFound)();
+            if (edit.Destination is null && body.AsSpan().SequenceEqual(item.Body))
+                return edit.Done(item, null);
+            var changes = await ChangesOfAsync(visit, source, item, edit, body).ConfigureAwait(false);
+            var result = await CommitAsync(visit, IntentionOf(visit), changes).ConfigureAwait(false);
+            if (result.IsCommitted)
+                return edit.Done(new WholeItem(item.Info with { Collection = edit.Destination ?? source }, body), Undo.Of(visit, result.Sequence));
+            if (result.Refusal!.Index > 0)
+                return visit.Trouble(StatusCodes.Status409Conflict, "item.not-moved");
+            item = await WholeItem.FindAsync(visit, edit.Kind).ConfigureAwait(false);
+        }
+
+        // The first click has split the item already.
+        if (edit.Remainder is not null
+            && await WholeItem.FindAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind)).ConfigureAwait(false) is { } part)
+        {
+            visit.ChangedElsewhere = visit.FindShare(source)?.Collection.Id;
+            return edit.Done(part, Undo.Of(visit, part.Info.Sequence));
+        }
+
+        var now = item ?? (edit.Destination is { } destination ? await WholeItem.FindAsync(visit, destination, new ItemName(visit.Route("item"))).ConfigureAwait(false) : null);
+        if (now is not null && await FindEntryAsync(visit, source, now, MoveOf(source, now.Info.Name, edit)).ConfigureAwait(false) is { } sequence)
+            return edit.Done(now, Undo.Of(visit, sequence));
+        if (item is null)
+            return (edit.Gone ?? visit.NotFound)();
+        return edit.Apply(item.Body) is not { } mine ? (edit.Impossible ?? visit.NotFound)()
+            : edit.Destination is null && mine.AsSpan().SequenceEqual(item.Body) ? edit.Done(item, null)
+            : visit.Show<ConflictPage>(new ItemConflict(item, mine), StatusCodes.Status409Conflict);
+    }
+
+    /// <summary>Deletes the item that the address names, if it is still the version that the form names.</summary>
+    /// <param name="visit">The form; it tells the item's title as well, since that is gone when a second click comes.</param>
+    /// <param name="kind">Of its collection.</param>
+    /// <param name="list">Where it was listed.</param>
+    public async Task<IResult> DeleteAsync(Visit visit, CollectionKind kind, string list)
+    {
+        var delete = new DeleteItem { Collection = new CollectionId(kind, visit.Route("collection")), Name = new ItemName(visit.Route("item")), IfMatch = VersionOf(visit) };
+        var result = await CommitAsync(visit, IntentionOf(visit), [delete]).ConfigureAwait(false);
+        var words = visit.Words;
+        if (result.IsCommitted)
+            return visit.Done(list, words["item.deleted", visit.Field("title")], Undo.Of(visit, result.Sequence));
+        return await visit.SubscriberOf(delete.Collection).GetItemAsync(delete.Collection, delete.Name, visit.Cancellation).ConfigureAwait(false) is { } changed
+            ? NotDeleted(visit, changed.Info)
+            : visit.Done(list, words["item.gone-already", visit.Field("title")], null);
+    }
+
+    /// <summary>The answer to a deletion of an item that was changed since it was shown.</summary>
+    public static IResult NotDeleted(Visit visit, ItemInfo item) =>
+        visit.Tell(ItemAddress.Of(item), new Notice(visit.Words["item.not-deleted"], visit.Words["item.not-deleted.text"], null) { Kind = "wrong" });
+
+    /// <summary>Asks whether this very form has made an item what it is: the ledger answers a known request as it did the first time, and refuses any other for its tag.</summary>
+    /// <param name="visit">The form.</param>
+    /// <param name="collection">Where it stored the item.</param>
+    /// <param name="item">The item as it is now.</param>
+    /// <param name="others">What it changed after that.</param>
+    /// <returns>The sequence of its entry; <see langword="null"/> if it has not.</returns>
+    public async Task<long?> FindEntryAsync(Visit visit, CollectionId collection, WholeItem item, IEnumerable<Change> others)
+    {
+        var info = item.Info;
+        var put = new PutItem
+        {
+            Collection = collection,
+            Name = info.Name,
+            Body = info.Content is null ? item.Body : null,
+            Content = info.Content,
+            ContentType = info.ContentType,
+            Uid = info.Uid,
+            Component = info.Component,
+            IfMatch = NoVersion,
+        };
+        try
+        {
+            return await CommitAsync(visit, IntentionOf(visit), [put, .. others]).ConfigureAwait(false) is { IsCommitted: true } first ? first.Sequence : null;
+        }
+        catch (InvalidException other) when (other.Reason == InvalidReason.RequestId)
+        {
+            // It has made an earlier version.
+            return null;
+        }
+    }
+
+    private async Task<Change[]> ChangesOfAsync(Visit visit, CollectionId source, WholeItem item, ItemEdit edit, byte[] body)
+    {
+        var kept = edit.Remainder?.Invoke(item.Body) ?? body;
+        var put = await NewPutAsync(visit, source, item.Info.Name, kept).ConfigureAwait(false) with { IfMatch = item.Info.ETag };
+        if (edit.Remainder is null)
+            return [put, .. MoveOf(source, item.Info.Name, edit)];
+        var added = await NewPutAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind), body).ConfigureAwait(false);
+        return [put, added with { MustNotExist = true }];
+    }
+
+    private static ItemName NewNameOf(Visit visit, CollectionKind kind) => new($"{UidOf(visit)}{(kind == CollectionKind.AddressBook ? ".vcf" : ".ics")}");
+
+    private static IEnumerable<Change> MoveOf(CollectionId source, ItemName name, ItemEdit edit) =>
+        edit.Destination is { } destination ? [new MoveItem { Collection = source, Name = name, Destination = destination, DestinationName = name }] : [];
+}

@@ -1,0 +1,149 @@
+using Microsoft.Extensions.Options;
+using NodaTime;
+using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Mail;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+
+namespace OrleansPim.Portal.Messages;
+
+/// <summary>Notifies subscribers of a mass deletion, once the device has paused, or of a rollback: by mail, or else in their calendar.</summary>
+/// <remarks>A claim in the ledger makes it one message, however many gateways know of the event.</remarks>
+internal sealed partial class DeletionMessenger(
+    RecentDeletions recent, PendingRollbacks rollbacks, PimClient client, RequestIdSource requestIds, MailSender mail, IOptions<MailOptions> options,
+    PageSupplies supplies, ILogger<DeletionMessenger> logger)
+    : BackgroundService
+{
+    /// <summary>How often it is tried for a subscriber who cannot be served.</summary>
+    public const int MaximumAttempts = 30;
+
+    private const int AtOnce = 8;
+
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1), RetryInterval = TimeSpan.FromMinutes(1);
+
+    /// <summary>Who writes into the calendar. Not the administration: the history would say that the support desk did.</summary>
+    public static readonly DeviceId Author = new("orleanspim");
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        var errands = new List<Errand>();
+        using var timer = new PeriodicTimer(Tick, supplies.Time);
+        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
+        {
+            var now = supplies.Time.GetUtcNow();
+            errands.AddRange(recent.TakeDue().Take(RecentDeletions.MaximumEntries - errands.Count).Select(due => new Errand(due.Subscriber, due.Device, requestIds.Next())));
+            var waiting = errands.Where(errand => errand.Device is null).Select(errand => errand.Subscriber);
+            var signedIn = rollbacks.Take().Except(waiting).Take(RecentDeletions.MaximumEntries - errands.Count).ToList();
+            errands.AddRange(signedIn.Select(subscriber => new Errand(subscriber, Device: null, requestIds.Next())));
+            var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stoppingToken };
+            await Parallel.ForEachAsync(errands.Where(errand => errand.Due <= now), parallel, TryAsync).ConfigureAwait(false);
+            errands.RemoveAll(errand => errand.IsOver);
+        }
+    }
+
+    private async ValueTask TryAsync(Errand errand, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await TellAsync(errand, cancellationToken).ConfigureAwait(false);
+            errand.IsOver = true;
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The edge of the host: no message is worth the end of a gateway.
+            errand.IsOver = exception is InvalidException or not PimException || ++errand.Attempts == MaximumAttempts;
+            errand.Due = supplies.Time.GetUtcNow() + RetryInterval;
+            if (errand.IsOver)
+                LogGivenUp(exception.Message);
+        }
+    }
+
+    private async Task TellAsync(Errand errand, CancellationToken cancellationToken)
+    {
+        var subscriber = client.Subscriber(errand.Subscriber);
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        var compose = errand.Device is null
+            ? await ClaimRollbackAsync(errand, subscriber, info, cancellationToken).ConfigureAwait(false)
+            : await ClaimDeletionsAsync(errand, subscriber, info, cancellationToken).ConfigureAwait(false);
+        if (compose is null)
+            return;
+        var zone = await ReaderZone.FindAsync(subscriber, info, cancellationToken).ConfigureAwait(false) ?? DateTimeZone.Utc;
+        var message = compose(supplies.Vocabulary.For(Language.Find(info.Profile?.Language) ?? Language.English, zone, supplies.Time.GetUtcNow()));
+        if (await MailAsync(errand, info.Profile?.Email, message, cancellationToken).ConfigureAwait(false))
+            return;
+        if (message.ToCalendarEntry() is not { } entry)
+            LogGivenUp("There is no mail, and both calendar and tasks may have been wiped.");
+        else if ((await subscriber.ChangeAsync(Author, [entry], cancellationToken).ConfigureAwait(false)).Refusal is { Reason: not RefusalReason.PreconditionFailed } refusal)
+            LogGivenUp($"The calendar refused the entry: {refusal.Reason}.");
+    }
+
+    private async Task<Func<Words, OwnerMessage>?> ClaimDeletionsAsync(
+        Errand errand, SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken)
+    {
+        var deletions = info.MassDeletions.Where(deletion => deletion.Device == errand.Device && !deletion.IsSettled).ToList();
+        if (deletions.Count == 0)
+            return null;
+        if (info.Profile is null)
+            throw new UnavailableException("The subscriber's silo is of a release that cannot note down who tells of a mass deletion.");
+        var claimed = await subscriber.Access.ClaimDeletionsAsync(errand.Claim, [.. deletions.Select(deletion => deletion.Before)], cancellationToken)
+            .ConfigureAwait(false);
+        deletions = await FindMissingAsync(subscriber, deletions.Where(deletion => claimed.Contains(deletion.Before)), cancellationToken).ConfigureAwait(false);
+        return deletions.Count == 0 ? null : words => new DeletionMessage(words, info, deletions, options.Value.PagesUrl);
+    }
+
+    private async Task<Func<Words, OwnerMessage>?> ClaimRollbackAsync(
+        Errand errand, SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken) =>
+        info.Rollback is { } rollback && await subscriber.Access.ClaimRollbackAsync(errand.Claim, cancellationToken).ConfigureAwait(false)
+            ? words => new RollbackMessage(words, info, rollback, options.Value.PagesUrl)
+            : null;
+
+    /// <summary>The deletions with the count and time of what is missing now, as the portal shows them.</summary>
+    private static async Task<List<MassDeletion>> FindMissingAsync(
+        SubscriberClient subscriber, IEnumerable<MassDeletion> deletions, CancellationToken cancellationToken)
+    {
+        var missing = new List<MassDeletion>();
+        foreach (var deletion in deletions)
+        {
+            if (await subscriber.History.PreviewMassDeletionAsync([deletion], cancellationToken).ConfigureAwait(false) is { Items: > 0 } offer)
+                missing.Add(deletion with { Items = offer.Items, At = offer.At });
+        }
+
+        return missing;
+    }
+
+    // Once only: a server that did not answer may have taken it.
+    private async Task<bool> MailAsync(Errand errand, string? address, OwnerMessage message, CancellationToken cancellationToken)
+    {
+        if (address is null || !mail.IsConfigured || errand.HasTriedMail)
+            return false;
+        errand.HasTriedMail = true;
+        try
+        {
+            await mail.SendAsync(address, message.Subject, message.Text, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (MailException exception)
+        {
+            LogNoMail(exception.Message);
+            return false;
+        }
+    }
+
+    [LoggerMessage(4041, LogLevel.Warning, "The mail about a mass deletion or a rollback was not sent, so it goes into the calendar: {Reason}")]
+    private partial void LogNoMail(string reason);
+
+    [LoggerMessage(4042, LogLevel.Warning, "A mass deletion or a rollback is shown only in the portal: {Reason}")]
+    private partial void LogGivenUp(string reason);
+
+    /// <summary>One check of what a device has deleted or, without a device, of a rollback. Every attempt has the same claim.</summary>
+    private sealed record Errand(SubscriberId Subscriber, DeviceId? Device, RequestId Claim)
+    {
+        public DateTimeOffset Due { get; set; }
+
+        public int Attempts { get; set; }
+
+        public bool HasTriedMail { get; set; }
+
+        public bool IsOver { get; set; }
+    }
+}

@@ -1,0 +1,35 @@
+using OrleansPim.Pages;
+
+namespace OrleansPim.Portal.Messages;
+
+/// <summary>The message about a rollback of the account. It counts shares and links, and names none. Pure.</summary>
+/// <param name="words">The subscriber's language and time zone.</param>
+/// <param name="info">What the subscriber has now.</param>
+/// <param name="rollback">The rollback.</param>
+/// <param name="pages">The gateway's URL, if it is known.</param>
+internal sealed class RollbackMessage(Words words, SubscriberInfo info, AccountRollback rollback, Uri? pages) : OwnerMessage(words)
+{
+    public override string Subject => Words["rollback.title"];
+
+    public override string Text => string.Join(
+        '\n',
+        new[]
+        {
+            Words["rollback.text", MomentOf(rollback.Since)],
+            PausedShares(info) is > 0 and var shares ? Words.Count("rollback.shares", shares) : null,
+            EndedLinks(info) is > 0 and var links ? Words.Count("rollback.links", links) : null,
+            pages?.AbsoluteUri,
+        }.OfType<string>());
+
+    protected override string Uid => $"restored-{info.Epoch:N}";
+
+    /// <summary>How many shares wait for the owner's confirmation.</summary>
+    public static int PausedShares(SubscriberInfo info) =>
+        info.Shares?.Grants.Count(grant => grant is { Standing: ShareStanding.Paused, State: ShareState.Invited or ShareState.Accepted }) ?? 0;
+
+    /// <summary>How many secret links do not work.</summary>
+    public static int EndedLinks(SubscriberInfo info) => info.Feeds?.Links.Count(link => !link.IsOpen) ?? 0;
+
+    // All items of an empty one may be among the lost changes.
+    protected override bool MayBeWiped(CollectionId collection) => !info.Collections.Any(one => one.Id == collection && one.ItemCount > 0);
+}

@@ -1,0 +1,116 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway;
+using OrleansPim.Gateway.Archives;
+using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.JsonApi;
+using OrleansPim.Gateway.Rfc7617BasicAuthentication;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Devices;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+using OrleansPim.Portal.SignIn;
+
+namespace OrleansPim.Portal.Settings;
+
+/// <summary>The account itself: who its owner is, the ways back in, taking everything along, and deleting it.</summary>
+internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessions sessions, ArchiveExport export, IOptions<GatewayOptions> options) : IPortalArea
+{
+    private const string Address = "/settings";
+
+    public void Map(PortalRoutes routes)
+    {
+        routes.Get(Address, visit => ShowAsync(visit, ProfileForm.Of(visit.Info.Profile), []));
+        routes.Post(Address, SaveAsync);
+        routes.Get("/settings/export", ExportAsync);
+        routes.Post("/settings/password", Need.Owner, MakePasswordAsync);
+        routes.Post("/settings/codes", Need.Owner, MakeCodesAsync);
+        routes.Post("/settings/delete", Need.Owner, DeleteAsync);
+        routes.GetOpen("/account", OpenBookmarkAsync);
+    }
+
+    private async Task<IResult> ShowAsync(Visit visit, ProfileForm form, Dictionary<string, string> errors)
+    {
+        var access = visit.Info.Profile is null ? null : await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false);
+        var view = new SettingsView(form, errors, access, options.Value.SubscriberQuota);
+        return visit.Show<SettingsPage>(view, errors.Count == 0 ? StatusCodes.Status200OK : StatusCodes.Status422UnprocessableEntity);
+    }
+
+    private async Task<IResult> SaveAsync(Visit visit)
+    {
+        var before = visit.Info.Profile ?? throw new UnavailableException("The subscriber's silo is of a release without profiles.");
+        var form = ProfileForm.Read(visit, before);
+        var profile = form.Apply(before);
+        if (form.FindErrors(before, visit.Words) is { Count: > 0 } errors)
+            return await ShowAsync(visit, form, errors).ConfigureAwait(false);
+
+        // Links to the account's own password are sent there.
+        if (profile.Email != before.Email && SignInGate.Demand(visit, Need.Owner) is { } prompt)
+            return prompt;
+        await visit.Subscriber.SetProfileAsync(ItemWriter.IntentionOf(visit), visit.Author, profile, visit.Cancellation).ConfigureAwait(false);
+
+        // The very same words were saved and taken back before, and are not saved twice.
+        if (profile != before && await visit.Subscriber.GetProfileAsync(visit.Cancellation).ConfigureAwait(false) == before)
+            return visit.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before");
+        var undo = new Undo(Address, ProfileForm.Of(before).ToFields().Concat(ProfileForm.Of(profile).ToFormerFields()).ToDictionary());
+        return visit.Done(Address, visit.Session.WordsOf(visit, profile)["settings.saved"], profile == before ? null : undo);
+    }
+
+    private Task<IResult> ExportAsync(Visit visit)
+    {
+        PageResult.Protect(visit.Http.Response);
+        new JsonCall(visit.Http, visit.Subscriber, visit.Device).Attach();
+        return export.ExportAsync(visit.Http);
+    }
+
+    // By way of a link, whose page gives the same password to a second click: with the first one, who asks here stops owning the account.
+    private static async Task<IResult> MakePasswordAsync(Visit visit) =>
+        (await visit.Access().MakeLinkAsync(new LinkRequest(LinkPurpose.Account, visit.Device), visit.Cancellation).ConfigureAwait(false)).Link is { } link
+            ? new SeeOther($"{link.Path}?lang={visit.Words.Language.Code}")
+            : visit.Trouble(StatusCodes.Status403Forbidden, "trouble.refused");
+
+    private static async Task<IResult> MakeCodesAsync(Visit visit) =>
+        await visit.Access().MakeRecoveryCodesAsync(visit.Device, visit.Request, visit.Cancellation).ConfigureAwait(false) is { Count: > 0 } codes
+            ? visit.Show<RecoveryCodesPage>(new RecoverySheet(codes))
+            : visit.Trouble(StatusCodes.Status403Forbidden, "trouble.refused");
+
+    private async Task<IResult> DeleteAsync(Visit visit)
+    {
+        if (!visit.Field("user-name").Trim().Equals(visit.Subscriber.Id.Value, StringComparison.OrdinalIgnoreCase))
+            return await ShowAsync(visit, ProfileForm.Of(visit.Info.Profile), new() { ["user-name"] = visit.Words["settings.delete.wrong", visit.Subscriber.Id] }).ConfigureAwait(false);
+        var newest = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation).ConfigureAwait(false);
+
+        // A second click ends the first one's request, and must not leave half of it undone.
+        if (newest.Devices.Any(device => visit.Session.IsOf(device) && device.OwnsAccount))
+            await visit.Subscriber.DeleteAccountAsync(CancellationToken.None).ConfigureAwait(false);
+        return new SeeOther(Address);
+    }
+
+    // The one page of earlier releases, which took Basic. A browser without it gets the form instead of a prompt.
+    private async Task<IResult> OpenBookmarkAsync(Guest guest)
+    {
+        var header = guest.Http.Request.Headers.Authorization.ToString();
+        if (header.Length == 0 && PeoplePages.IsBrowser(guest.Http.Request))
+            return new SeeOther("/");
+        try
+        {
+            return await authenticator.AuthenticateAsync(guest.Http).ConfigureAwait(false) is { } who && BasicCredentials.TryParse(header, out var credentials)
+                && await sessions.BeginAsync(guest, who.Subscriber, credentials.Password, isTyped: false).ConfigureAwait(false) is { } visit
+                    ? await ShowAsync(visit, ProfileForm.Of(visit.Info.Profile), []).ConfigureAwait(false)
+                    : guest.Trouble(StatusCodes.Status401Unauthorized, "settings.basic");
+        }
+        catch (DavException exception) when (exception.Status == StatusCodes.Status429TooManyRequests)
+        {
+            return guest.Trouble(exception.Status, "settings.basic");
+        }
+    }
+}
+
+/// <summary>What the settings show.</summary>
+/// <param name="Form">The profile, or what was typed for it.</param>
+/// <param name="Errors">By the names of the fields.</param>
+/// <param name="Access">The ways in; <see langword="null"/> on a silo of an older release.</param>
+/// <param name="Quota">How much may be stored, in bytes.</param>
+internal sealed record SettingsView(ProfileForm Form, IReadOnlyDictionary<string, string> Errors, AccessInfo? Access, long Quota);
+
+/// <summary>Recovery codes, shown once.</summary>
+internal sealed record RecoverySheet(IReadOnlyList<string> Codes);

@@ -1,0 +1,123 @@
+using OrleansPim.Client.Sharing;
+using OrleansPim.Gateway.Sharing;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+using OrleansPim.Portal.SignIn;
+
+namespace OrleansPim.Portal.Shares;
+
+/// <summary>All shares at one glance, and what is wrong with a new one.</summary>
+internal sealed record SharesView(IReadOnlyList<ShareGrant> Given, IReadOnlyList<ReceivedShare> Received, IReadOnlyDictionary<string, string> Errors)
+{
+    /// <summary>A user name that looks like an e-mail address. The form invites it when it is sent again.</summary>
+    public SubscriberId? Questioned { get; init; }
+}
+
+/// <summary>The page on which people share, and answer what others share.</summary>
+internal sealed class SharesEndpoints(PimClient client) : IPortalArea
+{
+    /// <summary>The form field that confirms a user name with an at sign.</summary>
+    public const string ConfirmedField = "confirmed";
+
+    private const string Page = "/shares";
+    private const string Give = "/shares/give";
+    private const string End = "/shares/end";
+    private const string Answer = "/shares/answer";
+
+    public void Map(PortalRoutes routes)
+    {
+        routes.Get(Page, visit => ShowAsync(visit, []));
+        routes.Post(Give, Need.Password, GiveAsync);
+        routes.Post(End, EndAsync);
+        routes.Post(Answer, AnswerAsync);
+        routes.Post("/shares/reminders", SwitchAsync);
+    }
+
+    /// <summary>How a form names a collection.</summary>
+    public static string TextOf(CollectionId collection) => $"{collection.Kind}/{collection.Name}";
+
+    private static async Task<IResult> ShowAsync(Visit visit, Dictionary<string, string> errors, SubscriberId? questioned = null)
+    {
+        var grants = SubscriberShares.Of(visit.Info).Grants;
+        var others = await visit.ListSharesAsync(link => link.State != ShareState.Accepted).ConfigureAwait(false);
+        var view = new SharesView(grants, [.. visit.Shared, .. others], errors) { Questioned = questioned };
+        return visit.Show<SharesPage>(view, errors.Count > 0 ? StatusCodes.Status422UnprocessableEntity : StatusCodes.Status200OK);
+    }
+
+    private async Task<IResult> GiveAsync(Visit visit)
+    {
+        if (ShareRefusals.FindPerson(visit.Field("who")) is not { } person)
+            return await RefuseAsync(visit, "who", "shares.wrong.name").ConfigureAwait(false);
+        if (person == visit.Subscriber.Id)
+            return await RefuseAsync(visit, "who", "shares.wrong.self").ConfigureAwait(false);
+        if (MayBeMailAddress(visit, person))
+            return await ShowAsync(visit, new() { ["who"] = visit.Words["shares.wrong.mail"] }, person).ConfigureAwait(false);
+        var share = new GiveShare(CollectionOf(visit), person, visit.Field("access") == nameof(ShareAccess.ReadWrite) ? ShareAccess.ReadWrite : ShareAccess.Read);
+        if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation).ConfigureAwait(false) is { } refusal)
+            return await RefuseAsync(visit, "what", refusal == RefusalReason.LimitReached ? "shares.wrong.full" : "shares.wrong.gone").ConfigureAwait(false);
+        var name = visit.NameOf(share.Collection);
+        if (Find(visit, share.Collection, person) is not { State: ShareState.Accepted, Standing: not ShareStanding.Gone } before)
+            return visit.Done(Page, visit.Words["shares.invited", person, name], UndoOf(End, share), visit.Words["shares.invited.text"]);
+        var title = visit.Words[share.Access == ShareAccess.Read ? "shares.now.read" : "shares.now.write", before.WithName ?? person.Value, name];
+        return visit.Done(Page, title, before.Access == share.Access ? UndoOf(End, share) : UndoOf(Give, share with { Access = before.Access }));
+    }
+
+    private async Task<IResult> EndAsync(Visit visit)
+    {
+        var share = new EndShare(CollectionOf(visit), ShareRefusals.ReadPerson(visit.Field("who")));
+        await SharesOf(visit).EndAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation).ConfigureAwait(false);
+        var before = Find(visit, share.Collection, share.With);
+        var again = before is { Standing: not ShareStanding.Gone } ? UndoOf(Give, new GiveShare(share.Collection, share.With, before.Access)) with { Label = visit.Words["shares.again"] } : null;
+        return visit.Done(Page, visit.Words["shares.ended", before?.WithName ?? share.With.Value, visit.NameOf(share.Collection)], again, visit.Words["shares.ended.text"]);
+    }
+
+    private async Task<IResult> AnswerAsync(Visit visit)
+    {
+        var state = Enum.TryParse<ShareState>(visit.Field("state"), out var read) ? read : throw new BadHttpRequestException("The form has no answer.");
+        if (LinkOf(visit) is not { } link || !await SharesOf(visit).AnswerAsync(ItemWriter.IntentionOf(visit), visit.Author, link.Id, state, visit.Cancellation).ConfigureAwait(false))
+            return Withdrawn(visit);
+        var undo = new Undo(Answer, new Dictionary<string, string> { ["share"] = $"{link.Id}", ["state"] = $"{(state == ShareState.Accepted ? ShareState.Left : ShareState.Accepted)}" });
+        var back = SeeOther.Local(visit.Field("back"), Page);
+        return state == ShareState.Accepted
+            ? visit.Done(back, visit.Words["shares.accepted", visit.NameOf(link)], undo)
+            : visit.Done(back, visit.Words["shares.left", visit.NameOf(link)], undo, visit.Words["shares.left.text", link.OwnerName]);
+    }
+
+    private async Task<IResult> SwitchAsync(Visit visit)
+    {
+        var isOn = visit.Field("reminders") == "on";
+        if (LinkOf(visit) is not { } link || !await SharesOf(visit).SwitchRemindersAsync(link.Id, isOn, visit.Cancellation).ConfigureAwait(false))
+            return Withdrawn(visit);
+        var undo = new Undo("/shares/reminders", new Dictionary<string, string> { ["share"] = $"{link.Id}", ["reminders"] = isOn ? "off" : "on" });
+        return visit.Done(Page, visit.Words[isOn ? "shares.reminded" : "shares.unreminded", visit.NameOf(link)], undo);
+    }
+
+    // The answer must not reveal who has an account, so the hint depends on the name alone. A subscriber whose own user name is an address needs none.
+    private static bool MayBeMailAddress(Visit visit, SubscriberId person) =>
+        person.Value.Contains('@', StringComparison.Ordinal) && !visit.Subscriber.Id.Value.Contains('@', StringComparison.Ordinal)
+        && visit.Field(ConfirmedField) != person.Value && SubscriberShares.Of(visit.Info).Grants.All(grant => grant.With != person);
+
+    private static Task<IResult> RefuseAsync(Visit visit, string field, string key) => ShowAsync(visit, new() { [field] = visit.Words[key] });
+
+    private SubscriberShares SharesOf(Visit visit) => client.Shares(visit.Subscriber.Id);
+
+    private static IResult Withdrawn(Visit visit) => visit.Tell(Page, new Notice(visit.Words["shares.withdrawn"], null, null) { Kind = "wrong" });
+
+    private static ShareLink? LinkOf(Visit visit) => SubscriberShares.Of(visit.Info).Links.FirstOrDefault(link => link.Id == ShareId.Read(visit.Field("share")));
+
+    private static ShareGrant? Find(Visit visit, CollectionId collection, SubscriberId person) =>
+        SubscriberShares.Of(visit.Info).Grants.FirstOrDefault(grant => grant.Collection == collection && grant.With == person);
+
+    private static CollectionId CollectionOf(Visit visit) => visit.Field("what").Split('/', 2) is [var kind, var name] && Enum.TryParse<CollectionKind>(kind, out var known)
+        ? new CollectionId(known, name)
+        : throw new BadHttpRequestException("The form names no collection.");
+
+    private static Undo UndoOf(string action, GiveShare share) => new(action, new Dictionary<string, string>
+    {
+        ["what"] = TextOf(share.Collection),
+        ["who"] = share.With.Value,
+        [ConfirmedField] = share.With.Value,
+        ["access"] = $"{share.Access}",
+    });
+}

@@ -1,0 +1,122 @@
+using Microsoft.Extensions.Primitives;
+using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Rfc7617BasicAuthentication;
+using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
+
+namespace OrleansPim.Portal.SignIn;
+
+/// <summary>What a form needs of whoever sends it.</summary>
+internal enum Need
+{
+    /// <summary>To be signed in.</summary>
+    Session,
+
+    /// <summary>To have entered a password within <see cref="SignInGate.Freshness"/>.</summary>
+    Password,
+
+    /// <summary>The same, with a password that owns the account.</summary>
+    Owner,
+}
+
+/// <summary>Stands before every page of an account, and asks for a password where one is needed.</summary>
+/// <remarks>
+/// A form that comes too late is not lost: the sign-in form carries it in one field, goes to the same address, and is taken off again here. So it needs no memory, and
+/// reaches any gateway.
+/// </remarks>
+internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sessions)
+{
+    /// <summary>The field that carries a form.</summary>
+    public const string KeptField = "kept-form";
+
+    /// <summary>How long ago a password may have been entered for a change of devices or of the account.</summary>
+    public static readonly TimeSpan Freshness = TimeSpan.FromMinutes(10);
+
+    /// <summary>Lets somebody through who is signed in, or signs in with this request.</summary>
+    /// <exception cref="OtherAccountException">The form was made for somebody else.</exception>
+    public async Task<IResult> PassAsync(Guest guest, Func<Visit, Task<IResult>> answer)
+    {
+        if (guest.Supplies.Envelope.Open<KeptForm>(KeptField, guest.Field(KeptField)) is { } kept)
+            return await SignInAsync(guest, new SignInForm(kept.Reason, guest.Field("user")) { Kept = guest.Field(KeptField) }, visit => GoOnAsync(visit, kept, answer)).ConfigureAwait(false);
+        var (found, isDeleted) = await sessions.FindAsync(guest).ConfigureAwait(false);
+        var account = guest.Field(FormAccount.Field);
+        if (found is not null)
+        {
+            found.CheckAccount(account);
+            return await answer(found).ConfigureAwait(false);
+        }
+
+        if (isDeleted)
+            return guest.Show<SignInPage>(new SignInForm(SignInReason.First, string.Empty) { IsDeleted = true }, StatusCodes.Status410Gone);
+        if (guest.Form.Count > 0)
+            return Ask(guest, SignInReason.Expired, account.Length > 0 ? account : sessions.Read(guest)?.Subscriber);
+
+        // Files cannot be kept: whoever sent some comes back to the page on which they were chosen.
+        var next = HttpMethods.IsPost(guest.Http.Request.Method) ? guest.Http.Request.GetTypedHeaders().Referer is { IsAbsoluteUri: true } page ? page.PathAndQuery : "/" : guest.Here;
+        return new SeeOther($"/sign-in?next={Uri.EscapeDataString(next)}");
+    }
+
+    /// <summary>The page that asks for what is lacking, and then goes on with the form; <see langword="null"/> if nothing is.</summary>
+    public static IResult? Demand(Visit visit, Need need) =>
+        need == Need.Owner && !visit.DeviceInfo.OwnsAccount ? Ask(visit, SignInReason.Owner, visit.Session.Subscriber)
+        : need != Need.Session && !(visit.Session.IsTyped && visit.Words.Now - visit.Session.Since < Freshness) ? Ask(visit, SignInReason.Again, visit.Session.Subscriber)
+        : null;
+
+    /// <summary>Checks the user and password of the sign-in form, and goes on or shows it again.</summary>
+    public async Task<IResult> SignInAsync(Guest guest, SignInForm form, Func<Visit, Task<IResult>> goOn)
+    {
+        // Pages show passwords in groups, and people write them down so.
+        var password = string.Concat(guest.Field("password").Where(letter => !char.IsWhiteSpace(letter)));
+        if (password.Length == 0)
+            return guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.empty"] }, StatusCodes.Status403Forbidden);
+        AuthenticatedDevice? who;
+        try
+        {
+            who = await authenticator.CheckAsync(guest.Http, new BasicCredentials(form.User, password)).ConfigureAwait(false);
+        }
+        catch (DavException exception) when (exception.Status == StatusCodes.Status429TooManyRequests)
+        {
+            return guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.paused"] }, exception.Status);
+        }
+
+        return who is not null && await sessions.BeginAsync(guest, who.Subscriber, password).ConfigureAwait(false) is { } visit
+            ? await goOn(visit).ConfigureAwait(false)
+            : guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.wrong"] }, StatusCodes.Status403Forbidden);
+    }
+
+    private static Task<IResult> GoOnAsync(Visit visit, KeptForm kept, Func<Visit, Task<IResult>> answer)
+    {
+        visit.CheckAccount(kept.Subscriber);
+        visit.Resume(new FormCollection(kept.Fields.ToDictionary(field => field.Key, field => new StringValues(field.Value), StringComparer.OrdinalIgnoreCase)));
+        return answer(visit);
+    }
+
+    private static IResult Ask(Guest guest, SignInReason reason, string? subscriber)
+    {
+        var kept = new KeptForm(subscriber, reason, guest.Form.ToDictionary(field => field.Key, field => field.Value.ToArray()));
+        return guest.Show<SignInPage>(new SignInForm(reason, subscriber ?? string.Empty) { Kept = guest.Supplies.Envelope.Close(KeptField, kept) }, StatusCodes.Status403Forbidden);
+    }
+
+    private sealed record KeptForm(string? Subscriber, SignInReason Reason, Dictionary<string, string?[]> Fields);
+}
+
+/// <summary>Why a password is asked for.</summary>
+internal enum SignInReason
+{
+    First,
+    Expired,
+    Again,
+    Owner,
+}
+
+/// <summary>What the sign-in form shows.</summary>
+internal sealed record SignInForm(SignInReason Reason, string User)
+{
+    /// <summary>The form that goes on afterwards.</summary>
+    public string? Kept { get; init; }
+
+    public string? Error { get; init; }
+
+    /// <summary>Whether it stands in the place of a page whose account was deleted.</summary>
+    public bool IsDeleted { get; init; }
+}
