@@ -57,7 +57,8 @@ public static class GatewayServiceCollectionExtensions
         services.AddSharing();
         services.AddMetrics();
         services.TryAddSingleton(TimeProvider.System);
-        services.TryAddSingleton<RequestInstruments>();
+        services.TryAddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<RequestInstruments>(provider, provider.GetServices<IDavMethod>().Select(method => method.Verb)));
         services.TryAddSingleton<RecentDeletions>();
         services.TryAddSingleton<PendingRollbacks>();
         services.TryAddSingleton<FailureAnswer>();
@@ -83,6 +84,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<ShareEndpoints>();
         services.TryAddSingleton<ArchiveExport>();
         services.TryAddSingleton<FileImport>();
+        services.TryAddSingleton<ExportEndpoint>();
         services.TryAddSingleton<ImportEndpoint>();
         services.TryAddSingleton<AccountEndpoints>();
         services.TryAddSingleton<EventStreams>();

@@ -19,81 +19,71 @@ internal sealed class ArchiveExport(TimeProvider time)
     private const int FirstYear = 1980;
     private const int LastYear = 2107;
 
-    public async Task<IResult> ExportAsync(HttpContext http)
+    /// <summary>Writes the archive.</summary>
+    /// <param name="client">The subscriber's client.</param>
+    /// <param name="subscriber">The subscriber's collections when the export starts.</param>
+    /// <param name="destination">Receives the archive.</param>
+    /// <param name="abort">Called on a failure. It must keep further writes from reaching the recipient.</param>
+    /// <param name="cancellationToken">Cancels the export.</param>
+    public async Task WriteAsync(SubscriberClient client, SubscriberInfo subscriber, Stream destination, Action abort, CancellationToken cancellationToken)
     {
-        var call = JsonCall.Of(http);
-        var subscriber = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
-        http.Response.ContentType = "application/zip";
-        http.Response.Headers.ContentDisposition = "attachment; filename=\"orleanspim-export.zip\"";
-        if (HttpMethods.IsHead(http.Request.Method))
-            return Results.Empty;
-        var output = new ArchiveOutput(http.Response.Body);
-        await using (output.ConfigureAwait(false))
-        {
-            await WriteAsync(call, output, subscriber).ConfigureAwait(false);
-            await output.FlushAsync(call.Cancellation).ConfigureAwait(false);
-        }
-
-        return Results.Empty;
-    }
-
-    private async Task WriteAsync(JsonCall call, ArchiveOutput output, SubscriberInfo subscriber)
-    {
-        var archive = await ZipArchive.CreateAsync(
-            output, ZipArchiveMode.Create, leaveOpen: true, entryNameEncoding: null, call.Cancellation).ConfigureAwait(false);
-        await using (archive.ConfigureAwait(false))
+        await using var output = new ArchiveOutput(destination);
+        await using (var archive = await ZipArchive.CreateAsync(output, ZipArchiveMode.Create, leaveOpen: true, entryNameEncoding: null, cancellationToken))
         {
             try
             {
-                await WriteAsync(call, archive, subscriber).ConfigureAwait(false);
+                await WriteAsync(client, archive, subscriber, cancellationToken);
             }
             catch
             {
                 // Closing the archive would complete it.
-                call.Http.Abort();
+                abort();
                 throw;
             }
         }
+
+        await output.FlushAsync(cancellationToken);
     }
 
-    private async Task WriteAsync(JsonCall call, ZipArchive archive, SubscriberInfo subscriber)
+    private async Task WriteAsync(SubscriberClient client, ZipArchive archive, SubscriberInfo subscriber, CancellationToken cancellationToken)
     {
         var startedAt = time.GetUtcNow();
         var entries = new Dictionary<string, ManifestEntry>(StringComparer.Ordinal);
         for (var pass = 1; ; pass++)
         {
             foreach (var collection in subscriber.Collections)
-                await WriteAsync(call, archive, collection.Id, entries).ConfigureAwait(false);
-            if (!await Departures.AnyAsync(call.Subscriber, subscriber, call.Cancellation).ConfigureAwait(false))
+                await WriteAsync(client, archive, collection.Id, entries, cancellationToken).ConfigureAwait(false);
+            if (!await Departures.AnyAsync(client, subscriber, cancellationToken).ConfigureAwait(false))
                 break;
 
             // What left a place that was still to be listed may have come to one that was listed before.
             if (pass == MaximumPasses)
                 throw new UnavailableException("So much was moved and deleted during the export that it could not be completed.");
-            subscriber = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+            subscriber = await client.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
         }
 
-        var manifest = new Manifest(call.Subscriber.Id.Value, startedAt, [.. subscriber.Collections.Select(CollectionModel.Of)], [.. entries.Values]);
-        var output = await archive.CreateEntry(Manifest.Path).OpenAsync(call.Cancellation).ConfigureAwait(false);
+        var manifest = new Manifest(client.Id.Value, startedAt, [.. subscriber.Collections.Select(CollectionModel.Of)], [.. entries.Values]);
+        var output = await archive.CreateEntry(Manifest.Path).OpenAsync(cancellationToken).ConfigureAwait(false);
         await using (output.ConfigureAwait(false))
         {
-            await JsonSerializer.SerializeAsync(output, manifest, JsonSerializerOptions.Web, call.Cancellation).ConfigureAwait(false);
+            await JsonSerializer.SerializeAsync(output, manifest, JsonSerializerOptions.Web, cancellationToken).ConfigureAwait(false);
         }
     }
 
     /// <summary>Writes those items of a collection that were not written in an earlier pass.</summary>
-    private static async Task WriteAsync(JsonCall call, ZipArchive archive, CollectionId collection, Dictionary<string, ManifestEntry> entries)
+    private static async Task WriteAsync(
+        SubscriberClient client, ZipArchive archive, CollectionId collection, Dictionary<string, ManifestEntry> entries, CancellationToken cancellationToken)
     {
         ItemName? after = null;
         do
         {
-            var page = await call.Subscriber.ListAsync(
-                new ListRequest { Collection = collection, After = after, WithBodies = true }, call.Cancellation).ConfigureAwait(false);
+            var page = await client.ListAsync(
+                new ListRequest { Collection = collection, After = after, WithBodies = true }, cancellationToken).ConfigureAwait(false);
             foreach (var item in page?.Items ?? [])
             {
                 var path = ArchivePath.Write(item.Info.Collection, item.Info.Name);
                 if (!entries.ContainsKey(path))
-                    entries.Add(path, await WriteAsync(call, archive, path, item).ConfigureAwait(false));
+                    entries.Add(path, await WriteAsync(client, archive, path, item, cancellationToken).ConfigureAwait(false));
             }
 
             after = page?.After;
@@ -101,24 +91,25 @@ internal sealed class ArchiveExport(TimeProvider time)
         while (after is not null);
     }
 
-    private static async Task<ManifestEntry> WriteAsync(JsonCall call, ZipArchive archive, string path, Item item)
+    private static async Task<ManifestEntry> WriteAsync(
+        SubscriberClient client, ZipArchive archive, string path, Item item, CancellationToken cancellationToken)
     {
         // Photos as well: programs that read an archive as a stream find the end of a file only if it is compressed.
         var entry = archive.CreateEntry(path, CompressionLevel.Fastest);
         if (item.Info.ModifiedAt.Year is >= FirstYear and <= LastYear)
             entry.LastWriteTime = item.Info.ModifiedAt;
-        var output = await entry.OpenAsync(call.Cancellation).ConfigureAwait(false);
+        var output = await entry.OpenAsync(cancellationToken).ConfigureAwait(false);
         await using (output.ConfigureAwait(false))
         {
             if (item.Body is { } body)
             {
-                await output.WriteAsync(body, call.Cancellation).ConfigureAwait(false);
+                await output.WriteAsync(body, cancellationToken).ConfigureAwait(false);
             }
             else
             {
                 var content = item.Info.Content ?? throw new CorruptException($"Item {item.Info.Name} has neither body nor content.");
-                await foreach (var chunk in call.Subscriber.ReadContentAsync(content, call.Cancellation).ConfigureAwait(false))
-                    await output.WriteAsync(chunk, call.Cancellation).ConfigureAwait(false);
+                await foreach (var chunk in client.ReadContentAsync(content, cancellationToken).ConfigureAwait(false))
+                    await output.WriteAsync(chunk, cancellationToken).ConfigureAwait(false);
             }
         }
 

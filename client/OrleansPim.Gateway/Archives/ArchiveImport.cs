@@ -9,7 +9,7 @@ namespace OrleansPim.Gateway.Archives;
 
 /// <summary>Stores what an archive holds: our own, or one with the files of other programs.</summary>
 internal sealed class ArchiveImport(
-    JsonCall call, ImportCollections collections, ImportBatch batch, ForeignImport foreign, ImportTally tally, ImportAllowance allowance, GatewayOptions options)
+    ImportCall call, ImportCollections collections, ImportBatch batch, ForeignImport foreign, ImportTally tally, ImportAllowance allowance, GatewayOptions options)
 {
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
     {
@@ -45,15 +45,15 @@ internal sealed class ArchiveImport(
     /// <exception cref="InvalidDataException">It is no archive.</exception>
     public async Task ImportAsync(Stream file)
     {
-        var limited = new ArchiveDirectoryLimit(file, JsonApiLimits.ArchiveDirectoryBytes);
+        var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes);
         await using (limited.ConfigureAwait(false))
         {
             var archive = await ZipArchive.CreateAsync(
                 limited, ZipArchiveMode.Read, leaveOpen: true, new ArchiveNameEncoding(), call.Cancellation).ConfigureAwait(false);
             await using (archive.ConfigureAwait(false))
             {
-                if (archive.Entries.Count > JsonApiLimits.ArchiveEntries)
-                    throw DavException.BadRequest($"An archive has at most {JsonApiLimits.ArchiveEntries} files.");
+                if (archive.Entries.Count > ImportLimits.ArchiveEntries)
+                    throw DavException.BadRequest($"An archive has at most {ImportLimits.ArchiveEntries} files.");
                 limited.IsLifted = true;
                 await ImportAsync(archive).ConfigureAwait(false);
             }
@@ -163,8 +163,8 @@ internal sealed class ArchiveImport(
     private async Task<bool> ReadTextAsync(ArchiveFile file, Func<CodePageCensus, Stream, Task<bool>> import)
     {
         var census = await file.ReadAsync(
-            JsonApiLimits.ArchiveBytes, null, text => CodePageCensus.TakeAsync(text, call.Cancellation), call.Cancellation).ConfigureAwait(false);
-        return await file.ReadAsync(JsonApiLimits.ArchiveBytes, null, text => import(census, text), call.Cancellation).ConfigureAwait(false);
+            ImportLimits.ArchiveBytes, null, text => CodePageCensus.TakeAsync(text, call.Cancellation), call.Cancellation).ConfigureAwait(false);
+        return await file.ReadAsync(ImportLimits.ArchiveBytes, null, text => import(census, text), call.Cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Makes a collection; one that cannot be made is told of, and the others are stored without it.</summary>
@@ -187,7 +187,7 @@ internal sealed class ArchiveImport(
         try
         {
             var raw = await entry.OpenAsync(call.Cancellation).ConfigureAwait(false);
-            var limited = new LimitedStream(raw, JsonApiLimits.ManifestBytes);
+            var limited = new LimitedStream(raw, ImportLimits.ManifestBytes);
             await using (raw.ConfigureAwait(false))
             await using (limited.ConfigureAwait(false))
             {

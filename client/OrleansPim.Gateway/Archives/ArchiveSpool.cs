@@ -9,22 +9,15 @@ internal static class ArchiveSpool
 {
     private const int BufferLength = 64 * 1024;
 
-    /// <summary>Takes the request's body to a file that is gone once it is closed.</summary>
+    /// <summary>Copies an uploaded body to a temporary file that is deleted when it is closed.</summary>
     /// <exception cref="DavException">The body is too long.</exception>
     /// <exception cref="UnavailableException">The disk takes no more: trouble of ours, unlike a body that breaks off.</exception>
-    public static Task<FileStream> ReadAsync(HttpContext http)
-    {
-        BodyReader.LiftServerLimit(http);
-        return ReadAsync(http.Request.Body, http.RequestAborted);
-    }
-
-    /// <inheritdoc cref="ReadAsync(HttpContext)"/>
     public static async Task<FileStream> ReadAsync(Stream source, CancellationToken cancellationToken)
     {
         var file = Open();
         try
         {
-            var body = new LimitedStream(source, JsonApiLimits.ArchiveBytes);
+            var body = new LimitedStream(source, ImportLimits.ArchiveBytes);
             await using (body.ConfigureAwait(false))
             {
                 var buffer = new byte[BufferLength];

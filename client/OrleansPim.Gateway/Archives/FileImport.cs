@@ -34,7 +34,7 @@ internal sealed class FileImport(LockGuard locks, IOptions<GatewayOptions> optio
     /// <param name="choices">How.</param>
     /// <param name="report">Is told what a person wants to know; a preview then compares the file with what is there.</param>
     /// <exception cref="DavException">The file is none of what is taken.</exception>
-    public async Task<ImportResultModel> ImportAsync(JsonCall call, FileStream file, ImportChoices choices, ImportReport? report = null)
+    public async Task<ImportResultModel> ImportAsync(ImportCall call, FileStream file, ImportChoices choices, ImportReport? report = null)
     {
         var tally = new ImportTally(report);
         var batch = new ImportBatch(call, tally, locks, options.Value.SubscriberQuota, choices.Replaces, choices.IsPreview);

@@ -19,7 +19,7 @@ namespace OrleansPim.Gateway.Archives;
 /// <param name="options">The longest item.</param>
 /// <param name="choices">The character set, where to, and whether people are put together.</param>
 internal sealed class ForeignImport(
-    JsonCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, ImportAllowance allowance, GatewayOptions options, ImportChoices choices)
+    ImportCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, ImportAllowance allowance, GatewayOptions options, ImportChoices choices)
 {
     private readonly KnownContacts _known = new(call);
     /// <summary>How many contacts wait at most until all people are known of whom they speak; further ones are taken as they come.</summary>

@@ -7,8 +7,8 @@ namespace OrleansPim.Gateway.Archives;
 /// <remarks>For one import; not thread-safe.</remarks>
 internal sealed class ImportAllowance
 {
-    private long _bytes = JsonApiLimits.UnpackedBytes;
-    private int _objects = JsonApiLimits.ForeignObjects;
+    private long _bytes = ImportLimits.UnpackedBytes;
+    private int _objects = ImportLimits.ForeignObjects;
 
     /// <summary>Takes so many unpacked bytes off.</summary>
     /// <exception cref="DavException">That is more than is left.</exception>
@@ -16,7 +16,7 @@ internal sealed class ImportAllowance
     {
         _bytes -= count;
         if (_bytes < 0)
-            throw DavException.BadRequest($"The files of one import unpack to at most {JsonApiLimits.UnpackedBytes} bytes.");
+            throw DavException.BadRequest($"The files of one import unpack to at most {ImportLimits.UnpackedBytes} bytes.");
     }
 
     /// <summary>Takes one contact, event or task of a foreign file off.</summary>
@@ -24,6 +24,6 @@ internal sealed class ImportAllowance
     public void TakeObject()
     {
         if (--_objects < 0)
-            throw DavException.BadRequest($"The files of one import hold at most {JsonApiLimits.ForeignObjects} contacts, events and tasks.");
+            throw DavException.BadRequest($"The files of one import hold at most {ImportLimits.ForeignObjects} contacts, events and tasks.");
     }
 }

@@ -16,7 +16,7 @@ namespace OrleansPim.Gateway.Archives;
 /// <param name="quota">How much the subscriber may store, in bytes.</param>
 /// <param name="replaces">Whether what is there already is replaced, or kept.</param>
 /// <param name="isPreview">Whether it is only told what would be stored.</param>
-internal sealed class ImportBatch(JsonCall call, ImportTally tally, LockGuard locks, long quota, bool replaces, bool isPreview)
+internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard locks, long quota, bool replaces, bool isPreview)
 {
     /// <summary>The most items of one commit.</summary>
     public const int MaximumItems = 64;

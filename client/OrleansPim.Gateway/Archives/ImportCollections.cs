@@ -5,7 +5,7 @@ namespace OrleansPim.Gateway.Archives;
 
 /// <summary>Makes the collections of an archive, with what is said about them. A collection that is there already keeps what it says itself, unless the caller asks to replace it.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
-internal sealed class ImportCollections(JsonCall call, ImportTally tally, bool replaces, bool isPreview)
+internal sealed class ImportCollections(ImportCall call, ImportTally tally, bool replaces, bool isPreview)
 {
     private readonly Dictionary<CollectionId, CollectionInfo?> _known = [];
 

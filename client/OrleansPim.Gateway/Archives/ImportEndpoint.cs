@@ -11,7 +11,7 @@ internal sealed class ImportEndpoint(FileImport import)
     public async Task<Ok<ImportResultModel>> ImportAsync(HttpContext http, string? existing, string? charset, string? preview)
     {
         var call = JsonCall.Of(http);
-        call = call with { Subscriber = call.Subscriber.InBatch(fileName: null) };
+        var target = new ImportCall(call.Subscriber.InBatch(fileName: null), call.Device, call.Cancellation);
         var replaces = existing switch
         {
             null or "keep" => false,
@@ -27,8 +27,9 @@ internal sealed class ImportEndpoint(FileImport import)
         };
         var old = charset is null ? null
             : CodePages.Find(charset) ?? throw DavException.BadRequest("This character set is not known. Examples are windows-1250, iso-8859-2 and shift_jis.");
-        var file = await ArchiveSpool.ReadAsync(http).ConfigureAwait(false);
+        BodyReader.LiftServerLimit(http);
+        var file = await ArchiveSpool.ReadAsync(http.Request.Body, call.Cancellation).ConfigureAwait(false);
         await using (file.ConfigureAwait(false))
-            return TypedResults.Ok(await import.ImportAsync(call, file, new ImportChoices(replaces, isPreview, old)).ConfigureAwait(false));
+            return TypedResults.Ok(await import.ImportAsync(target, file, new ImportChoices(replaces, isPreview, old)).ConfigureAwait(false));
     }
 }

@@ -58,7 +58,7 @@ internal sealed class ReportedList<T>
 
 /// <summary>An import as a person is told of it: by name what is left out, and in a preview what is new, there already, or completed.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
-internal sealed class ImportReport(JsonCall call)
+internal sealed class ImportReport(ImportCall call)
 {
     /// <summary>The most bytes of bodies that are kept to be shown: 16 MiB.</summary>
     private const int MaximumBytes = 16 * 1024 * 1024;

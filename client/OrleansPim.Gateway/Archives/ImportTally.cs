@@ -25,7 +25,7 @@ internal sealed class ImportTally(ImportReport? report)
 
     public ImportReport? Report => report;
 
-    public ImportResultModel Result => new(_stored, _kept, _refused, [.. _refusedRests.Concat(_refusals).Concat(_refusedFiles).Take(JsonApiLimits.NamedRefusals)])
+    public ImportResultModel Result => new(_stored, _kept, _refused, [.. _refusedRests.Concat(_refusals).Concat(_refusedFiles).Take(ImportLimits.NamedRefusals)])
     {
         Merged = _merged,
         Found = _found,
@@ -110,7 +110,7 @@ internal sealed class ImportTally(ImportReport? report)
     {
         _refused++;
         report?.Refused.Add(() => refusal);
-        if (refusals.Count < JsonApiLimits.NamedRefusals)
+        if (refusals.Count < ImportLimits.NamedRefusals)
             refusals.Add(new ImportRefusalModel(path, refusal.Reason));
     }
 

@@ -7,7 +7,7 @@ using OrleansPim.Gateway.Resources;
 namespace OrleansPim.Gateway.Archives;
 
 /// <summary>Stores a file of an archive as one item, byte for byte.</summary>
-internal sealed class ItemImport(JsonCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, GatewayOptions options)
+internal sealed class ItemImport(ImportCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, GatewayOptions options)
 {
     /// <summary>Stores a file where its path says, as an export of ours has it.</summary>
     public async Task ImportOwnAsync(ArchiveFile file, ManifestEntry? listed)
@@ -104,7 +104,7 @@ internal sealed class ItemImport(JsonCall call, ImportCollections collections, I
         var allowed = Math.Min(room.Length, limit);
         return isPhoto
             ? await file.ReadAsync(allowed, refusal, bytes => ReadPhotoAsync(bytes, collection, name, contentType), call.Cancellation).ConfigureAwait(false)
-            : BatchReader.NewPut(collection, name, await file.ReadAllAsync(allowed, refusal, call.Cancellation).ConfigureAwait(false), contentType);
+            : UploadReader.NewPut(collection, name, await file.ReadAllAsync(allowed, refusal, call.Cancellation).ConfigureAwait(false), contentType);
     }
 
     private async Task<PutItem> ReadPhotoAsync(Stream bytes, CollectionId collection, ItemName name, string? contentType)

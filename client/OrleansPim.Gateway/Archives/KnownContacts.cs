@@ -7,7 +7,7 @@ namespace OrleansPim.Gateway.Archives;
 
 /// <summary>Finds people of an address book who are there already under another UID: phones export no UIDs, and every service has its own.</summary>
 /// <remarks>Only those who were there before the import: a file knows which of its own contacts are two people. For one import; not thread-safe.</remarks>
-internal sealed class KnownContacts(JsonApi.JsonCall call)
+internal sealed class KnownContacts(ImportCall call)
 {
     /// <summary>The most bytes of portraits that are read to recognise whom they show: 256 MiB.</summary>
     private const long MaximumBytes = 256L * 1024 * 1024;

@@ -2,7 +2,7 @@ namespace OrleansPim.Gateway.Archives;
 
 /// <summary>Finds events and tasks that are there already, by their UIDs: phones give items names of their own.</summary>
 /// <remarks>For one import; not thread-safe.</remarks>
-internal sealed class KnownEvents(JsonApi.JsonCall call)
+internal sealed class KnownEvents(ImportCall call)
 {
     private Dictionary<string, List<(CollectionId Calendar, ItemName Name)>>? _names;
 

@@ -19,6 +19,9 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
     /// <summary>A longer answer waits in a file until it is whole.</summary>
     private const int MaximumInMemory = 4 * 1024 * 1024;
 
+    private const string DisplayName = "{DAV:}displayname";
+    private const string TimeZone = "{urn:ietf:params:xml:ns:caldav}calendar-timezone";
+
     public async Task HandleAsync(HttpContext http)
     {
         http.Response.Headers["X-Robots-Tag"] = "noindex";
@@ -66,12 +69,12 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
 
     private async Task SendAsync(HttpContext http, LinkSecret secret, LinkedCalendar linked, DateTime since, Version version)
     {
-        var name = TextOf(linked.Calendar, WebDavProperties.DisplayName.Expanded) is { Length: > 0 } given ? given
+        var name = TextOf(linked.Calendar, DisplayName) is { Length: > 0 } given ? given
             : await DefaultNameAsync(secret.Subscriber, linked, http.RequestAborted).ConfigureAwait(false);
         var file = new FileBufferingWriteStream(MaximumInMemory);
         await using (file.ConfigureAwait(false))
         {
-            var head = PublishedCalendar.Begin(name, TextOf(linked.Calendar, FeedSource.Colour), TextOf(linked.Calendar, CalDavProperties.TimeZone.Expanded));
+            var head = PublishedCalendar.Begin(name, TextOf(linked.Calendar, FeedSource.Colour), TextOf(linked.Calendar, TimeZone));
             await file.WriteAsync(head, http.RequestAborted).ConfigureAwait(false);
             var published = new PublishedCalendar(linked.ShowsDetails, Encoding.UTF8.GetBytes(secret.Secret), since);
             await WriteEventsAsync(file, client.Subscriber(secret.Subscriber), linked.Calendar, published, http.RequestAborted).ConfigureAwait(false);

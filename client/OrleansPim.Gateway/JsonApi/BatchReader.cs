@@ -49,25 +49,6 @@ internal static class BatchReader
         }
     }
 
-    /// <summary>The change that stores a body, inline; checked.</summary>
-    /// <exception cref="DavException">The body is not what its collection takes.</exception>
-    public static PutItem NewPut(CollectionId collection, ItemName name, byte[] body, string? contentType)
-    {
-        if (collection.Kind == CollectionKind.Photos)
-        {
-            return new PutItem
-            {
-                Collection = collection,
-                Name = name,
-                Body = body,
-                ContentType = UploadReader.PhotoType(contentType, name),
-                TakenAt = ExifDate.Find(body.AsSpan(0, Math.Min(body.Length, PhotoBody.StartLength))),
-            };
-        }
-        var (uid, component, type) = UploadReader.Identify(body, collection.Kind);
-        return new PutItem { Collection = collection, Name = name, Body = body, ContentType = type, Uid = uid, Component = component };
-    }
-
     /// <summary>Reads one of many: a refusal says which.</summary>
     private static Change Read(ChangeModel? model, int index, GatewayOptions options)
     {
@@ -88,7 +69,8 @@ internal static class BatchReader
         var tag = model.IfMatch is { } text ? new ETag(text) : (ETag?)null;
         return model.Op switch
         {
-            "put" => NewPut(collection, name, Limited(BodyOf(model), collection.Kind, options), model.ContentType) with { IfMatch = tag, MustNotExist = model.MustNotExist },
+            "put" => UploadReader.NewPut(collection, name, Limited(BodyOf(model), collection.Kind, options), model.ContentType)
+                with { IfMatch = tag, MustNotExist = model.MustNotExist },
             "delete" when model is { Body: null, BodyBase64: null, MustNotExist: false } =>
                 new DeleteItem { Collection = collection, Name = name, IfMatch = tag },
             "delete" => throw DavException.BadRequest("A deletion has no body, and needs an item that exists."),

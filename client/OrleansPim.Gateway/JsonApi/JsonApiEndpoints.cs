@@ -31,7 +31,7 @@ internal static class JsonApiEndpoints
     {
         var services = endpoints.ServiceProvider;
         var items = services.GetRequiredService<ItemEndpoints>();
-        var export = services.GetRequiredService<ArchiveExport>();
+        var export = services.GetRequiredService<ExportEndpoint>();
         var import = services.GetRequiredService<ImportEndpoint>();
         endpoints.MapOpenApi(Document);
         var group = endpoints.MapGroup(Root)

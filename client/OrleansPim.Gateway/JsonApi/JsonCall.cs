@@ -9,7 +9,7 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <param name="Device">The device that asks.</param>
 internal sealed record JsonCall(HttpContext Http, SubscriberClient Subscriber, DeviceId Device)
 {
-    public CancellationToken Cancellation { get; init; } = Http.RequestAborted;
+    public CancellationToken Cancellation { get; } = Http.RequestAborted;
 
     /// <summary>The call that <see cref="JsonApiFilter"/> let through.</summary>
     public static JsonCall Of(HttpContext http) => (JsonCall)http.Items[typeof(JsonCall)]!;

@@ -12,15 +12,17 @@ internal sealed class CollectionDirectory(IEnumerable<ICollectionProvider> provi
         if (ProviderOf(id) is not { } provider)
             return subscriber;
         var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
-        return CollectionLookup.Find(info, id) is null ? subscriber.With(info, provider.Open(subscriber, info, id)) : subscriber;
+        return IsOwn(info, id) ? subscriber : subscriber.With(info, provider.Open(subscriber, info, id));
     }
 
     /// <summary>All that is in the subscriber's homes, their own first.</summary>
     public async ValueTask<IReadOnlyList<CollectionInfo>> ListAsync(SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken)
     {
         var others = await Task.WhenAll(_providers.Select(provider => provider.ListAsync(subscriber, info, cancellationToken))).ConfigureAwait(false);
-        return [.. info.Collections, .. others.SelectMany(some => some).Where(other => CollectionLookup.Find(info, other.Id) is null)];
+        return [.. info.Collections, .. others.SelectMany(some => some).Where(other => !IsOwn(info, other.Id))];
     }
+
+    private static bool IsOwn(SubscriberInfo info, CollectionId id) => info.Collections.Any(collection => collection.Id == id);
 
     private ICollectionProvider? ProviderOf(CollectionId id)
     {

@@ -46,6 +46,25 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         return new Upload(contentType, null, content, uid, component);
     }
 
+    /// <summary>The change that stores a body, inline; checked.</summary>
+    /// <exception cref="DavException">The body is not what its collection takes.</exception>
+    public static PutItem NewPut(CollectionId collection, ItemName name, byte[] body, string? contentType)
+    {
+        if (collection.Kind == CollectionKind.Photos)
+        {
+            return new PutItem
+            {
+                Collection = collection,
+                Name = name,
+                Body = body,
+                ContentType = PhotoType(contentType, name),
+                TakenAt = ExifDate.Find(body.AsSpan(0, Math.Min(body.Length, PhotoBody.StartLength))),
+            };
+        }
+        var (uid, component, type) = Identify(body, collection.Kind);
+        return new PutItem { Collection = collection, Name = name, Body = body, ContentType = type, Uid = uid, Component = component };
+    }
+
     /// <summary>Checks a body and finds what the ledger indexes.</summary>
     /// <exception cref="DavException">It is malformed.</exception>
     public static (string Uid, string Component, string ContentType) Identify(ReadOnlyMemory<byte> body, CollectionKind kind)

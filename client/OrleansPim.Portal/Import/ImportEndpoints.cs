@@ -81,7 +81,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
 
     private async Task<IResult> ShowAsync(Visit visit, string name, string? kept, FileStream file, Func<string, string> field)
     {
-        var call = new JsonCall(visit.Http, visit.Subscriber, visit.Author);
+        var call = new ImportCall(visit.Subscriber, visit.Author, visit.Cancellation);
         var (choices, report) = (ChoicesOf(visit, field) with { IsPreview = true }, new ImportReport(call));
         var result = await import.ImportAsync(call, file, choices, report).ConfigureAwait(false);
         return visit.Show<PreviewPage>(new PreviewView(name, kept, choices, report, result.Skipped));
@@ -89,7 +89,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
 
     private async Task<Notice> ImportAsync(Visit visit, string name, FileStream file, ImportChoices choices, CancellationToken cancellationToken)
     {
-        var call = new JsonCall(visit.Http, visit.Subscriber.InBatch(name), visit.Author) { Cancellation = cancellationToken };
+        var call = new ImportCall(visit.Subscriber.InBatch(name), visit.Author, cancellationToken);
         var (words, report) = (visit.Words, new ImportReport(call));
         var result = await import.ImportAsync(call, file, choices, report).ConfigureAwait(false);
         var named = report.Refused.Named.Take(MaximumNamed).Select(refusal => ItemTitle.Shorten(visit.TitleOf(refusal.Title), ItemTitle.MaximumLength / 2)).ToList();

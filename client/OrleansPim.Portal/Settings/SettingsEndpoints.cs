@@ -13,7 +13,8 @@ using OrleansPim.Portal.SignIn;
 namespace OrleansPim.Portal.Settings;
 
 /// <summary>The account itself: who its owner is, the ways back in, taking everything along, and deleting it.</summary>
-internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessions sessions, ArchiveExport export, IOptions<GatewayOptions> options) : IPortalArea
+internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessions sessions, ExportEndpoint export, IOptions<GatewayOptions> options)
+    : IPortalArea
 {
     private const string Address = "/settings";
 
@@ -58,8 +59,7 @@ internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessio
     private Task<IResult> ExportAsync(Visit visit)
     {
         PageResult.Protect(visit.Http.Response);
-        new JsonCall(visit.Http, visit.Subscriber, visit.Device).Attach();
-        return export.ExportAsync(visit.Http);
+        return export.SendAsync(visit.Http, visit.Subscriber);
     }
 
     // By way of a link, whose page gives the same password to a second click: with the first one, who asks here stops owning the account.

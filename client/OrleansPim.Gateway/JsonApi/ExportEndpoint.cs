@@ -1,0 +1,20 @@
+using OrleansPim.Gateway.Archives;
+
+namespace OrleansPim.Gateway.JsonApi;
+
+/// <summary>Sends all data of a subscriber as a ZIP download.</summary>
+internal sealed class ExportEndpoint(ArchiveExport export)
+{
+    public Task<IResult> ExportAsync(HttpContext http) => SendAsync(http, JsonCall.Of(http).Subscriber);
+
+    /// <summary>Answers a request that is already authenticated for this subscriber. A failure during the download aborts the connection.</summary>
+    public async Task<IResult> SendAsync(HttpContext http, SubscriberClient subscriber)
+    {
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, http.RequestAborted);
+        http.Response.ContentType = "application/zip";
+        http.Response.Headers.ContentDisposition = "attachment; filename=\"orleanspim-export.zip\"";
+        if (!HttpMethods.IsHead(http.Request.Method))
+            await export.WriteAsync(subscriber, info, http.Response.Body, http.Abort, http.RequestAborted);
+        return Results.Empty;
+    }
+}
