@@ -1,7 +1,8 @@
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Push;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.JsonApi;
-using OrleansPim.Gateway.Push;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway;
 

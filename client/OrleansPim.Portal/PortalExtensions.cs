@@ -1,7 +1,8 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Agenda;
 using OrleansPim.Portal.Contacts;

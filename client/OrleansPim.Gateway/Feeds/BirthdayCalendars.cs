@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats.Feeds;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Feeds;
 

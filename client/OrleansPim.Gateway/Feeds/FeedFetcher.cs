@@ -5,9 +5,8 @@ using System.Text;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Formats.ForeignFiles;
-using OrleansPim.Gateway.Dispatch;
 using OrleansPim.Gateway.Outbound;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Feeds;
 
@@ -99,7 +98,7 @@ internal sealed class FeedFetcher : IDisposable
     // Unpacking fails with InvalidDataException, or with InvalidOperationException for Brotli.
     private static FeedTrouble? TroubleOf(Exception exception) => exception switch
     {
-        DavException or ContentFormatException { IsTooLarge: true } => FeedTrouble.TooLarge,
+        HttpRefusal or ContentFormatException { IsTooLarge: true } => FeedTrouble.TooLarge,
         ContentFormatException or InvalidDataException or InvalidOperationException => FeedTrouble.NoCalendar,
         HttpRequestException or IOException or OperationCanceledException or UriFormatException => FeedTrouble.Unreachable,
 
@@ -111,7 +110,7 @@ internal sealed class FeedFetcher : IDisposable
     private static async Task<byte[]> ReadAsync(HttpContent content, CancellationToken cancellationToken)
     {
         if (content.Headers.ContentLength > MaximumLength)
-            throw DavException.TooLarge(MaximumLength);
+            throw HttpRefusal.TooLarge(MaximumLength);
         using var whole = new MemoryStream();
         var limited = new LimitedStream(await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false), MaximumLength);
         await using (limited.ConfigureAwait(false))

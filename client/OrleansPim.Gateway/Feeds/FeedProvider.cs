@@ -1,5 +1,5 @@
 using OrleansPim.Contracts.Feeds;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Feeds;
 

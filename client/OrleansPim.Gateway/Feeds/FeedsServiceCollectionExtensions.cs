@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using OrleansPim.Gateway.Outbound;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Feeds;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using OrleansPim.Gateway.Xml;
+using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Feeds;
 

@@ -6,10 +6,8 @@ using Microsoft.Net.Http.Headers;
 using OrleansPim.Client.Sharing;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats.Feeds;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Resources;
-using OrleansPim.Gateway.Rfc4791CalDav;
-using OrleansPim.Gateway.Rfc4918WebDav;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Feeds;
 
@@ -42,15 +40,15 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
         if (!HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method))
         {
             http.Response.Headers.Allow = "GET, HEAD";
-            throw new DavException(StatusCodes.Status405MethodNotAllowed, "This calendar can only be read.");
+            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "This calendar can only be read.");
         }
 
-        var secret = LinkSecret.Find(http.Request.Path.Value ?? string.Empty) ?? throw DavException.NotFound();
-        var linked = await client.Subscriber(secret.Subscriber).Feeds.OpenLinkAsync(secret.Hash, http.RequestAborted).ConfigureAwait(false) ?? throw DavException.NotFound();
+        var secret = LinkSecret.Find(http.Request.Path.Value ?? string.Empty) ?? throw HttpRefusal.NotFound();
+        var linked = await client.Subscriber(secret.Subscriber).Feeds.OpenLinkAsync(secret.Hash, http.RequestAborted).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
         if (!limit.TryTake(secret.Hash))
         {
             http.Response.Headers.RetryAfter = "60";
-            throw new DavException(StatusCodes.Status429TooManyRequests, $"A link is read {FeedLimit.PerMinute} times in a minute at most.");
+            throw new HttpRefusal(StatusCodes.Status429TooManyRequests, $"A link is read {FeedLimit.PerMinute} times in a minute at most.");
         }
 
         // From the first of a month, so that a calendar which nobody changes stays the same for that long.

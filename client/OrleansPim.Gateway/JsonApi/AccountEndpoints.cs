@@ -4,8 +4,8 @@ using System.Text;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -48,12 +48,12 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         var asker = info.Devices.FirstOrDefault(device => device.Id == call.Device);
         if (asker is not { IsByStaff: false })
         {
-            throw DavException.Forbidden(
+            throw HttpRefusal.Forbidden(
                 $"The password of the device {call.Device} was made by the service's staff, so it cannot delete the account. Use the one with which the account began, or ask the service to delete it.");
         }
 
         if (!asker.OwnsAccount)
-            throw DavException.Forbidden($"The password of the device {call.Device} is kept on a phone, which may be lost, so it cannot delete the account. Use the account's own password.");
+            throw HttpRefusal.Forbidden($"The password of the device {call.Device} is kept on a phone, which may be lost, so it cannot delete the account. Use the account's own password.");
         var deletion = await call.Subscriber.DeleteAccountAsync(call.Cancellation).ConfigureAwait(false);
         return TypedResults.Ok(new AccountDeletionModel(deletion.At, deletion.GoneAt));
     }
@@ -66,7 +66,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         var call = JsonCall.Of(http);
         var model = await JsonBody.ReadAsync<RestoreModel>(http, JsonApiLimits.RestoreBytes, "restore").ConfigureAwait(false);
         if (model.Kind is null && model.Collection is not null)
-            throw DavException.BadRequest("A collection needs its kind.");
+            throw HttpRefusal.BadRequest("A collection needs its kind.");
         var collection = model.Kind is null ? (CollectionId?)null : CollectionAddress.Read(model.Kind, model.Collection);
         locks.CheckTree(call.Subscriber.Id, collection);
         var request = new RestoreRequest
@@ -89,11 +89,11 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         if (long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var sequence))
             return sequence;
         if (RestoreTime.Read(to) is not { } time)
-            throw DavException.BadRequest("This is neither a sequence nor a time such as 2026-03-01T12:00:00Z.");
+            throw HttpRefusal.BadRequest("This is neither a sequence nor a time such as 2026-03-01T12:00:00Z.");
         if (RestoreTime.Refuse(time, clock.GetUtcNow()) is { } refusal)
-            throw DavException.BadRequest(refusal);
+            throw HttpRefusal.BadRequest(refusal);
         return await call.Subscriber.FindSequenceAsync(time, call.Cancellation).ConfigureAwait(false) is var found and > 0
             ? found
-            : throw DavException.BadRequest("There was nothing yet at that time.");
+            : throw HttpRefusal.BadRequest("There was nothing yet at that time.");
     }
 }

@@ -1,24 +1,23 @@
 using System.Text;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Photos;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>Turns a batch into changes, checking every body before anything is stored.</summary>
 internal static class BatchReader
 {
-    /// <exception cref="DavException">It is no batch, or a body is too long or not what its collection takes.</exception>
+    /// <exception cref="HttpRefusal">It is no batch, or a body is too long or not what its collection takes.</exception>
     public static async Task<(JsonCall Call, ChangeRequest Request)> ReadAsync(JsonCall call, CollectionDirectory directory, GatewayOptions options)
     {
         var batch = await JsonBody.ReadAsync<BatchModel>(call.Http, JsonApiLimits.BatchBytes, "batch").ConfigureAwait(false);
         if (batch.Changes.Count is 0 or > ChangeRequest.MaximumChanges)
-            throw DavException.BadRequest($"A batch has 1 to {ChangeRequest.MaximumChanges} changes.");
+            throw HttpRefusal.BadRequest($"A batch has 1 to {ChangeRequest.MaximumChanges} changes.");
         if (batch.RequestId == Guid.Empty)
-            throw DavException.BadRequest("The request id is 128 random bits.");
+            throw HttpRefusal.BadRequest("The request id is 128 random bits.");
         var changes = batch.Changes.Select((model, index) => Read(model, index, options)).ToList();
         if (changes.Exists(change => change.Collection != changes[0].Collection) && changes.Exists(change => ShareId.Of(change.Collection) is not null))
-            throw DavException.BadRequest("A batch that changes another person's collection changes no other.");
+            throw HttpRefusal.BadRequest("A batch that changes another person's collection changes no other.");
         call = await call.OpenAsync(directory, changes[0].Collection).ConfigureAwait(false);
         if (call.Subscriber.Source is null)
             await PlaceAsync(call, changes, options).ConfigureAwait(false);
@@ -54,11 +53,11 @@ internal static class BatchReader
     {
         try
         {
-            return Read(model ?? throw DavException.BadRequest("A change is an object."), options);
+            return Read(model ?? throw HttpRefusal.BadRequest("A change is an object."), options);
         }
-        catch (DavException refusal)
+        catch (HttpRefusal refusal)
         {
-            throw new DavException(refusal.Status, $"Change {index}: {refusal.Message}", refusal.Precondition);
+            throw new HttpRefusal(refusal.Status, $"Change {index}: {refusal.Message}", refusal.Precondition);
         }
     }
 
@@ -73,8 +72,8 @@ internal static class BatchReader
                 with { IfMatch = tag, MustNotExist = model.MustNotExist },
             "delete" when model is { Body: null, BodyBase64: null, MustNotExist: false } =>
                 new DeleteItem { Collection = collection, Name = name, IfMatch = tag },
-            "delete" => throw DavException.BadRequest("A deletion has no body, and needs an item that exists."),
-            _ => throw DavException.BadRequest("The op is put or delete."),
+            "delete" => throw HttpRefusal.BadRequest("A deletion has no body, and needs an item that exists."),
+            _ => throw HttpRefusal.BadRequest("The op is put or delete."),
         };
     }
 
@@ -82,13 +81,13 @@ internal static class BatchReader
     private static byte[] Limited(byte[] body, CollectionKind kind, GatewayOptions options)
     {
         var limit = kind == CollectionKind.Photos ? options.MaximumPhotoLength : options.MaximumItemLength;
-        return body.Length <= limit ? body : throw DavException.TooLarge(limit);
+        return body.Length <= limit ? body : throw HttpRefusal.TooLarge(limit);
     }
 
     private static byte[] BodyOf(ChangeModel model)
     {
         if ((model.Body is null) == (model.BodyBase64 is null))
-            throw DavException.BadRequest("A put has either body or bodyBase64.");
+            throw HttpRefusal.BadRequest("A put has either body or bodyBase64.");
         if (model.Body is { } text)
             return Encoding.UTF8.GetBytes(text);
         try
@@ -97,7 +96,7 @@ internal static class BatchReader
         }
         catch (FormatException)
         {
-            throw DavException.BadRequest("A bodyBase64 is not Base64.");
+            throw HttpRefusal.BadRequest("A bodyBase64 is not Base64.");
         }
     }
 }

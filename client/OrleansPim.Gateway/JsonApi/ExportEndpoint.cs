@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Archives;
+using OrleansPim.Gateway.ImportExport;
 
 namespace OrleansPim.Gateway.JsonApi;
 

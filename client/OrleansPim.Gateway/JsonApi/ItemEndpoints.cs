@@ -1,10 +1,9 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Resources;
-using OrleansPim.Gateway.Rfc4918Locking;
-using OrleansPim.Gateway.Rfc6578Sync;
-using OrleansPim.Gateway.Rfc9110Http;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc6578Sync;
+using OrleansPim.Gateway.Dav.Rfc9110Http;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -30,7 +29,7 @@ internal sealed class ItemEndpoints(
             Limit = ReadLimit(limit, ListRequest.MaximumLimit),
             WithBodies = ReadFlag(bodies),
         };
-        var page = await call.Subscriber.ListAsync(request, call.Cancellation).ConfigureAwait(false) ?? throw DavException.NotFound();
+        var page = await call.Subscriber.ListAsync(request, call.Cancellation).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
         var items = page.Items.Select(item => item.Body is { } body && request.WithBodies ? ItemModel.Of(item.Info, body) : ItemModel.Of(item.Info));
         return TypedResults.Ok(new ItemPageModel([.. items], page.After?.Value));
     }
@@ -41,13 +40,13 @@ internal sealed class ItemEndpoints(
         var call = await JsonCall.Of(http).OpenAsync(directory, CollectionAddress.Read(kind, collection)).ConfigureAwait(false);
         var item = await call.Subscriber.GetItemAsync(
             CollectionAddress.Read(kind, collection), CollectionAddress.ReadItem(name), call.Cancellation).ConfigureAwait(false)
-            ?? throw DavException.NotFound();
+            ?? throw HttpRefusal.NotFound();
         await answers.WriteAsync(http, call.Subscriber, item).ConfigureAwait(false);
         return http.Response switch
         {
-            { HasStarted: false, StatusCode: StatusCodes.Status412PreconditionFailed } => throw DavException.PreconditionFailed(),
+            { HasStarted: false, StatusCode: StatusCodes.Status412PreconditionFailed } => throw HttpRefusal.PreconditionFailed(),
             { HasStarted: false, StatusCode: StatusCodes.Status416RangeNotSatisfiable } =>
-                throw new DavException(StatusCodes.Status416RangeNotSatisfiable, "The item has none of these bytes."),
+                throw new HttpRefusal(StatusCodes.Status416RangeNotSatisfiable, "The item has none of these bytes."),
             _ => Results.Empty,
         };
     }
@@ -58,9 +57,9 @@ internal sealed class ItemEndpoints(
         var id = CollectionAddress.Read(kind, collection);
         var token = string.IsNullOrEmpty(since)
             ? (SyncToken?)null
-            : tokens.ReadAny(call.Subscriber.Id, id, since) ?? throw DavException.BadRequest("The token is none of ours for this collection.");
+            : tokens.ReadAny(call.Subscriber.Id, id, since) ?? throw HttpRefusal.BadRequest("The token is none of ours for this collection.");
         var request = SyncToken.ToRequest(id, token, call.Device, ReadLimit(limit, SyncRequest.MaximumLimit));
-        var page = await call.Subscriber.SyncAsync(request, call.Cancellation).ConfigureAwait(false) ?? throw DavException.NotFound();
+        var page = await call.Subscriber.SyncAsync(request, call.Cancellation).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
         return page.Token switch
         {
             SyncTokenState.Valid => TypedResults.Ok(new SyncPageModel(
@@ -68,7 +67,7 @@ internal sealed class ItemEndpoints(
                 tokens.Write(call.Subscriber.Id, id, SyncToken.After(page)),
                 page.HasMore,
                 [.. (page.Folders ?? []).Select(change => new ChangedFolderModel(change.Id.Name, change.Info is null, change.Info is { } info ? CollectionModel.Of(info) : null))])),
-            SyncTokenState.TooOld => throw new DavException(
+            SyncTokenState.TooOld => throw new HttpRefusal(
                 StatusCodes.Status410Gone, "The token is too old; synchronise from the beginning, and delete nothing because it is not listed."),
             _ => throw new UnavailableException("A sync token is ahead of the ledger: acknowledged changes were lost. The subscriber is held."),
         };
@@ -88,7 +87,7 @@ internal sealed class ItemEndpoints(
     }
 
     private static bool ReadFlag(string? text) =>
-        bool.TryParse(text ?? bool.FalseString, out var flag) ? flag : throw DavException.BadRequest("The bodies are asked for with true or false.");
+        bool.TryParse(text ?? bool.FalseString, out var flag) ? flag : throw HttpRefusal.BadRequest("The bodies are asked for with true or false.");
 
     private static int ReadLimit(string? text, int maximum)
     {
@@ -97,6 +96,6 @@ internal sealed class ItemEndpoints(
         return int.TryParse(text, System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out var limit)
             && limit >= 1 && limit <= maximum
                 ? limit
-                : throw DavException.BadRequest($"A limit is a number from 1 to {maximum}.");
+                : throw HttpRefusal.BadRequest($"A limit is a number from 1 to {maximum}.");
     }
 }

@@ -1,6 +1,4 @@
-using OrleansPim.Gateway.Archives;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 

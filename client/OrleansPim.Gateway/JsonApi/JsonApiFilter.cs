@@ -1,6 +1,5 @@
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Rfc7617BasicAuthentication;
-using OrleansPim.Gateway.Rfc9110Http;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Gateway.JsonApi;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -19,17 +19,17 @@ internal static class JsonBody
     /// <param name="http">The request.</param>
     /// <param name="limit">The most bytes.</param>
     /// <param name="name">What the body is, for a refusal.</param>
-    /// <exception cref="DavException">It is too long, or not that.</exception>
+    /// <exception cref="HttpRefusal">It is too long, or not that.</exception>
     public static async Task<T> ReadAsync<T>(HttpContext http, int limit, string name)
     {
         var bytes = await BodyReader.ReadAsync(http, limit).ConfigureAwait(false);
         try
         {
-            return JsonSerializer.Deserialize<T>(bytes.Span, Options) ?? throw DavException.BadRequest($"A {name} is an object.");
+            return JsonSerializer.Deserialize<T>(bytes.Span, Options) ?? throw HttpRefusal.BadRequest($"A {name} is an object.");
         }
         catch (JsonException exception)
         {
-            throw DavException.BadRequest($"The body is no {name}, at {exception.Path ?? "$"}, line {exception.LineNumber}.");
+            throw HttpRefusal.BadRequest($"The body is no {name}, at {exception.Path ?? "$"}, line {exception.LineNumber}.");
         }
     }
 }

@@ -1,5 +1,4 @@
-using OrleansPim.Gateway.Resources;
-using OrleansPim.Gateway.Rfc9110Http;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Routing.Template;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -22,9 +22,9 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
         return exception switch
         {
             RefusedException refused => Refused(http, refused),
-            DavException { Status: StatusCodes.Status403Forbidden, Precondition: not null } content =>
+            HttpRefusal { Status: StatusCodes.Status403Forbidden, Precondition: not null } content =>
                 Of(StatusCodes.Status422UnprocessableEntity, content.Message),
-            DavException refusal => Of(refusal.Status, refusal.Message),
+            HttpRefusal refusal => Of(refusal.Status, refusal.Message),
             InvalidException { Reason: InvalidReason.ContentMissing } => Unavailable(http, exception),
             InvalidException invalid => Of(FailureAnswer.Translate(invalid).Status, invalid.Message),
             BadHttpRequestException bad => Of(bad.StatusCode, "The request is malformed."),

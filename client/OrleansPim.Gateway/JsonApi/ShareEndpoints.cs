@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Client.Sharing;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Sharing;
+using OrleansPim.Gateway.Dav.Sharing;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -28,7 +28,7 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
         {
             Read => ShareAccess.Read,
             ReadWrite => ShareAccess.ReadWrite,
-            _ => throw DavException.BadRequest($"The access is {Read} or {ReadWrite}."),
+            _ => throw HttpRefusal.BadRequest($"The access is {Read} or {ReadWrite}."),
         });
         return await client.Shares(call.Subscriber.Id).GiveAsync(requestIds.Next(), call.Device, share, call.Cancellation).ConfigureAwait(false) is { } refusal
             ? throw ShareRefusals.Translate(refusal)
@@ -53,12 +53,12 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
             "accepted" => ShareState.Accepted,
             "declined" => ShareState.Declined,
             "left" => ShareState.Left,
-            _ => throw DavException.BadRequest("The state is accepted, declined or left."),
+            _ => throw HttpRefusal.BadRequest("The state is accepted, declined or left."),
         };
-        var (shares, id) = (client.Shares(call.Subscriber.Id), ShareId.Read(share) ?? throw DavException.NotFound());
+        var (shares, id) = (client.Shares(call.Subscriber.Id), ShareId.Read(share) ?? throw HttpRefusal.NotFound());
         var isThere = (model.Reminders is not { } isOn || await shares.SwitchRemindersAsync(id, isOn, call.Cancellation).ConfigureAwait(false))
             && (state is null || await shares.AnswerAsync(requestIds.Next(), call.Device, id, state.Value, call.Cancellation).ConfigureAwait(false));
-        return isThere ? await ListAsync(http).ConfigureAwait(false) : throw DavException.NotFound();
+        return isThere ? await ListAsync(http).ConfigureAwait(false) : throw HttpRefusal.NotFound();
     }
 
     private static GivenModel ModelOf(ShareGrant grant) => new(

@@ -1,3 +1,5 @@
+using OrleansPim.Gateway.Requests;
+
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>What changed since a token.</summary>

@@ -1,6 +1,5 @@
 using System.Globalization;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Rfc9110Http;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Photos;
 
@@ -17,7 +16,7 @@ internal sealed class ThumbnailAnswer(ThumbnailStore thumbnails)
     /// <param name="http">The request and its answer.</param>
     /// <param name="subscriber">Whose photo.</param>
     /// <param name="photo">The photo.</param>
-    /// <exception cref="DavException">400: no such size; 422: no thumbnail is made of this photo.</exception>
+    /// <exception cref="HttpRefusal">400: no such size; 422: no thumbnail is made of this photo.</exception>
     public async Task WriteAsync(HttpContext http, SubscriberClient subscriber, Item photo)
     {
         var size = SizeOf(http.Request);
@@ -50,5 +49,5 @@ internal sealed class ThumbnailAnswer(ThumbnailStore thumbnails)
     private static int SizeOf(HttpRequest request) =>
         int.TryParse(request.Query[Parameter], NumberStyles.None, CultureInfo.InvariantCulture, out var size) && ThumbnailLimits.Sizes.Contains(size)
             ? size
-            : throw DavException.BadRequest("The size of a thumbnail is 64, 128, 256, 512 or 1024 pixels.");
+            : throw HttpRefusal.BadRequest("The size of a thumbnail is 64, 128, 256, 512 or 1024 pixels.");
 }

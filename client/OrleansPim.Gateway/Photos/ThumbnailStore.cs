@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Photos;
 
@@ -18,7 +17,7 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
     /// <param name="photo">The photo.</param>
     /// <param name="size">One of <see cref="ThumbnailLimits.Sizes"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="DavException">422: no thumbnail is made of this photo.</exception>
+    /// <exception cref="HttpRefusal">422: no thumbnail is made of this photo.</exception>
     /// <exception cref="UnavailableException">Too many wait already.</exception>
     public async Task<Thumbnail> GetAsync(SubscriberClient subscriber, Item photo, int size, CancellationToken cancellationToken)
     {
@@ -81,5 +80,5 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
             : body.ToArray();
     }
 
-    private static DavException Refuse(string message) => new(StatusCodes.Status422UnprocessableEntity, message);
+    private static HttpRefusal Refuse(string message) => new(StatusCodes.Status422UnprocessableEntity, message);
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Archives;
+using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 

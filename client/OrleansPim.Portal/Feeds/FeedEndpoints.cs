@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansPim.Contracts.Feeds;
+using OrleansPim.Gateway.Dav.Rfc4918WebDav;
 using OrleansPim.Gateway.Feeds;
-using OrleansPim.Gateway.Rfc4918WebDav;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Feeds;

@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Feeds;
 using OrleansPim.Portal.SignIn;

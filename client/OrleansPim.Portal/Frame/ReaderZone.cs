@@ -2,8 +2,8 @@ using System.Text;
 using System.Text.RegularExpressions;
 using NodaTime;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Gateway.Rfc4791CalDav;
-using OrleansPim.Gateway.Rfc4918WebDav;
+using OrleansPim.Gateway.Dav.Rfc4791CalDav;
+using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Portal.Frame;
 

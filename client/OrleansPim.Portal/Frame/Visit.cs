@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.WebUtilities;
 using OrleansPim.Client.Sharing;
-using OrleansPim.Gateway.Rfc4918WebDav;
+using OrleansPim.Gateway.Requests.Xml;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Feeds;
 using OrleansPim.Portal.SignIn;

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.History;
 using OrleansPim.Formats.Fields;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 

@@ -1,5 +1,5 @@
 using OrleansPim.Contracts.History;
-using OrleansPim.Gateway.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 

@@ -2,9 +2,8 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Archives;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.JsonApi;
+using OrleansPim.Gateway.ImportExport;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
@@ -105,7 +104,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
             result.Undo is { Entries: var entries } ? Undo.Of(visit.Author, entries.Chunk(2).Select(run => (run[0], run[1]))) : null);
     }
 
-    /// <exception cref="DavException">The address book or calendar is gone.</exception>
+    /// <exception cref="HttpRefusal">The address book or calendar is gone.</exception>
     private static ImportChoices ChoicesOf(Visit visit, Func<string, string> field)
     {
         return new(Replaces: false, IsPreview: false, field("charset") is { Length: > 0 } charset ? CodePages.Find(charset) : null)
@@ -116,7 +115,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         };
 
         CollectionId Find(CollectionId usual, string name) =>
-            name.Length == 0 ? usual : visit.Collections(usual.Kind).Find(collection => collection.Id.Name == name)?.Id ?? throw DavException.NotFound();
+            name.Length == 0 ? usual : visit.Collections(usual.Kind).Find(collection => collection.Id.Name == name)?.Id ?? throw HttpRefusal.NotFound();
     }
 
     private static SeeOther ToPreview(string kept, Func<string, string> field) => new(
@@ -128,7 +127,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
         {
             return await answer(visit).ConfigureAwait(false);
         }
-        catch (DavException refusal) when (refusal.Status == StatusCodes.Status400BadRequest)
+        catch (HttpRefusal refusal) when (refusal.Status == StatusCodes.Status400BadRequest)
         {
             return Refuse(visit, "import.not-understood");
         }

@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Archives;
+using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Import;

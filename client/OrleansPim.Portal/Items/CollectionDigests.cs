@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;

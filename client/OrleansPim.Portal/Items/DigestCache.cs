@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;

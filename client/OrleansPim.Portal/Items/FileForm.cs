@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 
@@ -46,14 +46,14 @@ internal sealed class FileForm
 
     /// <returns><see langword="null"/> at the end of the form.</returns>
     /// <exception cref="InvalidDataException">The form is malformed.</exception>
-    /// <exception cref="DavException">It has too many parts.</exception>
+    /// <exception cref="HttpRefusal">It has too many parts.</exception>
     /// <exception cref="OtherAccountException">It was made for somebody else.</exception>
     public async Task<SentFile?> ReadFileAsync()
     {
         while (await _reader.ReadNextSectionAsync(_visit.Cancellation).ConfigureAwait(false) is { } section)
         {
             if (++_parts > MaximumParts)
-                throw new DavException(StatusCodes.Status413PayloadTooLarge, $"A form has at most {MaximumParts} files.");
+                throw new HttpRefusal(StatusCodes.Status413PayloadTooLarge, $"A form has at most {MaximumParts} files.");
 
             // Browsers escape a quotation mark in a name, and nothing else that a name may have.
             if (section.AsFileSection() is { FileName: { Length: > 0 } name })

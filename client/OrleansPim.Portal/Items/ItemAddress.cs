@@ -1,5 +1,5 @@
 using System.Globalization;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Portal.Items;
 

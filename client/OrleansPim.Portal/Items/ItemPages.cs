@@ -1,7 +1,7 @@
 using System.Globalization;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Gateway.Rfc4918WebDav;
+using OrleansPim.Gateway.Requests.Xml;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;

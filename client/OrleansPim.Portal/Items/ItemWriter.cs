@@ -3,9 +3,9 @@ using System.Text;
 using Microsoft.Extensions.Options;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Resources;
-using OrleansPim.Gateway.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
@@ -66,7 +66,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
 
     /// <summary>Commits changes together, or none of them.</summary>
     /// <returns>Committed, or refused because something is not as it was expected.</returns>
-    /// <exception cref="DavException">It is locked, not allowed, or there is no room.</exception>
+    /// <exception cref="HttpRefusal">It is locked, not allowed, or there is no room.</exception>
     public async Task<ChangeResult> CommitAsync(Visit visit, RequestId request, IReadOnlyList<Change> changes, RequestId? form = null)
     {
         locks.Check(visit.Subscriber.Id, changes);
@@ -119,7 +119,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
             // The first click has stored the same, stamped a second earlier.
         }
 
-        return await WholeItem.FindAsync(visit, collection, name).ConfigureAwait(false) ?? throw DavException.NotFound();
+        return await WholeItem.FindAsync(visit, collection, name).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
     }
 
     /// <summary>Stores an edit if the item is still the version that the form names; otherwise shows both.</summary>

@@ -1,8 +1,9 @@
 using System.IO.Compression;
 using Microsoft.Net.Http.Headers;
-using OrleansPim.Gateway.Archives;
+using OrleansPim.Gateway.Dav.Rfc9110Http;
+using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Photos;
-using OrleansPim.Gateway.Rfc9110Http;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
@@ -167,7 +168,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
         await using (entry.ConfigureAwait(false))
         {
             var output = System.IO.Pipelines.PipeWriter.Create(entry);
-            await Resources.ItemBody.CopyAsync(output, visit.Subscriber, photo, 0, photo.Info.Length, visit.Cancellation).ConfigureAwait(false);
+            await ItemBody.CopyAsync(output, visit.Subscriber, photo, 0, photo.Info.Length, visit.Cancellation).ConfigureAwait(false);
         }
     }
 

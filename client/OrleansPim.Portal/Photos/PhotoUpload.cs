@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Archives;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Photos;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 
@@ -28,7 +28,7 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
                 else
                     known++;
             }
-            catch (DavException refusal)
+            catch (HttpRefusal refusal)
             {
                 refused.Add((file.Name, refusal.Status switch
                 {
@@ -55,10 +55,10 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
     }
 
     /// <returns>The sequence of its entry; <see langword="null"/> if the same photo is there already.</returns>
-    /// <exception cref="DavException">It is not taken.</exception>
+    /// <exception cref="HttpRefusal">It is not taken.</exception>
     private async Task<long?> StoreAsync(Visit visit, RequestId form, CollectionId folder, SentFile file)
     {
-        var name = ItemName.IsValidForNew(file.Name) ? new ItemName(file.Name) : throw DavException.BadRequest("No item has such a name.");
+        var name = ItemName.IsValidForNew(file.Name) ? new ItemName(file.Name) : throw HttpRefusal.BadRequest("No item has such a name.");
         var limit = options.Value.MaximumPhotoLength;
         var room = await StorageRoom.FindAsync(visit.Subscriber, options.Value.SubscriberQuota, folder, name, 0, visit.Cancellation).ConfigureAwait(false);
         var limited = room.Length < limit ? new LimitedStream(file.Body, room.Length, room.Refuse) : new LimitedStream(file.Body, limit);
@@ -88,6 +88,6 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
             put = put with { Name = ForeignPhoto.Rename(name, number) };
         }
 
-        throw DavException.BadRequest("The folder is gone, or too many others have this name.");
+        throw HttpRefusal.BadRequest("The folder is gone, or too many others have this name.");
     }
 }

@@ -1,9 +1,8 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Archives;
-using OrleansPim.Gateway.Dispatch;
 using OrleansPim.Gateway.JsonApi;
-using OrleansPim.Gateway.Rfc7617BasicAuthentication;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
@@ -98,7 +97,7 @@ internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessio
                     ? await ShowAsync(visit, ProfileForm.Of(visit.Info.Profile), []).ConfigureAwait(false)
                     : guest.Trouble(StatusCodes.Status401Unauthorized, "settings.basic");
         }
-        catch (DavException exception) when (exception.Status == StatusCodes.Status429TooManyRequests)
+        catch (HttpRefusal exception) when (exception.Status == StatusCodes.Status429TooManyRequests)
         {
             return guest.Trouble(exception.Status, "settings.basic");
         }

@@ -1,5 +1,5 @@
 using OrleansPim.Client.Sharing;
-using OrleansPim.Gateway.Sharing;
+using OrleansPim.Gateway.Dav.Sharing;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;

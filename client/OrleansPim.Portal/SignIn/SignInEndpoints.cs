@@ -1,5 +1,5 @@
 using System.Net;
-using OrleansPim.Gateway.Rfc7617BasicAuthentication;
+using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 

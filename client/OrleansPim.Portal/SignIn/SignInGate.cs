@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Primitives;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Rfc7617BasicAuthentication;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 
@@ -74,7 +74,7 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
         {
             who = await authenticator.CheckAsync(guest.Http, new BasicCredentials(form.User, password)).ConfigureAwait(false);
         }
-        catch (DavException exception) when (exception.Status == StatusCodes.Status429TooManyRequests)
+        catch (HttpRefusal exception) when (exception.Status == StatusCodes.Status429TooManyRequests)
         {
             return guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.paused"] }, exception.Status);
         }

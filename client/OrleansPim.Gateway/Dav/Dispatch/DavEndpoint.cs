@@ -1,0 +1,114 @@
+using System.Collections.Frozen;
+using Microsoft.AspNetCore.Http.Features;
+using OrleansPim.Gateway.Dav.Push;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc9110Http;
+using OrleansPim.Gateway.Dav.Sharing;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
+
+namespace OrleansPim.Gateway.Dav.Dispatch;
+
+/// <summary>Takes every request: who asks, for what, with which method. All that can go wrong becomes an answer here.</summary>
+internal sealed class DavEndpoint(
+    IEnumerable<IDavMethod> methods, BasicAuthenticator authenticator, LockGuard locks, PimClient client, CollectionDirectory directory, ShareResources shares, FailureAnswer failures)
+{
+    private readonly FrozenDictionary<string, IDavMethod> _methods = methods.ToFrozenDictionary(method => method.Verb);
+
+    /// <summary>Answers one request.</summary>
+    public async Task HandleAsync(HttpContext http)
+    {
+        DavCall? call = null;
+        if (http.Request.Path.StartsWithSegments("/dav/photos"))
+            BodyReader.LiftServerLimit(http);
+        try
+        {
+            // A client may ask what we speak before it has a password; one that shows a password learns whether it is right.
+            if (HttpMethods.IsOptions(http.Request.Method) && http.Request.Headers.Authorization.Count == 0)
+            {
+                OptionsAnswer.Write(http);
+                return;
+            }
+            if (await authenticator.AuthenticateAsync(http).ConfigureAwait(false) is not { } device)
+            {
+                http.Response.StatusCode = StatusCodes.Status401Unauthorized;
+                await ErrorBody.WriteTextAsync(http, "Name and app password, please.").ConfigureAwait(false);
+                return;
+            }
+            call = await NewCallAsync(http, device).ConfigureAwait(false);
+            await (call.Path.Kind switch
+            {
+                DavPathKind.Notifications => shares.AnswerNotificationsAsync(call),
+                DavPathKind.Principal when call.Path.Owner != device.Subscriber => ShareResources.AnswerOwnerAsync(call),
+                _ => ServeAsync(call),
+            }).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http))
+        {
+            if (call is not null && exception is HttpRefusal { Status: StatusCodes.Status405MethodNotAllowed } && !http.Response.HasStarted)
+                http.Response.Headers.Allow = OptionsAnswer.AllowOf(call.Path, http.Request.Method);
+            await failures.WriteAsync(http, exception, call?.HasBegunAnswer ?? false).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ServeAsync(DavCall call)
+    {
+        var method = MethodOf(call);
+        CheckEncoding(call.Http);
+        DontNotifyHeader.Announce(call);
+        await FreshRead.EnsureAsync(call.Http.Request, call.Subscriber, call.Cancellation).ConfigureAwait(false);
+        await locks.CheckAsync(call).ConfigureAwait(false);
+        await ResourceCondition.CheckAsync(call).ConfigureAwait(false);
+        await method.HandleAsync(call).ConfigureAwait(false);
+        locks.AfterSuccess(call);
+    }
+
+    /// <summary>Bodies are stored as they come, so one in a coding would be stored in it (RFC 9110 section 8.4).</summary>
+    private static void CheckEncoding(HttpContext http)
+    {
+        if (http.Request.Headers.ContentEncoding.ToString() is not ("" or "identity"))
+        {
+            http.Response.Headers.AcceptEncoding = "identity";
+            throw new HttpRefusal(StatusCodes.Status415UnsupportedMediaType, "Bodies come without a content coding.");
+        }
+    }
+
+    private async ValueTask<DavCall> NewCallAsync(HttpContext http, AuthenticatedDevice device)
+    {
+        // The raw target, because the server's own decoding loses which slashes were escaped.
+        var target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        var path = target == "*" ? new DavPath(DavPathKind.Root)
+            : MakesSomething(http.Request.Method) ? DavPath.ParseNew(target) : DavPath.Parse(target);
+
+        // The same words whether that subscriber exists or not.
+        if (path.Kind != DavPathKind.Root && path.Owner != device.Subscriber && (path.Kind, http.Request.Method) != (DavPathKind.Principal, "PROPFIND"))
+            throw HttpRefusal.Forbidden("This address is not yours.");
+        var subscriber = client.Subscriber(device.Subscriber);
+        if (path.Kind is DavPathKind.Collection or DavPathKind.Item)
+            subscriber = await directory.OpenAsync(subscriber, path.Collection, http.RequestAborted).ConfigureAwait(false);
+        return new DavCall(http, path, subscriber, device.Device);
+    }
+
+    private static bool MakesSomething(string method) => method is "PUT" or "MKCOL" or "MKCALENDAR" or "LOCK";
+
+    private IDavMethod MethodOf(DavCall call)
+    {
+        if (_methods.TryGetValue(call.Http.Request.Method, out var method))
+            return method;
+        throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "This method is not served.");
+    }
+}
+
+/// <summary>Serves one HTTP method.</summary>
+/// <remarks>Thread-safe; one for a process.</remarks>
+internal interface IDavMethod
+{
+    /// <summary>The method's name, upper case.</summary>
+    string Verb { get; }
+
+    /// <summary>Answers one request.</summary>
+    /// <exception cref="HttpRefusal">The request is refused.</exception>
+    /// <exception cref="PimException">The grain could not answer.</exception>
+    Task HandleAsync(DavCall call);
+}

@@ -1,0 +1,41 @@
+using OrleansPim.Gateway.Dav.Resources;
+
+namespace OrleansPim.Gateway.Dav.Dispatch;
+
+/// <summary>Says what we speak: compliance classes and methods.</summary>
+internal static class OptionsAnswer
+{
+    /// <summary>The value of the <c>DAV</c> header.</summary>
+    public const string Compliance = "1, 2, 3, access-control, extended-mkcol, addressbook, calendar-access, sync-collection, calendarserver-sharing, webdav-push";
+
+    private const string AllMethods = "OPTIONS, GET, HEAD, PUT, DELETE, PROPFIND, PROPPATCH, REPORT, MKCOL, MKCALENDAR, COPY, MOVE, LOCK, UNLOCK, ACL";
+    private const string EntranceMethods = "OPTIONS, GET, HEAD, PROPFIND, REPORT, ACL";
+
+    public static string AllowOf(DavPath? path) => AllowBesidePost(path) + (path is { } known && TakesPost(known) ? ", POST" : string.Empty);
+
+    /// <summary>Whether something can be shared, accepted or registered for at an address.</summary>
+    public static bool TakesPost(DavPath path) => path
+        is { Kind: DavPathKind.Home or DavPathKind.Collection, Collection.Kind: CollectionKind.Calendar }
+        or { Kind: DavPathKind.Collection, Collection.Kind: CollectionKind.AddressBook };
+
+    private static string AllowBesidePost(DavPath? path) => path switch
+    {
+        null => AllMethods,
+        { Kind: DavPathKind.Notifications } => "OPTIONS, GET, HEAD, DELETE, PROPFIND",
+        { Kind: DavPathKind.Root or DavPathKind.Principal } => EntranceMethods,
+        { Kind: DavPathKind.Home } => EntranceMethods + ", PROPPATCH",
+        { Kind: DavPathKind.Collection } => "OPTIONS, GET, HEAD, DELETE, PROPFIND, PROPPATCH, REPORT, MKCOL, MKCALENDAR, COPY, MOVE, LOCK, UNLOCK, ACL",
+        _ => AllMethods,
+    };
+
+    /// <summary>What an address allows that has just refused a method.</summary>
+    public static string AllowOf(DavPath path, string refused) => string.Join(", ", AllowOf(path).Split(", ").Where(method => method != refused));
+
+    public static void Write(HttpContext http, DavPath? path = null)
+    {
+        http.Response.StatusCode = StatusCodes.Status200OK;
+        http.Response.Headers["DAV"] = Compliance;
+        http.Response.Headers.Allow = AllowOf(path);
+        http.Response.ContentLength = 0;
+    }
+}

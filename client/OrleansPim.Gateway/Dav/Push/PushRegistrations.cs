@@ -1,0 +1,114 @@
+using System.Buffers.Text;
+using System.Globalization;
+using Microsoft.AspNetCore.Http.Extensions;
+using Microsoft.Extensions.Options;
+using OrleansPim.Contracts.Push;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Outbound;
+using OrleansPim.Gateway.Push;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
+using OrleansPim.Gateway.Requests.Xml;
+
+namespace OrleansPim.Gateway.Dav.Push;
+
+/// <summary>Makes, renews and deletes registrations (WebDAV-Push, "Subscription Management").</summary>
+/// <remarks>Thread-safe; one for a process.</remarks>
+internal sealed class PushRegistrations(
+    PimClient client, BasicAuthenticator authenticator, OutboundGuard guard, IOptions<GatewayOptions> options, FailureAnswer failures)
+{
+    /// <summary>What the addresses of registrations begin with.</summary>
+    public const string Folder = "/dav/push/";
+
+    private static readonly Precondition InvalidSubscription = new(PushProperties.Named("invalid-subscription"));
+    private static readonly Precondition NotAvailable = new(PushProperties.Named("push-not-available"));
+    private static readonly Precondition NoTrigger = new(PushProperties.Named("no-trigger-supported"));
+
+    /// <summary>The root of the body of a POST that registers.</summary>
+    public static PropertyName Request { get; } = PushProperties.Named("push-register");
+
+    /// <summary>Answers such a POST. How long the client wants it to hold is not looked at: each renewal is an entry, so they are better few.</summary>
+    public async Task RegisterAsync(DavCall call, DavElement body)
+    {
+        if (call.Path.Kind != DavPathKind.Collection || !PushProperties.IsOffered(call.Path.Collection, call.Subscriber.Source?.Origin))
+            throw HttpRefusal.Refused(NotAvailable, "Address books and calendars offer push, unless the service makes or fetches them.");
+
+        // DAVx5 names no trigger and no coding, although its own draft asks for both.
+        if (body.Find(PushProperties.Named("trigger")) is { } trigger && trigger.Find(PushProperties.Named("content-update")) is null)
+            throw HttpRefusal.Refused(NoTrigger, "The only trigger is content-update.");
+        var registration = Read(call, body);
+        var result = await call.Subscriber.Push.RegisterAsync(registration, call.Cancellation).ConfigureAwait(false);
+        if (result.Refusal is { } refusal)
+            throw Translate(refusal);
+        var (request, headers) = (call.Http.Request, call.Http.Response.Headers);
+        headers.Location = UriHelper.BuildAbsolute(request.Scheme, request.Host, path: Folder + registration.Id);
+        headers.Expires = result.Until.ToString("R", CultureInfo.InvariantCulture);
+        call.Answer(StatusCodes.Status204NoContent);
+    }
+
+    /// <summary>Answers a DELETE of a registration's address. Another subscriber finds nothing there.</summary>
+    public async Task DeleteAsync(HttpContext http)
+    {
+        try
+        {
+            if (await authenticator.AuthenticateAsync(http).ConfigureAwait(false) is not { } who)
+                throw new HttpRefusal(StatusCodes.Status401Unauthorized, "Name and app password, please.");
+            if (PushId.Read(http.GetRouteValue("id") as string) is not { } id
+                || !await client.Subscriber(who.Subscriber).Push.UnregisterAsync(id, who.Device, http.RequestAborted).ConfigureAwait(false))
+            {
+                throw HttpRefusal.NotFound();
+            }
+
+            http.Response.StatusCode = StatusCodes.Status204NoContent;
+        }
+        catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http))
+        {
+            await failures.WriteAsync(http, exception, hasBegunAnswer: false).ConfigureAwait(false);
+        }
+    }
+
+    private PushRegistration Read(DavCall call, DavElement body)
+    {
+        var subscription = body.Find(PushProperties.Named("subscription"))?.Find(PushProperties.Named("web-push-subscription"))
+            ?? throw Invalid("The only transport is a web-push-subscription.");
+        if (TextOf(subscription, "content-encoding") is not ("" or PushEncryption.Coding))
+            throw Invalid($"The only content-encoding is {PushEncryption.Coding}.");
+        var (publicKey, authSecret) = (BytesOf(subscription, "subscription-public-key"), BytesOf(subscription, "auth-secret"));
+        if (!PushEncryption.IsPublicKey(publicKey))
+            throw Invalid("The subscription-public-key is an uncompressed point on P-256: 65 bytes, in base64url.");
+        if (authSecret.Length != PushRegistration.AuthSecretLength)
+            throw Invalid("The auth-secret has 16 bytes, in base64url.");
+        return new PushRegistration
+        {
+            Device = call.Device,
+            Collection = call.Path.Collection,
+            Address = CheckAddress(TextOf(subscription, "push-resource")),
+            PublicKey = publicKey,
+            AuthSecret = authSecret,
+            SenderSecret = PushKeys.Of(options.Value.SyncTokenKey, call.Subscriber.Id).Secret,
+        };
+    }
+
+    private string CheckAddress(string text)
+    {
+        if (text.Length > PushRegistration.MaximumAddressLength || !Uri.TryCreate(text, UriKind.Absolute, out var address) || address.UserInfo.Length > 0)
+            throw Invalid($"The push-resource is a URL of at most {PushRegistration.MaximumAddressLength} characters, without a user or a password.");
+        return guard.Allows(address) ? text : throw Invalid("The push-resource is an https address on the public internet, unless the operator allows its host.");
+    }
+
+    private static string TextOf(DavElement subscription, string name) => subscription.Find(PushProperties.Named(name))?.Text.Trim() ?? string.Empty;
+
+    private static byte[] BytesOf(DavElement subscription, string name) =>
+        TextOf(subscription, name) is var text && Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
+
+    private static HttpRefusal Invalid(string message) => HttpRefusal.Refused(InvalidSubscription, message);
+
+    private static HttpRefusal Translate(RefusalReason refusal) => refusal switch
+    {
+        RefusalReason.CollectionMissing => HttpRefusal.NotFound(),
+        RefusalReason.LimitReached => HttpRefusal.Refused(
+            NotAvailable, $"An account has at most {PushRegistration.Maximum} registrations, and fewer if it has many push addresses."),
+        _ => HttpRefusal.Forbidden("This device is signed out."),
+    };
+}

@@ -1,0 +1,188 @@
+using Microsoft.AspNetCore.StaticFiles;
+using Microsoft.Extensions.Options;
+using Microsoft.Net.Http.Headers;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Photos;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.Dav.Resources;
+
+/// <summary>Reads the body of a PUT and refuses what its collection does not take, before anything is stored.</summary>
+internal sealed class UploadReader(IOptions<GatewayOptions> options)
+{
+    private const string DefaultPhotoType = "application/octet-stream";
+
+    private static readonly FileExtensionContentTypeProvider Extensions = NewExtensions();
+
+    // What libraries send whose callers name no type. The body tells what it is.
+    private static readonly HashSet<string> Unspecific = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "application/xml", "text/xml", "text/plain", DefaultPhotoType, "application/x-www-form-urlencoded",
+    };
+
+    private readonly GatewayOptions _options = options.Value;
+
+    /// <exception cref="HttpRefusal">The body is too long, of a wrong type, or malformed.</exception>
+    public async Task<Upload> ReadAsync(DavCall call)
+    {
+        var kind = call.Path.Collection.Kind;
+        if (call.Http.Request.Headers.ContentRange.Count > 0)
+            throw HttpRefusal.BadRequest("A PUT of a part is not served (RFC 9110 section 14.5).");
+        if (kind == CollectionKind.Photos)
+            return await ReadPhotoAsync(call).ConfigureAwait(false);
+        CheckMediaType(call.Http.Request.ContentType, kind);
+        var length = call.Http.Request.ContentLength;
+        if (length > PutItem.MaximumInlineLength && length <= _options.MaximumItemLength)
+            await CheckRoomAsync(call, length.Value).ConfigureAwait(false);
+        var body = await BodyReader.ReadAsync(call.Http, _options.MaximumItemLength, Preconditions.MaximumSize(kind)).ConfigureAwait(false);
+        var (uid, component, contentType) = Identify(body, kind);
+        if (body.Length <= PutItem.MaximumInlineLength || call.Subscriber.Source is not null)
+            return new Upload(contentType, BodyReader.ToArray(body), null, uid, component);
+
+        // A length that was told was judged above.
+        if (length is null)
+            await CheckRoomAsync(call, body.Length).ConfigureAwait(false);
+        using var stream = BodyReader.Open(body);
+        var content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation).ConfigureAwait(false);
+        return new Upload(contentType, null, content, uid, component);
+    }
+
+    /// <summary>The change that stores a body, inline; checked.</summary>
+    /// <exception cref="HttpRefusal">The body is not what its collection takes.</exception>
+    public static PutItem NewPut(CollectionId collection, ItemName name, byte[] body, string? contentType)
+    {
+        if (collection.Kind == CollectionKind.Photos)
+        {
+            return new PutItem
+            {
+                Collection = collection,
+                Name = name,
+                Body = body,
+                ContentType = PhotoType(contentType, name),
+                TakenAt = ExifDate.Find(body.AsSpan(0, Math.Min(body.Length, PhotoBody.StartLength))),
+            };
+        }
+        var (uid, component, type) = Identify(body, collection.Kind);
+        return new PutItem { Collection = collection, Name = name, Body = body, ContentType = type, Uid = uid, Component = component };
+    }
+
+    /// <summary>Checks a body and finds what the ledger indexes.</summary>
+    /// <exception cref="HttpRefusal">It is malformed.</exception>
+    public static (string Uid, string Component, string ContentType) Identify(ReadOnlyMemory<byte> body, CollectionKind kind)
+    {
+        try
+        {
+            return IdentifyOwn(body, kind);
+        }
+        catch (ContentFormatException exception)
+        {
+            throw HttpRefusal.Refused(PreconditionOf(exception.Rule, kind), exception.Message);
+        }
+    }
+
+    /// <summary>The same for whoever tells its owner what is malformed, with the text itself.</summary>
+    /// <exception cref="ContentFormatException">It is malformed.</exception>
+    public static (string Uid, string Component, string ContentType) IdentifyOwn(ReadOnlyMemory<byte> body, CollectionKind kind)
+    {
+        if (kind == CollectionKind.AddressBook)
+            return (VCard.Read(body).Uid, VCard.ComponentName, "text/vcard; charset=utf-8");
+        var read = CalendarObject.Read(body);
+        return (read.Uid, read.ComponentName, "text/calendar; charset=utf-8");
+    }
+
+    /// <summary>The client's media type if it is well formed and short, since it goes back into a header; otherwise the one that the name stands for.</summary>
+    /// <remarks>File managers often send none, and would show the photo as an unknown file afterwards.</remarks>
+    public static string PhotoType(string? contentType, ItemName name)
+    {
+        const int MaximumTypeLength = 128;
+        if (MediaTypeHeaderValue.TryParse(contentType, out var type) && type.MediaType.Length <= MaximumTypeLength && !type.MediaType.Equals(DefaultPhotoType, StringComparison.OrdinalIgnoreCase))
+            return type.MediaType.ToString();
+        return Extensions.TryGetContentType(name.Value, out var usual) ? usual : DefaultPhotoType;
+    }
+
+    /// <summary>Whether a file of that name is a photo or a video.</summary>
+    public static bool IsPhoto(string name) =>
+        Extensions.TryGetContentType(name, out var type) && (type.StartsWith("image/", StringComparison.Ordinal) || type.StartsWith("video/", StringComparison.Ordinal));
+
+    private static FileExtensionContentTypeProvider NewExtensions()
+    {
+        // What phones and cameras make, and web servers seldom serve.
+        var extensions = new FileExtensionContentTypeProvider();
+        foreach (var (extension, type) in new[]
+        {
+            (".heic", "image/heic"), (".heif", "image/heif"), (".avif", "image/avif"), (".jxl", "image/jxl"), (".dng", "image/x-adobe-dng"), (".cr2", "image/x-canon-cr2"),
+            (".cr3", "image/x-canon-cr3"), (".nef", "image/x-nikon-nef"), (".arw", "image/x-sony-arw"), (".orf", "image/x-olympus-orf"), (".rw2", "image/x-panasonic-rw2"), (".raf", "image/x-fuji-raf"),
+        })
+            extensions.Mappings[extension] = type;
+        return extensions;
+    }
+
+    private static Precondition PreconditionOf(ContentRule rule, CollectionKind kind) => rule switch
+    {
+        ContentRule.Supported => Preconditions.SupportedData(kind),
+        ContentRule.ObjectResource => Preconditions.ValidObject,
+        ContentRule.Component => Preconditions.SupportedComponent,
+        _ => Preconditions.ValidData(kind),
+    };
+
+    /// <summary>Refuses other media types; a client that names none means the one that belongs here.</summary>
+    private static void CheckMediaType(string? contentType, CollectionKind kind)
+    {
+        if (string.IsNullOrWhiteSpace(contentType))
+            return;
+        var isMatch = MediaTypeHeaderValue.TryParse(contentType, out var type) && (Unspecific.Contains(type.MediaType.Value ?? string.Empty) || (kind == CollectionKind.AddressBook
+            ? type.MediaType.Value?.ToLowerInvariant() is VCard.MediaType or "text/x-vcard" or "text/directory"
+            : type.MediaType.Value?.ToLowerInvariant() is CalendarObject.MediaType or "text/x-vcalendar" or "application/ics"));
+        if (!isMatch)
+            throw HttpRefusal.Refused(Preconditions.SupportedData(kind), "This collection does not take this media type.");
+        if (type!.Charset.HasValue && !type.Charset.Value.AsSpan().Trim('"').Equals("utf-8", StringComparison.OrdinalIgnoreCase)
+            && !type.Charset.Value.AsSpan().Trim('"').Equals("us-ascii", StringComparison.OrdinalIgnoreCase))
+        {
+            throw HttpRefusal.Refused(Preconditions.SupportedData(kind), "Bodies are UTF-8.");
+        }
+    }
+
+    private async Task CheckRoomAsync(DavCall call, long length)
+    {
+        var room = await FindRoomAsync(call).ConfigureAwait(false);
+        if (length > room.Length)
+            throw room.Refuse();
+    }
+
+    private Task<StorageRoom> FindRoomAsync(DavCall call) => StorageRoom.FindAsync(
+        call.Subscriber,
+        _options.SubscriberQuota,
+        call.Path.Collection,
+        call.Path.Item,
+        call.Http.Request.ContentLength ?? _options.MaximumPhotoLength,
+        call.Cancellation);
+
+    private async Task<Upload> ReadPhotoAsync(DavCall call)
+    {
+        var http = call.Http;
+        if (http.Request.ContentLength > _options.MaximumPhotoLength)
+            throw HttpRefusal.TooLarge(_options.MaximumPhotoLength);
+        var room = http.Request.ContentLength <= PutItem.MaximumInlineLength ? null : await FindRoomAsync(call).ConfigureAwait(false);
+        if (http.Request.ContentLength > room?.Length)
+            throw room.Refuse();
+        var type = PhotoType(http.Request.ContentType, call.Path.Item);
+        var limited = room?.Length < _options.MaximumPhotoLength
+            ? new LimitedStream(http.Request.Body, room.Length, room.Refuse)
+            : new LimitedStream(http.Request.Body, _options.MaximumPhotoLength);
+        await using (limited.ConfigureAwait(false))
+        {
+            var photo = await PhotoBody.ReadAsync(call.Subscriber, limited, call.Cancellation).ConfigureAwait(false);
+            return new Upload(type, photo.Body, photo.Content, TakenAt: photo.TakenAt);
+        }
+    }
+}
+
+/// <summary>A body that was read, checked, and is ready to be stored.</summary>
+/// <param name="ContentType">The media type to store it with.</param>
+/// <param name="Body">The bytes when they go inline, or to a source that uploads them itself; otherwise <see langword="null"/>.</param>
+/// <param name="Content">Where they were uploaded to; otherwise <see langword="null"/>.</param>
+/// <param name="Uid">The UID found in it.</param>
+/// <param name="Component">The component found in it.</param>
+/// <param name="TakenAt">When it says it was taken.</param>
+internal sealed record Upload(
+    string ContentType, byte[]? Body, ContentReference? Content, string? Uid = null, string? Component = null, string? TakenAt = null);

@@ -1,0 +1,158 @@
+using System.Globalization;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc4918WebDav;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Xml;
+
+namespace OrleansPim.Gateway.Dav.Rfc3253Reports;
+
+/// <summary>addressbook-query and calendar-query: items by what is in them (RFC 6352 section 8.6, RFC 4791 section 7.8).</summary>
+/// <remarks>
+/// Depth is not looked at: some clients send none where the standard then reads 0, and an answer without the items would look like their
+/// deletion.
+/// </remarks>
+internal abstract class QueryReport(CollectionKind kind, PropertyContextSource contexts) : IReport
+{
+    public abstract PropertyName Name { get; }
+
+    public async Task HandleAsync(DavCall call, DavElement body)
+    {
+        var filter = await ReadFilterAsync(call, body).ConfigureAwait(false);
+        var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? PropertySelection.Everything(call.PrefersMinimal);
+        var context = contexts.New(call, info: null);
+        var answer = new QueryAnswer(call, filter, selection, context, await ReadDataAsync(call, body, selection).ConfigureAwait(false)) { Limit = ReadLimit(body) };
+        if (call.Path.Kind == DavPathKind.Item && call.Path.Collection.Kind == kind)
+            await answer.WriteItemAsync().ConfigureAwait(false);
+        else
+            await answer.WriteCollectionAsync(await ReportTarget.CollectionAsync(call, kind).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads which items are wanted.</summary>
+    /// <exception cref="HttpRefusal">The filter is malformed or not served.</exception>
+    protected abstract ValueTask<IItemFilter> ReadFilterAsync(DavCall call, DavElement body);
+
+    /// <summary>Reads which parts of the bodies are wanted.</summary>
+    /// <returns><see langword="null"/> if bodies are not asked for.</returns>
+    protected abstract ValueTask<IBodySelection?> ReadDataAsync(DavCall call, DavElement body, PropertySelection selection);
+
+    private int ReadLimit(DavElement body)
+    {
+        var space = kind == CollectionKind.AddressBook ? XmlNamespaces.CardDav : XmlNamespaces.CalDav;
+        var text = body.Find(new PropertyName(space, "limit"))?.Find(new PropertyName(space, "nresults"))?.Text.Trim();
+        if (text is null)
+            return int.MaxValue;
+        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit > 0
+            ? limit
+            : throw HttpRefusal.Refused(Preconditions.NumberOfMatches, "A limit is a positive number.");
+    }
+}
+
+/// <summary>Which items a query wants.</summary>
+internal interface IItemFilter
+{
+    /// <summary>Whether bodies have to be read to decide.</summary>
+    bool NeedsBody { get; }
+
+    /// <summary>Whether an item can match, as far as its index says.</summary>
+    bool MayMatch(ItemInfo item);
+
+    /// <summary>Whether a body matches.</summary>
+    /// <exception cref="ContentFormatException">The body is malformed.</exception>
+    bool Matches(ReadOnlyMemory<byte> body);
+}
+
+/// <summary>Writes the items that a query wants while it looks for them.</summary>
+internal sealed class QueryAnswer(
+    DavCall call, IItemFilter filter, PropertySelection selection, PropertyContext context, IBodySelection? data)
+{
+    private readonly bool _needsBody = filter.NeedsBody || data is not null;
+    private int _matches;
+
+    /// <summary>The most items that the client wants.</summary>
+    public required int Limit { get; init; }
+
+    /// <summary>Looks at one item.</summary>
+    public async Task WriteItemAsync()
+    {
+        var path = call.Path;
+        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false)
+            ?? throw HttpRefusal.NotFound();
+        var output = MultistatusWriter.Begin(call, selection);
+        if (await MatchAsync(item).ConfigureAwait(false) is (true, var body))
+            await WriteAsync(output, Hrefs.Collection(path.Owner, path.Collection), item, body).ConfigureAwait(false);
+        await output.EndAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Looks at all items of a collection.</summary>
+    public async Task WriteCollectionAsync(CollectionId collection)
+    {
+        var href = Hrefs.Collection(call.Subscriber.Id, collection);
+        var listing = new ItemListing(call, collection, _needsBody);
+        var page = await listing.FirstAsync().ConfigureAwait(false);
+        var output = MultistatusWriter.Begin(call, selection);
+        for (ItemPage? next = page; next is not null; next = await listing.NextAsync(next).ConfigureAwait(false))
+        {
+            foreach (var item in next.Items)
+            {
+                var (isMatch, body) = await MatchAsync(item).ConfigureAwait(false);
+                if (!isMatch)
+                    continue;
+                if (_matches < Limit)
+                {
+                    await WriteAsync(output, href, item, body).ConfigureAwait(false);
+                    continue;
+                }
+                await output.WriteStatusAsync(href, StatusCodes.Status507InsufficientStorage, Preconditions.NumberOfMatches).ConfigureAwait(false);
+                await output.EndAsync().ConfigureAwait(false);
+                return;
+            }
+        }
+        await output.EndAsync().ConfigureAwait(false);
+    }
+
+    /// <returns>Whether it matches, as one does that cannot be read, and its body; <see langword="null"/> if it cannot be read now.</returns>
+    private async ValueTask<(bool IsMatch, ReadOnlyMemory<byte>? Body)> MatchAsync(Item item)
+    {
+        if (!filter.MayMatch(item.Info))
+            return (false, null);
+        if (!_needsBody)
+            return (true, ReadOnlyMemory<byte>.Empty);
+
+        // Not as one expression: a null beside a memory is taken for an empty array, and a body that is lost would be served as an empty one.
+        if (await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false) is not { } body)
+            return (true, null);
+        return (!filter.NeedsBody || Matches(body), body);
+    }
+
+    private async ValueTask WriteAsync(MultistatusWriter output, string href, Item item, ReadOnlyMemory<byte>? read)
+    {
+        if (read is not { } body)
+        {
+            await output.WriteStatusAsync(href + HrefCodec.Encode(item.Info.Name.Value), StatusCodes.Status503ServiceUnavailable).ConfigureAwait(false);
+            return;
+        }
+        _matches++;
+        var resource = DavResource.OfItem(href, item.Info);
+        var wanted = data is null ? body : data.Apply(body);
+        if (data is null)
+            await output.WriteAsync(resource, selection, context).ConfigureAwait(false);
+        else if (BodyRefusal.Of(wanted) is { } refusal)
+            await output.WriteStatusAsync(href + HrefCodec.Encode(item.Info.Name.Value), refusal.Status, refusal.Precondition).ConfigureAwait(false);
+        else
+            await output.WriteAsync(resource with { Body = wanted }, selection, context).ConfigureAwait(false);
+    }
+
+    /// <summary>A body that cannot be understood is served rather than hidden: a client takes absence for deletion.</summary>
+    private bool Matches(ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            return filter.Matches(body);
+        }
+        catch (ContentFormatException)
+        {
+            return true;
+        }
+    }
+}

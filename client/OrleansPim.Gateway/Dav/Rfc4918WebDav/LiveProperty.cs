@@ -1,0 +1,54 @@
+using System.Collections.Frozen;
+using System.Text;
+using OrleansPim.Gateway.Dav.Push;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc3744Principals;
+using OrleansPim.Gateway.Dav.Rfc4791CalDav;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc6352CardDav;
+using OrleansPim.Gateway.Dav.Rfc6578Sync;
+using OrleansPim.Gateway.Dav.Sharing;
+using OrleansPim.Gateway.Requests.Xml;
+
+namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
+
+/// <summary>A property whose value the server makes.</summary>
+/// <param name="name">Its name. A namespace that has no prefix in our answers is bound to <c>x</c>.</param>
+/// <param name="has">Whether a resource has it.</param>
+/// <param name="write">Writes what stands within its element.</param>
+internal sealed class LiveProperty(
+    PropertyName name, Func<DavResource, PropertyContext, bool> has, Action<DavResource, PropertyContext, Utf8XmlWriter> write)
+{
+    private readonly byte[] _start = Encoding.UTF8.GetBytes(
+        XmlNamespaces.PrefixOf(name.Namespace) is { } prefix ? $"<{prefix}:{name.Local}>" : $"<x:{name.Local} xmlns:x=\"{name.Namespace}\">");
+    private readonly byte[] _end = Encoding.UTF8.GetBytes($"</{XmlNamespaces.PrefixOf(name.Namespace) ?? "x"}:{name.Local}>");
+
+    public PropertyName Name { get; } = name;
+
+    /// <summary>Whether <c>allprop</c> includes it: so it is with those of RFC 4918 only.</summary>
+    public bool IsInAllProperties { get; init; }
+
+    /// <summary>Whether a client may set it, which replaces the server's value.</summary>
+    public bool IsSettable { get; init; }
+
+    public bool Has(DavResource resource, PropertyContext context) => has(resource, context);
+
+    /// <summary>Writes the whole element.</summary>
+    public void Write(DavResource resource, PropertyContext context, Utf8XmlWriter output)
+    {
+        output.Raw(_start);
+        write(resource, context, output);
+        output.Raw(_end);
+    }
+}
+
+/// <summary>All properties that the server makes.</summary>
+internal static class LiveProperties
+{
+    public static FrozenDictionary<PropertyName, LiveProperty> All { get; } = new[]
+    {
+        WebDavProperties.All, PrincipalProperties.All, LockProperties.All, SyncProperties.All, CardDavProperties.All, CalDavProperties.All, PhotoProperties.All,
+        ShareProperties.All,
+        PushProperties.All,
+    }.SelectMany(family => family).ToFrozenDictionary(property => property.Name);
+}

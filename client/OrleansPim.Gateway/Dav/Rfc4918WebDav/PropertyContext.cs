@@ -1,0 +1,34 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc6578Sync;
+
+namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
+
+/// <summary>What properties are made from besides the resource itself.</summary>
+/// <param name="Subscriber">Whose resources these are, and who asks.</param>
+/// <param name="Info">The subscriber's figures; <see langword="null"/> where only items are answered.</param>
+/// <param name="Options">The limits that some properties state.</param>
+/// <param name="Tokens">Writes sync tokens.</param>
+/// <param name="Locks">The subscriber's locks.</param>
+/// <param name="Now">The time of the request.</param>
+internal sealed record PropertyContext(
+    SubscriberId Subscriber, SubscriberInfo? Info, GatewayOptions Options, SyncTokenCodec Tokens, IReadOnlyList<ActiveLock> Locks, DateTimeOffset Now)
+{
+    /// <summary>Where the items of the request come from; <see langword="null"/> if they are the subscriber's own.</summary>
+    public ICollectionSource? Source { get; init; }
+
+    /// <summary>Where a resource comes from; <see langword="null"/> if it is the subscriber's own.</summary>
+    public CollectionOrigin? OriginOf(DavResource resource) => resource.Item is null ? resource.Collection?.Origin : Source?.Origin;
+}
+
+/// <summary>Makes what the properties of one request are made from.</summary>
+/// <remarks>Thread-safe; one for a process.</remarks>
+internal sealed class PropertyContextSource(IOptions<GatewayOptions> options, SyncTokenCodec tokens, LockTable locks, TimeProvider time)
+{
+    /// <param name="call">The request.</param>
+    /// <param name="info">The subscriber's figures; <see langword="null"/> where only items are answered.</param>
+    public PropertyContext New(DavCall call, SubscriberInfo? info) =>
+        new(call.Subscriber.Id, info, options.Value, tokens, locks.Of(call.Subscriber.Id), time.GetUtcNow()) { Source = call.Subscriber.Source };
+}

@@ -1,0 +1,158 @@
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc9110Http;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
+
+/// <summary>COPY and MOVE within a subscriber: an item, or a whole collection, each in one commit (RFC 4918 sections 9.8, 9.9).</summary>
+/// <remarks>
+/// Who is in step with a collection that was moved finds 404 at its address and the collection in its home under the new one, with the same items under the same
+/// tags. Never an empty listing: there is no moment in which either is there without its items.
+/// </remarks>
+internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : IDavMethod
+{
+    public abstract string Verb { get; }
+
+    public async Task HandleAsync(DavCall call)
+    {
+        var destination = Destination.Read(call);
+        if (call.Path.Kind is not (DavPathKind.Item or DavPathKind.Collection))
+            throw HttpRefusal.Forbidden("This cannot be copied or moved.");
+        var isCreated = await crossing.TryAsync(call, destination, isCopy).ConfigureAwait(false);
+        isCreated ??= call.Path.Kind == DavPathKind.Item && !await IsFolderAsync(call).ConfigureAwait(false)
+            ? await TransferItemAsync(call, destination).ConfigureAwait(false)
+            : await TransferCollectionAsync(call, destination).ConfigureAwait(false);
+        call.Answer(isCreated.Value ? StatusCodes.Status201Created : StatusCodes.Status204NoContent);
+    }
+
+    /// <summary>Whether an address without a slash means a folder.</summary>
+    private static async ValueTask<bool> IsFolderAsync(DavCall call)
+    {
+        if (call.Path.Collection.Kind != CollectionKind.Photos)
+            return false;
+        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation).ConfigureAwait(false);
+        return item is null && await CollectionLookup.RequireFolderAsync(call).ConfigureAwait(false) is not { Name.Length: 0 };
+    }
+
+    private async Task<bool> TransferItemAsync(DavCall call, Destination destination)
+    {
+        var (source, target) = (call.Path, destination.Path.AsItem);
+        if (target.Kind != DavPathKind.Item || target.Collection.Kind != source.Collection.Kind)
+            throw HttpRefusal.Forbidden("An item goes to an address of its own in a collection of its kind.");
+        if (target.Collection == source.Collection && target.Item == source.Item)
+            throw HttpRefusal.Forbidden("Source and destination are the same.");
+        var condition = await WriteCondition.ReadAsync(call).ConfigureAwait(false);
+        if (condition.MustNotExist)
+            throw HttpRefusal.PreconditionFailed();
+        var changes = new List<Change>();
+        if (source.Collection.Kind == CollectionKind.Photos && await FindFolderAsync(call, target.AsFolder).ConfigureAwait(false))
+        {
+            if (!destination.MayOverwrite)
+                throw HttpRefusal.PreconditionFailed();
+            changes.Add(new DeleteCollection { Collection = target.AsFolder });
+        }
+        changes.Add(new MoveItem
+        {
+            Collection = source.Collection,
+            Name = source.Item,
+            Destination = target.Collection,
+            DestinationName = target.Item,
+            Overwrite = destination.MayOverwrite,
+            Copy = isCopy,
+            IfMatch = condition.IfMatch,
+        });
+        var result = await call.Subscriber.ChangeAsync(call.Device, changes, call.Cancellation).ConfigureAwait(false);
+        if (result.Refusal is { Reason: RefusalReason.CollectionMissing } && !await FindFolderAsync(call, source.Collection).ConfigureAwait(false))
+            throw HttpRefusal.NotFound();
+        if (result.Refusal is { } refusal)
+            throw Refusals.Translate(refusal, source.Owner, target.Collection);
+        return result.Outcomes[^1].Created && changes.Count == 1;
+    }
+
+    private async Task<bool> TransferCollectionAsync(DavCall call, Destination destination)
+    {
+        var source = call.Path.Kind == DavPathKind.Collection ? call.Path.Collection : call.Path.AsFolder;
+        var target = destination.CollectionOf(source.Kind);
+        var depth = DepthHeader.Read(call.Http.Request, Depth.Infinity);
+        if (depth == Depth.One || (depth == Depth.Zero && !isCopy))
+            throw HttpRefusal.BadRequest("Depth is infinity, or 0 for the copy of a collection without what is in it.");
+        var change = new TransferCollection
+        {
+            Collection = source,
+            Destination = target,
+            Overwrite = destination.MayOverwrite,
+            Copy = isCopy,
+            WithoutItems = depth == Depth.Zero,
+        };
+        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation).ConfigureAwait(false);
+        if (result.Refusal is { Reason: RefusalReason.CollectionMissing } && !await FindFolderAsync(call, source).ConfigureAwait(false))
+            throw HttpRefusal.NotFound();
+        if (result.Refusal is { Reason: RefusalReason.NotAllowed })
+            throw HttpRefusal.Forbidden("Source and destination are the same, or within each other, or the destination is too deep.");
+        return result.Refusal is { } refusal ? throw Refusals.Translate(refusal, call.Path.Owner, target) : result.Outcomes[0].Created;
+    }
+
+    private static async Task<bool> FindFolderAsync(DavCall call, CollectionId folder)
+    {
+        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+        return collections.Any(collection => collection.Id == folder);
+    }
+}
+
+/// <summary>COPY.</summary>
+internal sealed class CopyMethod(CrossTransfer crossing) : TransferMethod(crossing, isCopy: true)
+{
+    public override string Verb => "COPY";
+}
+
+/// <summary>MOVE.</summary>
+internal sealed class MoveMethod(CrossTransfer crossing) : TransferMethod(crossing, isCopy: false)
+{
+    public override string Verb => "MOVE";
+}
+
+/// <summary>Where a COPY or MOVE goes (RFC 4918 sections 10.3 and 10.6).</summary>
+/// <param name="Path">The address.</param>
+/// <param name="MayOverwrite">Whether something there may be replaced.</param>
+internal readonly record struct Destination(DavPath Path, bool MayOverwrite)
+{
+    /// <exception cref="HttpRefusal">There is none, or nothing can be put there.</exception>
+    public static Destination Read(DavCall call)
+    {
+        string? header = call.Http.Request.Headers["Destination"];
+        if (string.IsNullOrWhiteSpace(header))
+            throw HttpRefusal.BadRequest("A COPY or MOVE has a Destination.");
+
+        // An address ends before its query; whoever did not escape the mark would get another name than was meant.
+        if (header.Contains('?', StringComparison.Ordinal))
+            throw HttpRefusal.BadRequest("A Destination has no query: a question mark in a name is %3F.");
+        var path = DavPath.ParseNew(header.Trim());
+        if (path.Kind is not (DavPathKind.Item or DavPathKind.Collection) || path.Owner != call.Subscriber.Id)
+            throw HttpRefusal.Forbidden("Nothing can be put there.");
+        var mayOverwrite = call.Http.Request.Headers["Overwrite"].ToString().Trim().ToUpperInvariant() switch
+        {
+            "" or "T" => true,
+            "F" => false,
+            _ => throw HttpRefusal.BadRequest("Overwrite is T or F."),
+        };
+        return new Destination(path, mayOverwrite);
+    }
+
+    /// <summary>The collection that this address would be.</summary>
+    /// <param name="kind">The kind of what is to come there.</param>
+    /// <exception cref="HttpRefusal">There can be none of that kind (RFC 4791 section 5.3.2.1, RFC 6352 section 5.2 allow no collections within each other).</exception>
+    public CollectionId CollectionOf(CollectionKind kind)
+    {
+        if (kind != CollectionKind.Photos)
+        {
+            return Path is { Kind: DavPathKind.Collection, Collection: { IsValid: true } collection } && collection.Kind == kind
+                ? collection
+                : throw HttpRefusal.Refused(Preconditions.LocationOk(kind), "A collection goes to an address of its own in the home of its kind.");
+        }
+        var folder = Path.Kind == DavPathKind.Collection ? Path.Collection : Path.AsFolder;
+        return (Path.Kind == DavPathKind.Collection || Path.Collection.Kind == kind) && folder is { Kind: CollectionKind.Photos, IsValid: true }
+            ? folder
+            : throw HttpRefusal.Forbidden("A folder of photos goes to an address among photos.");
+    }
+}

@@ -1,0 +1,184 @@
+using System.Buffers;
+using System.Text;
+using System.Text.RegularExpressions;
+using OrleansPim.Formats.Editing;
+using OrleansPim.Gateway.Dav.Rfc3253Reports;
+
+namespace OrleansPim.Gateway.Dav.Rfc6352CardDav;
+
+/// <summary>A contact in version 4.0 for whoever asks for it (RFC 6352 sections 5.1.1 and 10.4), as DAVx5 does.</summary>
+/// <remarks>What is stored stays as it is, and so does its tag.</remarks>
+internal sealed class NewerVCard : IBodySelection
+{
+    public static NewerVCard Instance { get; } = new();
+
+    public ReadOnlyMemory<byte>? Apply(ReadOnlyMemory<byte> body)
+    {
+        if (VCardHeader.IsFirst(body.Span, "4.0"u8))
+            return body;
+        try
+        {
+            var card = VCard.Read(body);
+            return card.Version == "3.0" ? Write(card, body.Length) : body;
+        }
+        catch (ContentFormatException)
+        {
+            return body;
+        }
+    }
+
+    private static ReadOnlyMemory<byte> Write(VCard card, int length)
+    {
+        var output = new ArrayBufferWriter<byte>(length);
+        ContentLineWriter.Write(output, "BEGIN:VCARD");
+        var lines = new NewerVCardLines(card.Lines);
+        foreach (var line in card.Lines)
+        {
+            if (NewerVCardLines.FindData(line) is { } header)
+                ContentLineWriter.WriteFolded(output, header, line.Bytes.Span);
+            else if (lines.Rewrite(line) is { } written)
+                ContentLineWriter.WriteFolded(output, written);
+        }
+
+        ContentLineWriter.Write(output, "END:VCARD");
+        return output.WrittenMemory;
+    }
+}
+
+/// <summary>Rewrites the properties of one vCard 3.0 (RFC 2426), with the extensions of Apple's programs, as those of version 4.0 (RFC 6350, appendix A).</summary>
+/// <remarks>For one card; not thread-safe. Whatever version 4.0 has no word for stays as an extension, since programs that save a card keep those.</remarks>
+internal sealed partial class NewerVCardLines
+{
+    /// <summary>Properties that are no more. They go on as extensions, and <see cref="OlderVCardLines"/> gives them their names back.</summary>
+    public static readonly IReadOnlySet<string> Retired = new HashSet<string> { "AGENT", "CLASS", "LABEL", "MAILER", "NAME" };
+
+    private const string Anniversary = "_$!<Anniversary>!$_";
+
+    // What has another place in version 4.0, or none.
+    private static readonly HashSet<string> Dropped = ["TYPE", "VALUE", "ENCODING", "CHARSET", "X-APPLE-OMIT-YEAR"];
+
+    private static readonly HashSet<string> Binary = ["PHOTO", "LOGO", "SOUND", "KEY"];
+
+    private readonly string? _sortAs;
+    private readonly HashSet<string> _anniversaries;
+    private readonly Dictionary<ContentLine, ContentLine> _labels = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<ContentLine> _placed;
+    private readonly HashSet<string> _single = [];
+
+    public NewerVCardLines(IReadOnlyList<ContentLine> lines)
+    {
+        _sortAs = lines.FirstOrDefault(line => line.Name == "SORT-STRING")?.Text;
+        _anniversaries = [.. lines.Where(line => line.Name == "X-ABLABEL" && line.Group.Length > 0 && line.Value == Anniversary).Take(1).Select(line => line.Group)];
+
+        // A label goes to the first address of its kind that has none yet, wherever it stands.
+        var free = lines.Where(line => line.Name == "LABEL").GroupBy(KindOf).ToDictionary(labels => labels.Key, labels => new Queue<ContentLine>(labels));
+        foreach (var address in free.Count == 0 ? [] : lines.Where(line => line.Name == "ADR"))
+        {
+            if (free.GetValueOrDefault(KindOf(address)) is { Count: > 0 } labels)
+                _labels.Add(address, labels.Dequeue());
+        }
+
+        _placed = new HashSet<ContentLine>(_labels.Values, ReferenceEqualityComparer.Instance);
+    }
+
+    /// <summary>The property; <see langword="null"/> where another one says it.</summary>
+    public string? Rewrite(ContentLine line)
+    {
+        var value = line.Value;
+        return line.Name switch
+        {
+            "VERSION" => "VERSION:4.0",
+            "PROFILE" => null,
+            "SORT-STRING" => null,
+            "N" => Write(line, value, _single.Add("N") && _sortAs is not null ? $";SORT-AS={Quote(_sortAs)}" : string.Empty),
+            "X-ADDRESSBOOKSERVER-KIND" => $"KIND:{value}",
+            "X-ADDRESSBOOKSERVER-MEMBER" => $"MEMBER:{value}",
+            "X-GENDER" when Gender().IsMatch(value) && _single.Add("GENDER") => $"GENDER:{value}",
+            "X-ABDATE" when _anniversaries.Contains(line.Group) && DateOf(line) is { } date => $"ANNIVERSARY:{date}",
+            "X-ABLABEL" when _anniversaries.Contains(line.Group) => null,
+            "BDAY" => DateOf(line) is { } day ? $"BDAY:{day}" : $"BDAY;VALUE=text:{value}",
+            "REV" => Write(line, Moment().IsMatch(value) ? Shorten(value) + (value.Contains('T', StringComparison.Ordinal) ? string.Empty : "T000000Z") : value),
+            "GEO" => Write(line, value.StartsWith("geo:", StringComparison.OrdinalIgnoreCase) ? value : $"geo:{value.Replace(';', ',')}"),
+            "TZ" when Offset().IsMatch(value) => $"TZ;VALUE=utc-offset:{Shorten(value, keepsSign: true)}",
+            "ADR" when _labels.GetValueOrDefault(line) is { } label => Write(line, value, $";LABEL={Quote(label.Text)}"),
+            "LABEL" when _placed.Contains(line) => null,
+            _ when Retired.Contains(line.Name) => $"X-{line.Name}{ParametersOf(line)}:{value}",
+            _ => Write(line, value),
+        };
+    }
+
+    /// <summary>What stands before the data of a picture, sound or key that is in the card itself: it is an address in version 4.0.</summary>
+    /// <returns><see langword="null"/> if it is none.</returns>
+    public static string? FindData(ContentLine line)
+    {
+        if (!Binary.Contains(line.Name) || line.Parameter("ENCODING")?.ToUpperInvariant() is not ("B" or "BASE64"))
+            return null;
+        var type = VCardHeader.TypesOf(line).FirstOrDefault()?.ToLowerInvariant();
+        var media = line.Name switch
+        {
+            "SOUND" => $"audio/{type ?? "basic"}",
+            "KEY" => $"application/{type ?? "octet-stream"}",
+            _ => $"image/{(type is null or "jpg" ? "jpeg" : type)}",
+        };
+        return $"{VCardHeader.NameOf(line)}{ParametersOf(line)}:data:{media};base64,";
+    }
+
+    private static string Write(ContentLine line, string value, string more = "") => $"{VCardHeader.NameOf(line)}{ParametersOf(line)}{more}:{value}";
+
+    private static string ParametersOf(ContentLine line)
+    {
+        var types = VCardHeader.TypesOf(line);
+        var isFirst = types.RemoveAll(type => type.Equals("PREF", StringComparison.OrdinalIgnoreCase)) > 0;
+        types.RemoveAll(type => Binary.Contains(line.Name) || (line.Name == "EMAIL" && type.Equals("INTERNET", StringComparison.OrdinalIgnoreCase)));
+        var text = new StringBuilder(types.Count > 0 ? $";TYPE={string.Join(',', types)}" : string.Empty);
+        if (isFirst)
+            text.Append(";PREF=1");
+        foreach (var parameter in line.Parameters.Where(parameter => !Dropped.Contains(parameter.Name)))
+            text.Append(';').Append(parameter.Name).Append('=').AppendJoin(',', parameter.Values.Select(Quote));
+        return text.ToString();
+    }
+
+    /// <summary>Whose label it may be.</summary>
+    private static string KindOf(ContentLine line) => string.Join(',', VCardHeader.TypesOf(line).Select(type => type.ToUpperInvariant()).Where(type => type != "PREF").Order(StringComparer.Ordinal));
+
+    /// <summary>A date in the one form that version 4.0 has; <see langword="null"/> if it is none.</summary>
+    private static string? DateOf(ContentLine line)
+    {
+        if (YearlyDay().Match(line.Value.Trim()) is { Success: true } day)
+            return $"--{day.Groups[1].Value}{day.Groups[2].Value}";
+        if (Moment().Match(line.Value.Trim()) is not { Success: true } date)
+            return null;
+        var text = Shorten(date.Value);
+        return line.Parameter("X-APPLE-OMIT-YEAR") is { Length: 4 } year && text.StartsWith(year, StringComparison.Ordinal) ? $"--{text.AsSpan(4)}" : text;
+    }
+
+    /// <summary>Without the signs between the parts, and without parts of seconds.</summary>
+    private static string Shorten(string moment, bool keepsSign = false)
+    {
+        var text = moment.Trim();
+        if (keepsSign)
+            return text.Replace(":", string.Empty, StringComparison.Ordinal);
+        var time = text.IndexOf('T', StringComparison.OrdinalIgnoreCase);
+        var date = (time < 0 ? text : text[..time]).Replace("-", string.Empty, StringComparison.Ordinal);
+        return time < 0 ? date : date + Fraction().Replace(text[time..], string.Empty).Replace(":", string.Empty, StringComparison.Ordinal).ToUpperInvariant();
+    }
+
+    /// <summary>Parameters of version 4.0 have escapes of their own (RFC 6868).</summary>
+    private static string Quote(string value) => LineHeader.Quote(value.Replace("^", "^^", StringComparison.Ordinal).ReplaceLineEndings("^n").Replace("\"", "^'", StringComparison.Ordinal));
+
+    [GeneratedRegex("^[0-9]{4}-?[0-9]{2}-?[0-9]{2}(?:T[0-9]{2}:?[0-9]{2}:?[0-9]{2}(?:[.,][0-9]{1,9})?(?:Z|[+-][0-9]{2}:?[0-9]{2})?)?$", RegexOptions.IgnoreCase)]
+    private static partial Regex Moment();
+
+    /// <summary>A day without a year, as Android and many others write it in any version.</summary>
+    [GeneratedRegex("^--([0-9]{2})-?([0-9]{2})$")]
+    private static partial Regex YearlyDay();
+
+    [GeneratedRegex("[.,][0-9]+")]
+    private static partial Regex Fraction();
+
+    [GeneratedRegex("^[+-][0-9]{2}:?[0-9]{2}$")]
+    private static partial Regex Offset();
+
+    [GeneratedRegex("^[MFONU]?(?:;.*)?$")]
+    private static partial Regex Gender();
+}

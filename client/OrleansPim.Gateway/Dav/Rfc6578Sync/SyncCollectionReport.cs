@@ -1,0 +1,131 @@
+using System.Globalization;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc3253Reports;
+using OrleansPim.Gateway.Dav.Rfc4918WebDav;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Xml;
+
+namespace OrleansPim.Gateway.Dav.Rfc6578Sync;
+
+/// <summary>sync-collection: what changed since a token (RFC 6578 section 3).</summary>
+/// <remarks>
+/// The amnesia guard's heart. A removal is reported only where the ledger holds a tombstone. A token that we cannot place is refused,
+/// and one that is ahead of the ledger holds the subscriber; neither is ever answered with an empty or shortened listing. Even a token that another
+/// key has signed may be all that is left of a loss, so the ledger judges it.
+/// Folders of photos are members of the folder that they lie in. What is below them is theirs to tell: the sync level is 1, and <c>infinite</c> is refused, since
+/// one token for a whole tree would be that of its top, which no folder of the tree could take.
+/// </remarks>
+internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncTokenCodec tokens) : IReport
+{
+    private static readonly PropertyName SyncToken = PropertyName.Dav("sync-token");
+    private static readonly PropertyName SyncLevel = PropertyName.Dav("sync-level");
+    private static readonly PropertyName Limit = PropertyName.Dav("limit");
+    private static readonly PropertyName Results = PropertyName.Dav("nresults");
+
+    public PropertyName Name { get; } = PropertyName.Dav("sync-collection");
+
+    public async Task HandleAsync(DavCall call, DavElement body)
+    {
+        var collection = await ReportTarget.CollectionAsync(call).ConfigureAwait(false);
+        CheckLevel(call, body);
+        var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? PropertySelection.Everything(call.PrefersMinimal);
+        var limit = ReadLimit(body);
+        var since = ReadToken(call, collection, body);
+        var page = await ReadPageAsync(call, collection, since, limit).ConfigureAwait(false);
+        var info = collection.Kind == CollectionKind.Photos
+            ? await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false)
+            : null;
+        var writer = new SyncAnswer(call, collection, selection, contexts.New(call, info));
+        await writer.WriteAsync(page, limit, next => ReadPageAsync(call, collection, next.Token, next.Limit)).ConfigureAwait(false);
+    }
+
+    private static async Task<SyncPage> ReadPageAsync(DavCall call, CollectionId collection, SyncToken? since, int limit)
+    {
+        var page = await call.Subscriber.SyncAsync(
+            Rfc6578Sync.SyncToken.ToRequest(collection, since, call.Device, Math.Min(limit, SyncRequest.MaximumLimit)), call.Cancellation).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
+        return page.Token switch
+        {
+            SyncTokenState.Valid => page,
+            SyncTokenState.TooOld => throw Refuse(call, collection, "The token is too old; synchronise from the beginning."),
+            _ => throw new UnavailableException("A sync token is ahead of the ledger: acknowledged changes were lost. The subscriber is held."),
+        };
+    }
+
+    private SyncToken? ReadToken(DavCall call, CollectionId collection, DavElement body)
+    {
+        var text = body.Find(SyncToken)?.Text.Trim() ?? string.Empty;
+        if (text.Length == 0)
+            return null;
+        return tokens.ReadAny(call.Subscriber.Id, collection, text)
+            ?? throw Refuse(call, collection, "The token is none of ours for this collection.");
+    }
+
+    /// <summary>
+    /// 403 (RFC 6578 section 3.2). Thunderbird's address book begins anew after a 400 only: with any other answer it keeps the token, and never changes again.
+    /// </summary>
+    private static HttpRefusal Refuse(DavCall call, CollectionId collection, string message) =>
+        collection.Kind == CollectionKind.AddressBook && KnownClients.IsThunderbird(call.Http.Request)
+            ? new HttpRefusal(StatusCodes.Status400BadRequest, message, Preconditions.ValidSyncToken)
+            : HttpRefusal.Refused(Preconditions.ValidSyncToken, message);
+
+    private static int ReadLimit(DavElement body)
+    {
+        if (body.Find(Limit)?.Find(Results) is not { } results)
+            return int.MaxValue;
+        return int.TryParse(results.Text.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit > 0
+            ? limit
+            : throw HttpRefusal.Refused(Preconditions.NumberOfMatches, "A limit is a positive number.");
+    }
+
+    /// <summary>Depth is 0 by the RFC; its drafts, which some clients still speak, said 1 and had no sync-level.</summary>
+    private static void CheckLevel(DavCall call, DavElement body)
+    {
+        var level = body.Find(SyncLevel)?.Text.Trim().ToLowerInvariant();
+        if (level is "infinite" or "infinity")
+            throw HttpRefusal.Refused(Preconditions.SyncTraversal, "The sync level is 1.");
+        if (level is not (null or "" or "1"))
+            throw HttpRefusal.BadRequest("The sync level is 1.");
+        if (DepthHeader.Read(call.Http.Request, Depth.Zero) == Depth.Infinity)
+            throw HttpRefusal.BadRequest("Depth is 0.");
+    }
+}
+
+/// <summary>Writes the answer to sync-collection page by page, so that a first sync of any size needs the memory of one page.</summary>
+internal sealed class SyncAnswer(DavCall call, CollectionId collection, PropertySelection selection, PropertyContext context)
+{
+    private readonly string _href = Hrefs.Collection(call.Subscriber.Id, collection);
+
+    /// <param name="page">The first page.</param>
+    /// <param name="limit">The most members that the client wants.</param>
+    /// <param name="next">Reads a further page.</param>
+    public async Task WriteAsync(SyncPage page, int limit, Func<(SyncToken Token, int Limit), Task<SyncPage>> next)
+    {
+        var output = MultistatusWriter.Begin(call, selection);
+        var left = limit;
+        while (true)
+        {
+            foreach (var change in page.Changes)
+                await WriteAsync(output, change).ConfigureAwait(false);
+            foreach (var folder in page.Folders ?? [])
+                await WriteAsync(output, folder).ConfigureAwait(false);
+            left -= page.Changes.Count + (page.Folders?.Count ?? 0);
+            if (!page.HasMore || left <= 0)
+                break;
+            page = await next((TokenOf(page), left)).ConfigureAwait(false);
+        }
+        if (page.HasMore)
+            await output.WriteStatusAsync(_href, StatusCodes.Status507InsufficientStorage, Preconditions.NumberOfMatches).ConfigureAwait(false);
+        await output.EndAsync(context.Tokens.Write(call.Subscriber.Id, collection, TokenOf(page))).ConfigureAwait(false);
+    }
+
+    private ValueTask WriteAsync(MultistatusWriter output, ItemChange change) => change.Info is null
+        ? output.WriteStatusAsync(_href + HrefCodec.Encode(change.Name.Value), StatusCodes.Status404NotFound)
+        : output.WriteAsync(DavResource.OfItem(_href, change.Info), selection, context);
+
+    private ValueTask WriteAsync(MultistatusWriter output, FolderChange change) => change.Info is null
+        ? output.WriteStatusAsync(Hrefs.Collection(call.Subscriber.Id, change.Id), StatusCodes.Status404NotFound)
+        : output.WriteAsync(DavResource.OfCollection(call.Subscriber.Id, change.Info), selection, context);
+
+    private static SyncToken TokenOf(SyncPage page) => SyncToken.After(page);
+}

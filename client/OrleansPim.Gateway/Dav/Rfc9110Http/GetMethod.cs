@@ -1,0 +1,71 @@
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc3253Reports;
+using OrleansPim.Gateway.Dav.Rfc6352CardDav;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.Dav.Rfc9110Http;
+
+/// <summary>GET: an item, byte for byte as it was stored.</summary>
+internal class GetMethod(ItemAnswer items) : IDavMethod
+{
+    public virtual string Verb => "GET";
+
+    public async Task HandleAsync(DavCall call)
+    {
+        if (call.Path.Kind != DavPathKind.Item)
+        {
+            if (call.Path.Kind == DavPathKind.Collection)
+                await CollectionLookup.RequireAsync(call, call.Path.Collection).ConfigureAwait(false);
+            await WelcomeAsync(call).ConfigureAwait(false);
+            return;
+        }
+        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation).ConfigureAwait(false);
+        if (item is null)
+        {
+            await CollectionLookup.RequireFolderAsync(call).ConfigureAwait(false);
+            await WelcomeAsync(call).ConfigureAwait(false);
+            return;
+        }
+        if (FormFor(call) is { } form && await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false) is var body
+            && form.Apply(body) is { } wanted && !wanted.Equals(body))
+        {
+            await ItemAnswer.WriteFormAsync(call.Http, item.Info, wanted).ConfigureAwait(false);
+            return;
+        }
+
+        await items.WriteAsync(call.Http, call.Subscriber, item).ConfigureAwait(false);
+    }
+
+    /// <summary>The one version of contacts that the client reads: it says so, or is known for it.</summary>
+    /// <returns><see langword="null"/> if it reads what is stored.</returns>
+    private static IBodySelection? FormFor(DavCall call)
+    {
+        if (call.Path.Collection.Kind != CollectionKind.AddressBook)
+            return null;
+        var accepted = call.Http.Request.Headers.Accept.ToString();
+        if (!accepted.Contains("version", StringComparison.OrdinalIgnoreCase))
+            return KnownClients.IsAppleContacts(call.Http.Request) ? OlderVCard.Instance : null;
+        return (accepted.Contains("3.0", StringComparison.Ordinal), accepted.Contains("4.0", StringComparison.Ordinal)) switch
+        {
+            (true, false) => OlderVCard.Instance,
+            (false, true) => NewerVCard.Instance,
+            _ => null,
+        };
+    }
+
+    /// <summary>What a person sees who opens a collection in a browser.</summary>
+    private static Task WelcomeAsync(DavCall call)
+    {
+        call.Http.Response.StatusCode = StatusCodes.Status200OK;
+
+        // Of HEAD the server sends the headers only.
+        return ErrorBody.WriteTextAsync(call.Http, "This is a collection for CardDAV, CalDAV or WebDAV clients.");
+    }
+}
+
+/// <summary>HEAD: like GET, without the body.</summary>
+internal sealed class HeadMethod(ItemAnswer items) : GetMethod(items)
+{
+    public override string Verb => "HEAD";
+}

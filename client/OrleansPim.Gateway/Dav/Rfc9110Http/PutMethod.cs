@@ -1,0 +1,96 @@
+using System.Security.Cryptography;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.Dav.Rfc9110Http;
+
+/// <summary>PUT: stores one item, byte for byte, once it is found to be valid.</summary>
+internal sealed class PutMethod(UploadReader uploads) : IDavMethod
+{
+    public string Verb => "PUT";
+
+    public async Task HandleAsync(DavCall call)
+    {
+        try
+        {
+            await StoreAsync(call).ConfigureAwait(false);
+        }
+        catch (HttpRefusal refusal) when (refusal is { Status: StatusCodes.Status403Forbidden, Precondition: { } rule } && KnownClients.IsDavx5(call.Http.Request))
+        {
+            // One item must not keep it from all others. Both statuses are right for a broken precondition (RFC 4918 section 16).
+            throw new HttpRefusal(StatusCodes.Status409Conflict, refusal.Message, rule);
+        }
+    }
+
+    private async Task StoreAsync(DavCall call)
+    {
+        var path = call.Path;
+        if (path.Kind != DavPathKind.Item)
+            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "A collection has no body to PUT.");
+        var condition = await WriteCondition.ReadAsync(call).ConfigureAwait(false);
+        await EarlyRefusal.CheckAsync(call, condition).ConfigureAwait(false);
+        var upload = await uploads.ReadAsync(call).ConfigureAwait(false);
+        var result = await call.Subscriber.ChangeAsync(call.Device, [NewChange(path, upload, condition)], call.Cancellation).ConfigureAwait(false);
+        if (result.Refusal is { } refusal)
+            throw Refusals.Translate(refusal, path.Owner, path.Collection);
+        var outcome = result.Outcomes[0];
+        var tag = outcome.ETag!.Value.Value;
+
+        // A share may store other bytes, to keep the owner's alarms. Without a tag the client fetches them (RFC 4791 section 5.3.4).
+        if (call.Subscriber.Source is null || Convert.ToHexStringLower(SHA256.HashData(upload.Body!)).StartsWith(tag, StringComparison.Ordinal))
+            call.Http.Response.Headers.ETag = $"\"{tag}\"";
+        call.Answer(outcome.Created ? StatusCodes.Status201Created : StatusCodes.Status204NoContent);
+    }
+
+    private static PutItem NewChange(DavPath path, Upload upload, WriteCondition condition) => new()
+    {
+        Collection = path.Collection,
+        Name = path.Item,
+        Body = upload.Body,
+        Content = upload.Content,
+        ContentType = upload.ContentType,
+        Uid = upload.Uid,
+        Component = upload.Component,
+        TakenAt = upload.TakenAt,
+        IfMatch = condition.IfMatch,
+        MustNotExist = condition.MustNotExist,
+        MustExist = condition.MustExist,
+    };
+}
+
+/// <summary>Refuses a PUT before its body is read, by what its condition and its address tell: nothing is uploaded for nothing, and a client that waits for leave
+/// to send (RFC 9110 section 10.1.1) is told at once.</summary>
+/// <remarks>Of short bodies the grain alone judges, with the commit; and it judges again of those that are let through here.</remarks>
+internal static class EarlyRefusal
+{
+    /// <exception cref="HttpRefusal">412 if the condition does not hold, 409 if there is no such collection.</exception>
+    public static async ValueTask CheckAsync(DavCall call, WriteCondition condition)
+    {
+        var request = call.Http.Request;
+        if (request.ContentLength <= PutItem.MaximumInlineLength && request.Headers.Expect.Count == 0)
+            return;
+        if (await JudgeAsync(call, condition).ConfigureAwait(false) is null)
+            return;
+
+        // What is in memory may be some seconds old: nobody is refused for that.
+        await call.Subscriber.ConfirmAsync(call.Cancellation).ConfigureAwait(false);
+        if (await JudgeAsync(call, condition).ConfigureAwait(false) is { } refusal)
+            throw refusal;
+    }
+
+    private static async Task<HttpRefusal?> JudgeAsync(DavCall call, WriteCondition condition)
+    {
+        var path = call.Path;
+        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false);
+        if (!Holds(condition, item?.Info))
+            return HttpRefusal.PreconditionFailed();
+        return item is null && !await CollectionLookup.ExistsAsync(call, path.Collection).ConfigureAwait(false)
+            ? Refusals.Translate(new ChangeRefusal(0, RefusalReason.CollectionMissing), path.Owner, path.Collection)
+            : null;
+    }
+
+    private static bool Holds(WriteCondition condition, ItemInfo? item) => item is null
+        ? condition is { MustExist: false, IfMatch: null }
+        : !condition.MustNotExist && (condition.IfMatch is not { } tag || tag == item.ETag);
+}

@@ -1,0 +1,90 @@
+using OrleansPim.Client.Sharing;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Push;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Xml;
+
+namespace OrleansPim.Gateway.Dav.Sharing;
+
+/// <summary>POST: Apple's calendars share a calendar, and answer an invitation (caldav-sharing.txt of Apple's CalendarServer, sections 5.4.2 and 5.4.3).</summary>
+/// <remarks>WebDAV-Push registers by the same method, so that is handed on from here.</remarks>
+internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, PushRegistrations registrations) : IDavMethod
+{
+    private static readonly PropertyName Href = PropertyName.Dav("href");
+
+    public string Verb => "POST";
+
+    public async Task HandleAsync(DavCall call)
+    {
+        if (!OptionsAnswer.TakesPost(call.Path) || call.Http.Request.ContentType?.Contains("/xml", StringComparison.OrdinalIgnoreCase) != true)
+            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "POST shares a calendar, answers an invitation or registers for push, in XML.");
+        OtherSites.Refuse(call.Http.Request);
+        var body = await call.ReadXmlAsync().ConfigureAwait(false);
+        var shares = client.Shares(call.Subscriber.Id);
+        if (body?.Name == PushRegistrations.Request)
+            await registrations.RegisterAsync(call, body).ConfigureAwait(false);
+        else if (body?.Name == Named("share") && call.Path is { Kind: DavPathKind.Collection, Collection.Kind: CollectionKind.Calendar })
+            await ShareAsync(call, shares, body).ConfigureAwait(false);
+        else if (body?.Name == Named("invite-reply") && call.Path.Kind == DavPathKind.Home)
+            await ReplyAsync(call, shares, body).ConfigureAwait(false);
+        else
+            throw HttpRefusal.BadRequest("A collection takes a push-register, a calendar also a share, and the home of calendars an invite-reply.");
+    }
+
+    private async Task ShareAsync(DavCall call, SubscriberShares shares, DavElement body)
+    {
+        if (call.Subscriber.Source is not null)
+            throw HttpRefusal.Refused(Preconditions.NeedPrivileges, "Only its owner shares a calendar.");
+        var changes = body.Elements.Where(element => element.Name == Named("set") || element.Name == Named("remove")).Select(element => Read(call, element)).ToList();
+        if (changes.Count > SharingInfo.MaximumGrants)
+            throw ShareRefusals.Translate(RefusalReason.LimitReached);
+        foreach (var change in changes)
+        {
+            if (change is EndShare end)
+                await shares.EndAsync(requestIds.Next(), call.Device, end, call.Cancellation).ConfigureAwait(false);
+            else if (await shares.GiveAsync(requestIds.Next(), call.Device, (GiveShare)change, call.Cancellation).ConfigureAwait(false) is { } refusal)
+                throw ShareRefusals.Translate(refusal);
+        }
+
+        call.Answer(StatusCodes.Status200OK);
+    }
+
+    private async Task ReplyAsync(DavCall call, SubscriberShares shares, DavElement body)
+    {
+        var state = body.Find(Named("invite-accepted")) is not null ? ShareState.Accepted
+            : body.Find(Named("invite-declined")) is not null ? ShareState.Declined
+            : throw HttpRefusal.BadRequest("An invitation is accepted or declined.");
+        if (ShareId.Read(body.Find(Named("in-reply-to"))?.Text.Trim()) is not { } id
+            || !await shares.AnswerAsync(requestIds.Next(), call.Device, id, state, call.Cancellation).ConfigureAwait(false))
+        {
+            throw HttpRefusal.Forbidden("There is no such invitation, or no more.");
+        }
+
+        if (state == ShareState.Declined)
+            call.Answer(StatusCodes.Status200OK);
+        else
+            await ShareXml.SendAsync(call, ShareXml.SharedAs(Hrefs.Collection(call.Subscriber.Id, id.AddressIn(CollectionKind.Calendar)))).ConfigureAwait(false);
+    }
+
+    private static ShareChange Read(DavCall call, DavElement instruction)
+    {
+        var person = PersonOf(instruction.Find(Href)?.Text.Trim() ?? string.Empty);
+        if (person == call.Subscriber.Id)
+            throw HttpRefusal.BadRequest("This is your own name: you see the calendar already.");
+        return instruction.Name == Named("remove")
+            ? new EndShare(call.Path.Collection, person)
+            : new GiveShare(call.Path.Collection, person, instruction.Find(Named("read-write")) is null ? ShareAccess.Read : ShareAccess.ReadWrite);
+    }
+
+    /// <summary>A principal's address, or what somebody has typed, which these programs send as an e-mail address.</summary>
+    private static SubscriberId PersonOf(string href)
+    {
+        const string Scheme = "mailto:";
+        if (DavPath.TryParse(href, out var path) is null && path.Kind == DavPathKind.Principal)
+            return path.Owner;
+        return ShareRefusals.ReadPerson(href.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? Uri.UnescapeDataString(href[Scheme.Length..]) : href);
+    }
+
+    private static PropertyName Named(string local) => PropertyName.CalendarServer(local);
+}

@@ -1,0 +1,19 @@
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.Dav.Sharing;
+
+/// <summary>Says to a client why nothing was shared.</summary>
+internal static class ShareRefusals
+{
+    /// <summary>A user name as somebody has typed it.</summary>
+    /// <returns><see langword="null"/> if nobody can have it.</returns>
+    public static SubscriberId? FindPerson(string? typed) => SubscriberId.TryParse(typed?.Trim().ToLowerInvariant(), out var person) ? person : null;
+
+    /// <exception cref="HttpRefusal">Nobody can have that name.</exception>
+    public static SubscriberId ReadPerson(string? typed) =>
+        FindPerson(typed) ?? throw HttpRefusal.BadRequest("Name the other person by the user name with which they sign in here.");
+
+    public static HttpRefusal Translate(RefusalReason refusal) => refusal == RefusalReason.LimitReached
+        ? new HttpRefusal(StatusCodes.Status507InsufficientStorage, $"A subscriber has at most {SharingInfo.MaximumGrants} shares, fewer with very long names: end some first.")
+        : HttpRefusal.NotFound();
+}

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.Dav.Sharing;
+
+/// <summary>Registers what the protocols need for shares.</summary>
+internal static class SharingServiceCollectionExtensions
+{
+    public static void AddSharing(this IServiceCollection services)
+    {
+        services.AddSingleton<ICollectionProvider, LinkProvider>();
+        services.AddSingleton<IDavMethod, ShareMethod>();
+        services.TryAddSingleton<ShareResources>();
+    }
+}

@@ -1,0 +1,60 @@
+using System.IO.Compression;
+using System.IO.Hashing;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>One file of an archive. The archive's directory may lie about it, so what is read is counted and checked.</summary>
+internal sealed class ArchiveFile(string path, ZipArchiveEntry entry, ImportAllowance allowance)
+{
+    /// <summary>Where it lies in the archive.</summary>
+    public string Path => path;
+
+    /// <summary>Its length, as the directory has it.</summary>
+    public long Length => entry.Length;
+
+    /// <summary>Reads it from its start.</summary>
+    /// <param name="limit">How many bytes it may have.</param>
+    /// <param name="refusal">What is said of one that has more; <see langword="null"/> for the usual words.</param>
+    /// <param name="read">Makes something of the bytes.</param>
+    /// <param name="cancellationToken">Stops the wait for it to open.</param>
+    public async Task<T> ReadAsync<T>(long limit, Func<HttpRefusal>? refusal, Func<Stream, Task<T>> read, CancellationToken cancellationToken)
+    {
+        var raw = await entry.OpenAsync(cancellationToken).ConfigureAwait(false);
+        var whole = new ChecksumStream(raw, entry.Crc32, allowance);
+        var limited = new LimitedStream(whole, limit, refusal);
+        await using (raw.ConfigureAwait(false))
+        await using (whole.ConfigureAwait(false))
+        await using (limited.ConfigureAwait(false))
+            return await read(limited).ConfigureAwait(false);
+    }
+
+    /// <summary>All its bytes.</summary>
+    public Task<byte[]> ReadAllAsync(long limit, Func<HttpRefusal>? refusal, CancellationToken cancellationToken) => ReadAsync(limit, refusal, async bytes =>
+    {
+        using var body = new MemoryStream();
+        await bytes.CopyToAsync(body, cancellationToken).ConfigureAwait(false);
+        return body.ToArray();
+    }, cancellationToken);
+}
+
+/// <summary>A file of an archive, whose end is only reached if its checksum holds: the archive's own reader never looks.</summary>
+/// <param name="inner">The file.</param>
+/// <param name="expected">The checksum that the archive's directory names.</param>
+/// <param name="allowance">What may still be unpacked.</param>
+internal sealed class ChecksumStream(Stream inner, uint expected, ImportAllowance allowance) : ForwardStream
+{
+    private readonly Crc32 _checksum = new();
+
+    /// <inheritdoc/>
+    /// <exception cref="HttpRefusal">The file is not the one that was put into the archive, or there is too much in it.</exception>
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        var read = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        allowance.TakeBytes(read);
+        _checksum.Append(buffer.Span[..read]);
+        return read > 0 || buffer.IsEmpty || _checksum.GetCurrentHashAsUInt32() == expected
+            ? read
+            : throw HttpRefusal.BadRequest("The file is damaged: its checksum in the archive is another.");
+    }
+}

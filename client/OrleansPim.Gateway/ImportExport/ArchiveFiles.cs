@@ -1,0 +1,136 @@
+using System.IO.Compression;
+using System.Text;
+using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Formats.Unicode;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>The files of an archive under the names that they were given, whoever packed them again since.</summary>
+internal sealed class ArchiveFiles
+{
+    private static readonly string[] OfSystems = [".DS_Store", "Thumbs.db", "desktop.ini"];
+
+    // What programs keep beside contacts and events, also in a folder that is named as ours are.
+    private static readonly string[] OfPrograms = [".git", ".hg", ".svn", ".Radicale", ".cache", ".Trash", ".Spotlight", ".fseventsd", ".thumbnails"];
+
+    private readonly ZipArchive _archive;
+    private readonly string _top;
+
+    public ArchiveFiles(ZipArchive archive)
+    {
+        _archive = archive;
+
+        // macOS packs an unpacked folder with the folder itself.
+        ManifestEntry = archive.GetEntry(Manifest.Path)
+            ?? archive.Entries.FirstOrDefault(entry => entry.Name == Manifest.Path && entry.FullName.Count(character => character == '/') == 1);
+        _top = ManifestEntry?.FullName[..^Manifest.Path.Length] ?? string.Empty;
+    }
+
+    /// <summary>The list of files, if there may be one of ours; <see langword="null"/> if there is none.</summary>
+    public ZipArchiveEntry? ManifestEntry { get; }
+
+    /// <summary>Whether the list can only be ours.</summary>
+    public bool IsManifestNeeded => _top.Length == 0;
+
+    /// <summary>All files that somebody has put into it.</summary>
+    public IEnumerable<(string Path, ZipArchiveEntry Entry)> All()
+    {
+        foreach (var entry in _archive.Entries)
+        {
+            var path = Clean(entry.FullName);
+            if (entry != ManifestEntry && !path.EndsWith('/') && !IsOfSystem(path))
+                yield return (path.StartsWith(_top, StringComparison.Ordinal) ? path[_top.Length..] : path, entry);
+        }
+    }
+
+    /// <summary>Whether a file lies in a hidden folder, where programs keep what is for themselves. A collection of an export may have such a name.</summary>
+    public static bool IsHidden(string path)
+    {
+        var hidden = path.Split('/')[..^1].Where(folder => folder.StartsWith('.') && folder is not ("." or "..")).ToList();
+        return hidden.Count > 0 && (!ArchivePath.IsOfExport(path) || hidden.Exists(folder => OfPrograms.Any(known => folder.StartsWith(known, StringComparison.OrdinalIgnoreCase))));
+    }
+
+    /// <summary>A path as all systems write it: some separate folders in another way, and macOS takes letters apart from their accents.</summary>
+    public static string Clean(string path) => ComposedText.Of(path.Contains('/', StringComparison.Ordinal) ? path : path.Replace('\\', '/'));
+
+    private static bool IsOfSystem(string path)
+    {
+        var name = path[(path.LastIndexOf('/') + 1)..];
+        return path.StartsWith("__MACOSX/", StringComparison.Ordinal) || path.Contains("/__MACOSX/", StringComparison.Ordinal) || name.StartsWith("._", StringComparison.Ordinal)
+            || OfSystems.Contains(name, StringComparer.OrdinalIgnoreCase);
+    }
+}
+
+/// <summary>An archive whose directory is read under a limit: all of it stays in memory, and only then it is known how many files there are.</summary>
+/// <param name="file">The archive; it is left open.</param>
+/// <param name="limit">The longest directory, in bytes.</param>
+internal sealed class ArchiveDirectoryLimit(Stream file, long limit) : Stream
+{
+    private long _read;
+
+    /// <summary>Whether the directory is read, and all else may be.</summary>
+    public bool IsLifted { get; set; }
+
+    public override bool CanRead => true;
+
+    public override bool CanSeek => true;
+
+    public override bool CanWrite => false;
+
+    public override long Length => file.Length;
+
+    public override long Position
+    {
+        get => file.Position;
+        set => file.Position = value;
+    }
+
+    /// <inheritdoc/>
+    /// <exception cref="HttpRefusal">The directory is too long.</exception>
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken) =>
+        Count(await file.ReadAsync(buffer, cancellationToken).ConfigureAwait(false));
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override int Read(byte[] buffer, int offset, int count) => Count(file.Read(buffer, offset, count));
+
+    public override long Seek(long offset, SeekOrigin origin) => file.Seek(offset, origin);
+
+    public override void Flush()
+    {
+    }
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    private int Count(int read)
+    {
+        _read += read;
+        return IsLifted || _read <= limit ? read : throw HttpRefusal.BadRequest($"The directory of an archive has at most {limit} bytes.");
+    }
+}
+
+/// <summary>Reads the names of an archive that does not say how they are encoded: macOS writes UTF-8, and Windows the character set of its old console.</summary>
+internal sealed class ArchiveNameEncoding : Encoding
+{
+    private static readonly Encoding Strict = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private static readonly Encoding Console = CodePages.Find("ibm850")!;
+
+    public override int GetByteCount(char[] chars, int index, int count) => UTF8.GetByteCount(chars, index, count);
+
+    public override int GetBytes(char[] chars, int charIndex, int charCount, byte[] bytes, int byteIndex) => UTF8.GetBytes(chars, charIndex, charCount, bytes, byteIndex);
+
+    public override int GetCharCount(byte[] bytes, int index, int count) => Of(bytes.AsSpan(index, count)).GetCharCount(bytes, index, count);
+
+    public override int GetChars(byte[] bytes, int byteIndex, int byteCount, char[] chars, int charIndex) =>
+        Of(bytes.AsSpan(byteIndex, byteCount)).GetChars(bytes, byteIndex, byteCount, chars, charIndex);
+
+    public override int GetMaxByteCount(int charCount) => UTF8.GetMaxByteCount(charCount);
+
+    public override int GetMaxCharCount(int byteCount) => UTF8.GetMaxCharCount(byteCount);
+
+    private static Encoding Of(ReadOnlySpan<byte> name) => System.Text.Unicode.Utf8.IsValid(name) ? Strict : Console;
+}

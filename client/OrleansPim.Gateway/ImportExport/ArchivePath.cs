@@ -1,0 +1,65 @@
+using System.Globalization;
+using System.Text;
+
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>Where an item lies in an archive: kind, collection and name, each segment escaped, so that no name leads elsewhere.</summary>
+internal static class ArchivePath
+{
+    private const string AddressBooks = "contacts";
+    private const string Calendars = "calendars";
+    private const string Photos = "photos";
+    private const string Reserved = "%\\/:*?\"<>|\x7F";
+
+    public static string Write(CollectionId collection, ItemName name)
+    {
+        string[] folders = collection.Name.Length == 0 ? [] : collection.Name.Split('/');
+        return string.Join('/', [RootOf(collection.Kind), .. folders.Select(Escape), Escape(name.Value)]);
+    }
+
+    /// <returns><see langword="null"/> if the path is none that <see cref="Write"/> makes.</returns>
+    public static (CollectionId Collection, ItemName Name)? Read(string path)
+    {
+        var parts = path.Split('/');
+        CollectionKind? kind = parts[0] switch
+        {
+            AddressBooks => CollectionKind.AddressBook,
+            Calendars => CollectionKind.Calendar,
+            Photos => CollectionKind.Photos,
+            _ => null,
+        };
+        if (kind is null || parts.Length < 2)
+            return null;
+        var collection = new CollectionId(kind.Value, string.Join('/', parts[1..^1].Select(Uri.UnescapeDataString)));
+        var name = Uri.UnescapeDataString(parts[^1]);
+        return collection.IsValid && ItemName.IsValid(name) ? (collection, new ItemName(name)) : null;
+    }
+
+    /// <summary>Whether a path begins as one of an export does, whatever follows.</summary>
+    public static bool IsOfExport(string path) =>
+        path.Split('/', 2) is [AddressBooks or Calendars or Photos, _];
+
+    private static string RootOf(CollectionKind kind) => kind switch
+    {
+        CollectionKind.AddressBook => AddressBooks,
+        CollectionKind.Calendar => Calendars,
+        _ => Photos,
+    };
+
+    // Only what systems do not take in a name, or take for something else; a name of dots is a folder above. The rest stays as it is: escaped, a
+    // letter that is not Latin takes up to nine characters, and a name would soon be too long to be unpacked.
+    private static string Escape(string segment)
+    {
+        var isOfDots = segment.Trim('.').Length == 0;
+        var escaped = new StringBuilder(segment.Length);
+        foreach (var character in segment)
+        {
+            if (character < ' ' || Reserved.Contains(character) || (isOfDots && character == '.'))
+                escaped.Append(CultureInfo.InvariantCulture, $"%{(int)character:X2}");
+            else
+                escaped.Append(character);
+        }
+
+        return escaped.ToString();
+    }
+}

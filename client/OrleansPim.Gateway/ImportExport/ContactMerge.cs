@@ -1,0 +1,98 @@
+using System.Buffers;
+using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Gateway.Dav.Rfc3253Reports;
+using OrleansPim.Gateway.Dav.Rfc6352CardDav;
+
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>Adds to a contact what another description of the same person says besides.</summary>
+/// <remarks>Nothing that it says is taken away, and the only value that changes is a phone number of which the other has a fuller form.</remarks>
+internal static class ContactMerge
+{
+    private const string Group = "merged";
+
+    // What is about the card and not about the person.
+    private static readonly HashSet<string> OfCard = ["VERSION", "UID", "PRODID", "REV", "FN", "N", "SOURCE", "PROFILE", "KIND", "X-ADDRESSBOOKSERVER-KIND", "CLIENTPIDMAP", "SORT-STRING", "X-ABSHOWAS", "X-ABLABEL", "X-ABADR"];
+
+    // Parameters that are about other lines of the same card, and the character set, which is that of the whole by now.
+    private static readonly HashSet<string> OfOther = ["PID", "ALTID", "CHARSET"];
+
+    /// <summary>Of these a person has one, and the one that is there stays.</summary>
+    public static IReadOnlyList<string> Single { get; } = ["BDAY", "PHOTO", "LOGO", "ANNIVERSARY", "GENDER", "ORG", "TITLE", "ROLE", "GEO", "TZ", "KEY", "SOUND"];
+
+    /// <summary>The contact with everything that it lacked.</summary>
+    /// <param name="body">The contact.</param>
+    /// <param name="there">The same, as read from these very bytes.</param>
+    /// <param name="otherBody">The other description, in either version.</param>
+    /// <param name="maximumLength">The longest result, in bytes.</param>
+    /// <returns><see langword="null"/> if it lacked nothing.</returns>
+    /// <exception cref="ItemTooLargeException">The result has too many bytes or lines.</exception>
+    public static byte[]? Add(ReadOnlyMemory<byte> body, VCard there, ReadOnlyMemory<byte> otherBody, int maximumLength)
+    {
+        IBodySelection version = there.Version == "4.0" ? NewerVCard.Instance : OlderVCard.Instance;
+        var converted = version.Apply(otherBody)!.Value;
+        ItemTooLargeException.ThrowIfTooManyLines(converted.Span);
+        var (other, numbers) = (VCard.Read(converted), new MergedNumbers());
+        var lacking = FindLacking(there, other, numbers);
+        var filled = lacking.Select(line => line.Name).ToHashSet(StringComparer.Ordinal);
+        var edit = new BodyEdit(body);
+        foreach (var line in there.Lines)
+        {
+            if (IsBlank(line) && filled.Contains(line.Name))
+                edit.Remove(line);
+            else if (numbers.FindFuller(line) is { } fuller)
+                edit.Replace(line, ContactValue.ValueFor(line, ContactValue.TextOf(fuller)));
+        }
+
+        var merged = Append(edit.ToArray(), lacking.ConvertAll(line => numbers.FindFuller(line) ?? line), there, other);
+        ItemTooLargeException.ThrowIfTooManyLines(merged);
+        return body.Span.SequenceEqual(merged) ? null : merged.Length <= maximumLength ? merged : throw new ItemTooLargeException(maximumLength);
+    }
+
+    private static List<ContentLine> FindLacking(VCard there, VCard other, MergedNumbers numbers)
+    {
+        foreach (var line in there.Lines.Where(line => line.Name == "TEL"))
+            numbers.Add(line, isOwn: true);
+        var known = there.Lines.Select(KeyOf).ToHashSet(StringComparer.Ordinal);
+        var names = there.Lines.Where(ContactFields.SaysSomething).Select(line => line.Name).ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. other.Lines.Where(line => !OfCard.Contains(line.Name) && !IsBlank(line) && !(Single.Contains(line.Name) && names.Contains(line.Name)))
+                .Where(line => line.Name == "TEL" ? numbers.Add(line, isOwn: false) : known.Add(KeyOf(line))),
+        ];
+    }
+
+    /// <summary>Whether a line says nothing where programs show only the first of its name, and so would hide one that does.</summary>
+    private static bool IsBlank(ContentLine line) => (Single.Contains(line.Name) || line.Name is "NOTE" or "NICKNAME") && !ContactFields.SaysSomething(line);
+
+    private static byte[] Append(ReadOnlySpan<byte> body, List<ContentLine> lines, VCard there, VCard other)
+    {
+        var output = new ArrayBufferWriter<byte>(body.Length + 256);
+
+        // The last line is its END, in whatever case.
+        var end = body.TrimEnd(" \t\r\n"u8).LastIndexOf((byte)'\n') + 1;
+        output.Write(body[..end]);
+        var labels = other.Lines.Where(line => line.Name is "X-ABLABEL" or "X-ABADR").ToLookup(line => line.Group, StringComparer.Ordinal);
+
+        // The groups of an earlier merge keep their labels.
+        var groups = there.Lines.Max(line => line.Group.StartsWith(Group, StringComparison.OrdinalIgnoreCase) && ushort.TryParse(line.Group[Group.Length..], out var number) ? number : 0);
+        foreach (var together in lines.GroupBy(line => line.Group.Length > 0 && labels.Contains(line.Group) ? line.Group : string.Empty))
+        {
+            // The lines of a group stay one group, so its label is written once.
+            var group = together.Key.Length == 0 ? string.Empty : $"{Group}{++groups}.";
+            foreach (var line in together)
+                ContentLineWriter.WriteFolded(output, $"{group}{line.Name}{ParametersOf(line)}:", line.Bytes.Span);
+            foreach (var label in group.Length == 0 ? [] : labels[together.Key].Take(2))
+                ContentLineWriter.WriteFolded(output, $"{group}{(label.Name == "X-ABADR" ? "X-ABADR" : "X-ABLabel")}:", label.Bytes.Span);
+        }
+
+        output.Write(body[end..]);
+        return output.WrittenSpan.ToArray();
+    }
+
+    private static string ParametersOf(ContentLine line) => string.Concat(line.Parameters.Where(parameter => !OfOther.Contains(parameter.Name)).Select(
+        parameter => parameter.Values.Count == 0 ? $";{parameter.Name}" : $";{parameter.Name}={string.Join(',', parameter.Values.Select(LineHeader.Quote))}"));
+
+    private static string KeyOf(ContentLine line) => $"{line.Name}:{(line.Name == "EMAIL" ? line.Text.Trim().ToUpperInvariant() : line.Text.Trim(' ', ';'))}";
+}

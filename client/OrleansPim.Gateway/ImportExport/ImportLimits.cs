@@ -1,0 +1,26 @@
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>The limits of one import. The limits of the grains apply as well.</summary>
+internal static class ImportLimits
+{
+    /// <summary>The longest archive that can be imported, in bytes.</summary>
+    public const long ArchiveBytes = 2L * 1024 * 1024 * 1024;
+
+    /// <summary>The most files in an archive.</summary>
+    public const int ArchiveEntries = 200_000;
+
+    /// <summary>The longest directory of an archive, in bytes: its names stay in memory.</summary>
+    public const int ArchiveDirectoryBytes = 64 * 1024 * 1024;
+
+    /// <summary>The most bytes that the files of one import unpack to; some are read twice.</summary>
+    public const long UnpackedBytes = 16L * 1024 * 1024 * 1024;
+
+    /// <summary>The most contacts, events and tasks in the foreign files of one import: more than a subscriber can have.</summary>
+    public const int ForeignObjects = 200_000;
+
+    /// <summary>The longest list of files in an archive, in bytes.</summary>
+    public const int ManifestBytes = 128 * 1024 * 1024;
+
+    /// <summary>The most refused files that an import names; the others are counted.</summary>
+    public const int NamedRefusals = 1_000;
+}

@@ -1,0 +1,126 @@
+using OrleansPim.Formats.Fields;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>Why something is left out of an import.</summary>
+internal enum ImportFault
+{
+    Other,
+    Malformed,
+    CutOff,
+    TooLarge,
+    NoRoom,
+}
+
+/// <summary>One item of a file, by what its owner calls it.</summary>
+/// <param name="Title">Empty if nothing.</param>
+/// <param name="Body">As it would be stored; <see langword="null"/> for a photo, and once many were kept.</param>
+/// <param name="Before">What is there and would be completed by it.</param>
+internal sealed record ReportedItem(string Title, byte[]? Body = null, byte[]? Before = null);
+
+/// <summary>What is left out.</summary>
+/// <param name="Title">What its owner calls it, or where it is in an archive.</param>
+/// <param name="Fault">Why.</param>
+/// <param name="Reason">The same in detail, in English.</param>
+internal sealed record ReportedRefusal(string Title, ImportFault Fault, string Reason)
+{
+    public static ReportedRefusal Of(string title, Exception refusal) => refusal switch
+    {
+        ContentFormatException malformed => new(title, ImportFault.Malformed, malformed.Explanation),
+        HttpRefusal { Status: StatusCodes.Status413PayloadTooLarge } => new(title, ImportFault.TooLarge, refusal.Message),
+        HttpRefusal { Status: StatusCodes.Status507InsufficientStorage } => new(title, ImportFault.NoRoom, refusal.Message),
+        _ => new(title, ImportFault.Other, refusal.Message),
+    };
+}
+
+/// <summary>Something that is to be said about a file.</summary>
+/// <param name="Kind">Which sentence it is; <see langword="null"/> if it is only there in English, as the first value.</param>
+/// <param name="Values">What it is about.</param>
+internal sealed record ImportRemark(string? Kind, params object[] Values);
+
+/// <summary>How many there are of something, and the first of them.</summary>
+internal sealed class ReportedList<T>
+{
+    private const int MaximumNamed = 100;
+
+    public int Count { get; private set; }
+
+    public List<T> Named { get; } = [];
+
+    public void Add(Func<T> name)
+    {
+        if (++Count <= MaximumNamed)
+            Named.Add(name());
+    }
+}
+
+/// <summary>An import as a person is told of it: by name what is left out, and in a preview what is new, there already, or completed.</summary>
+/// <remarks>For one import; not thread-safe.</remarks>
+internal sealed class ImportReport(ImportCall call)
+{
+    /// <summary>The most bytes of bodies that are kept to be shown: 16 MiB.</summary>
+    private const int MaximumBytes = 16 * 1024 * 1024;
+
+    // The length of every item by its UID; of photos by their names.
+    private readonly Dictionary<CollectionId, Dictionary<string, long>> _there = [];
+    private long _bytes;
+
+    public ReportedList<ReportedItem> New { get; } = new();
+
+    public ReportedList<ReportedItem> Known { get; } = new();
+
+    public ReportedList<ReportedItem> Completed { get; } = new();
+
+    public ReportedList<ReportedRefusal> Refused { get; } = new();
+
+    public List<ImportRemark> Remarks { get; } = [];
+
+    /// <summary>How many there are of each component, and of photos under the empty name; without what is left out.</summary>
+    public SortedDictionary<string, int> Found { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>In which character set letters were read that are not in UTF-8, and a word that has some; <see langword="null"/> if there are none.</summary>
+    public (string Name, string Word)? Charset { get; set; }
+
+    /// <summary>Notes down what would be stored.</summary>
+    /// <param name="put">The item.</param>
+    /// <param name="before">What it would take the place of.</param>
+    /// <param name="length">Of a photo that is stored beside another one of its name, unless that is the same.</param>
+    public async Task AddAsync(PutItem put, byte[]? before, long? length)
+    {
+        var there = await ReadAsync(put.Collection).ConfigureAwait(false);
+        var key = put.Uid ?? put.Name.Value;
+        var isNew = there.TryAdd(key, length ?? 0) || (length is not null && there[key] != length);
+        var list = before is not null ? Completed : isNew ? New : Known;
+        Count(put.Component ?? string.Empty);
+        list.Add(() => put.Body is not { } body ? new ReportedItem(put.Name.Value)
+            : list == Known || (_bytes += body.Length + (before?.Length ?? 0)) > MaximumBytes ? new ReportedItem(ItemTitle.Of(body))
+            : new ReportedItem(ItemTitle.Of(body), body, before));
+    }
+
+    /// <summary>Notes down what says nothing that is not there already.</summary>
+    public void AddKnown(string component, byte[] body)
+    {
+        Count(component);
+        Known.Add(() => new ReportedItem(ItemTitle.Of(body)));
+    }
+
+    private void Count(string component) => Found[component] = Found.GetValueOrDefault(component) + 1;
+
+    private async Task<Dictionary<string, long>> ReadAsync(CollectionId collection)
+    {
+        if (_there.TryGetValue(collection, out var there))
+            return there;
+        there = new(StringComparer.Ordinal);
+        ItemName? after = null;
+        do
+        {
+            var page = await call.Subscriber.ListAsync(new ListRequest { Collection = collection, After = after }, call.Cancellation).ConfigureAwait(false);
+            foreach (var item in page?.Items ?? [])
+                there[item.Info.Uid ?? item.Info.Name.Value] = item.Info.Length;
+            after = page?.After;
+        }
+        while (after is not null);
+        return _there[collection] = there;
+    }
+}

@@ -1,0 +1,122 @@
+using System.Security.Cryptography;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Photos;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>Stores a file of an archive as one item, byte for byte.</summary>
+internal sealed class ItemImport(ImportCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, GatewayOptions options)
+{
+    /// <summary>Stores a file where its path says, as an export of ours has it.</summary>
+    public async Task ImportOwnAsync(ArchiveFile file, ManifestEntry? listed)
+    {
+        var path = listed?.Path ?? file.Path;
+        if (batch.IsPreview && ArchivePath.Read(path) is ({ Kind: CollectionKind.Photos } folder, var name))
+        {
+            await tally.ShowAsync(new PutItem { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) }).ConfigureAwait(false);
+            return;
+        }
+
+        if (await ReadAsync(path, file, listed).ConfigureAwait(false) is { } put)
+            await batch.AddAsync(path, put, listed?.Properties).ConfigureAwait(false);
+        else
+            tally.Count(stored: false);
+    }
+
+    /// <summary>Stores the photo of another program, beside another one that has its name.</summary>
+    public async Task ImportPhotoAsync(ArchiveFile file, CollectionId folder, ItemName name)
+    {
+        const int MaximumNames = 1_000;
+        if (batch.IsPreview)
+        {
+            await tally.ShowAsync(new PutItem { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) }, null, file.Length).ConfigureAwait(false);
+            return;
+        }
+
+        await collections.EnsureAsync(folder, []).ConfigureAwait(false);
+        var free = name;
+        for (var number = 2; await FindAsync(folder, free).ConfigureAwait(false) is { } there; number++)
+        {
+            if (there.Info.Length == file.Length && await TagOfAsync(file).ConfigureAwait(false) == there.Info.ETag.Value)
+            {
+                tally.Count(stored: false);
+                return;
+            }
+
+            free = number <= MaximumNames ? ForeignPhoto.Rename(name, number) : throw HttpRefusal.BadRequest("Too many others have this name.");
+        }
+
+        await batch.AddAsync(file.Path, await NewPutAsync(file, folder, free, contentType: null).ConfigureAwait(false), null).ConfigureAwait(false);
+    }
+
+    /// <summary>The item that has a name, also if it is of this archive.</summary>
+    private async Task<Item?> FindAsync(CollectionId collection, ItemName name)
+    {
+        if (batch.Holds(collection, name))
+            await batch.FlushAsync().ConfigureAwait(false);
+        return await call.Subscriber.GetItemAsync(collection, name, call.Cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads and checks one file; a photo is uploaded already.</summary>
+    /// <returns><see langword="null"/> for a long photo that is not read, since what is there already is kept.</returns>
+    private async Task<PutItem?> ReadAsync(string path, ArchiveFile file, ManifestEntry? listed)
+    {
+        if (ArchivePath.Read(path) is not var (collection, name))
+            throw HttpRefusal.BadRequest("The path is none of contacts/, calendars/ or photos/, or a name in it is too long, too deep or not in UTF-8.");
+        await collections.EnsureAsync(collection, []).ConfigureAwait(false);
+        if (!batch.Replaces && collection.Kind == CollectionKind.Photos && file.Length > PutItem.MaximumInlineLength
+            && await call.Subscriber.GetItemAsync(collection, name, call.Cancellation).ConfigureAwait(false) is not null)
+        {
+            return null;
+        }
+        var put = await NewPutAsync(file, collection, name, listed?.ContentType).ConfigureAwait(false);
+
+        // The checksum of the archive is that of whoever packed it last.
+        if (listed is not null && listed.ETag != TagOf(put))
+            throw HttpRefusal.BadRequest("The file is not the one that was exported: it was damaged or changed since.");
+        return put;
+    }
+
+    /// <summary>The tag that an item will have.</summary>
+    public static string TagOf(PutItem put) => put.Content is { } content
+        ? content.Sha256[..ETag.Length]
+        : Convert.ToHexStringLower(SHA256.HashData(put.Body!))[..ETag.Length];
+
+    private async Task<string> TagOfAsync(ArchiveFile file)
+    {
+        var hash = await file.ReadAsync(
+            options.MaximumPhotoLength, null, bytes => SHA256.HashDataAsync(bytes, call.Cancellation).AsTask(), call.Cancellation).ConfigureAwait(false);
+        return Convert.ToHexStringLower(hash)[..ETag.Length];
+    }
+
+    private async Task<PutItem> NewPutAsync(ArchiveFile file, CollectionId collection, ItemName name, string? contentType)
+    {
+        var isPhoto = collection.Kind == CollectionKind.Photos;
+        var limit = isPhoto ? options.MaximumPhotoLength : options.MaximumItemLength;
+        var room = file.Length <= PutItem.MaximumInlineLength
+            ? new StorageRoom(PutItem.MaximumInlineLength, 0, options.SubscriberQuota)
+            : await StorageRoom.FindAsync(call.Subscriber, options.SubscriberQuota, collection, name, file.Length, call.Cancellation).ConfigureAwait(false);
+        Func<HttpRefusal>? refusal = room.Length >= limit ? null
+            : file.Length <= PutItem.MaximumInlineLength ? static () => HttpRefusal.BadRequest("The file is longer than the archive says.")
+            : room.Refuse;
+        var allowed = Math.Min(room.Length, limit);
+        return isPhoto
+            ? await file.ReadAsync(allowed, refusal, bytes => ReadPhotoAsync(bytes, collection, name, contentType), call.Cancellation).ConfigureAwait(false)
+            : UploadReader.NewPut(collection, name, await file.ReadAllAsync(allowed, refusal, call.Cancellation).ConfigureAwait(false), contentType);
+    }
+
+    private async Task<PutItem> ReadPhotoAsync(Stream bytes, CollectionId collection, ItemName name, string? contentType)
+    {
+        var photo = await PhotoBody.ReadAsync(call.Subscriber, bytes, call.Cancellation).ConfigureAwait(false);
+        return new PutItem
+        {
+            Collection = collection,
+            Name = name,
+            Body = photo.Body,
+            Content = photo.Content,
+            ContentType = UploadReader.PhotoType(contentType, name),
+            TakenAt = photo.TakenAt,
+        };
+    }
+}

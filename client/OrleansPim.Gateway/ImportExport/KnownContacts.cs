@@ -1,0 +1,81 @@
+using System.IO.Hashing;
+using System.Text;
+using OrleansPim.Formats.Fields;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>Finds people of an address book who are there already under another UID: phones export no UIDs, and every service has its own.</summary>
+/// <remarks>Only those who were there before the import: a file knows which of its own contacts are two people. For one import; not thread-safe.</remarks>
+internal sealed class KnownContacts(ImportCall call)
+{
+    /// <summary>The most bytes of portraits that are read to recognise whom they show: 256 MiB.</summary>
+    private const long MaximumBytes = 256L * 1024 * 1024;
+
+    private readonly Dictionary<CollectionId, Book> _books = [];
+    private long _read;
+
+    /// <summary>Finds the item of the same person.</summary>
+    /// <returns><see langword="null"/> if there is none, or if the contact is there by its own UID.</returns>
+    public async ValueTask<ItemName?> FindAsync(CollectionId book, string uid, ContactKey contact)
+    {
+        var index = await OpenAsync(book).ConfigureAwait(false);
+        if (index.Uids.Contains(uid))
+            return null;
+        foreach (var key in Duplicates.StrictKeysOf(contact))
+        {
+            if (index.Names.TryGetValue(HashOf(key), out var name))
+                return name;
+        }
+
+        return null;
+    }
+
+    private async ValueTask<Book> OpenAsync(CollectionId book)
+    {
+        if (!_books.TryGetValue(book, out var index))
+            _books.Add(book, index = await ReadAsync(book).ConfigureAwait(false));
+        return index;
+    }
+
+    private async Task<Book> ReadAsync(CollectionId book)
+    {
+        var index = new Book([], []);
+        ItemName? after = null;
+        do
+        {
+            var page = await call.Subscriber.ListAsync(new ListRequest { Collection = book, After = after, WithBodies = true }, call.Cancellation).ConfigureAwait(false);
+            foreach (var item in page?.Items ?? [])
+            {
+                index.Uids.Add(item.Info.Uid ?? string.Empty);
+                foreach (var key in await KeysOfAsync(item).ConfigureAwait(false))
+                    index.Names.TryAdd(HashOf(key), item.Info.Name);
+            }
+
+            after = page?.After;
+        }
+        while (after is not null);
+        return index;
+    }
+
+    private async ValueTask<IEnumerable<string>> KeysOfAsync(Item item)
+    {
+        if (item.Body is null && (_read += item.Info.Length) > MaximumBytes)
+            return [];
+        try
+        {
+            return await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false) is { } body
+                ? Duplicates.StrictKeysOf(ContactKey.Of(ContactFields.Read(body), DifferentPeople.Of(item.Info)))
+                : [];
+        }
+        catch (ContentFormatException)
+        {
+            return [];
+        }
+    }
+
+    private static UInt128 HashOf(string key) => XxHash128.HashToUInt128(Encoding.UTF8.GetBytes(key));
+
+    /// <summary>What is known of one address book; names by their hashes, since there may be very many.</summary>
+    private sealed record Book(Dictionary<UInt128, ItemName> Names, HashSet<string> Uids);
+}

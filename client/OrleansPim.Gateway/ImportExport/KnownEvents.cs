@@ -1,0 +1,54 @@
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>Finds events and tasks that are there already, by their UIDs: phones give items names of their own.</summary>
+/// <remarks>For one import; not thread-safe.</remarks>
+internal sealed class KnownEvents(ImportCall call)
+{
+    private Dictionary<string, List<(CollectionId Calendar, ItemName Name)>>? _names;
+
+    /// <summary>Finds an event, in the calendar that it is meant for if it is there.</summary>
+    /// <returns><see langword="null"/> if there is none.</returns>
+    public async ValueTask<Item?> FindAsync(CollectionId calendar, string uid)
+    {
+        _names ??= await ReadAsync().ConfigureAwait(false);
+        if (!_names.TryGetValue(uid, out var places))
+            return null;
+        var (place, name) = places.Find(one => one.Calendar == calendar) is { Name.Value: not null } own ? own : places[0];
+        return await call.Subscriber.GetItemAsync(place, name, call.Cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Remembers an event that this import stores.</summary>
+    public void Add(PutItem put)
+    {
+        if (_names is null || put.Uid is not { } uid)
+            return;
+        if (!_names.TryGetValue(uid, out var places))
+            _names.Add(uid, places = []);
+        places.Add((put.Collection, put.Name));
+    }
+
+    private async Task<Dictionary<string, List<(CollectionId Calendar, ItemName Name)>>> ReadAsync()
+    {
+        var names = new Dictionary<string, List<(CollectionId Calendar, ItemName Name)>>(StringComparer.Ordinal);
+        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+        foreach (var calendar in collections.Select(collection => collection.Id).Where(id => id.Kind == CollectionKind.Calendar))
+        {
+            ItemName? after = null;
+            do
+            {
+                var page = await call.Subscriber.ListAsync(new ListRequest { Collection = calendar, After = after }, call.Cancellation).ConfigureAwait(false);
+                foreach (var item in page?.Items ?? [])
+                {
+                    if (!names.TryGetValue(item.Info.Uid ?? string.Empty, out var places))
+                        names.Add(item.Info.Uid ?? string.Empty, places = []);
+                    places.Add((calendar, item.Info.Name));
+                }
+
+                after = page?.After;
+            }
+            while (after is not null);
+        }
+
+        return names;
+    }
+}

@@ -1,0 +1,21 @@
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>The list of what an archive holds: the last file that is written, so that an archive without it is incomplete.</summary>
+/// <param name="Subscriber">Whose data.</param>
+/// <param name="ExportedAt">When the export began.</param>
+/// <param name="Collections">All collections, also empty ones.</param>
+/// <param name="Entries">All files.</param>
+internal sealed record Manifest(
+    string Subscriber, DateTimeOffset ExportedAt, IReadOnlyList<CollectionModel> Collections, IReadOnlyList<ManifestEntry> Entries)
+{
+    public const string Path = "manifest.json";
+}
+
+/// <summary>What the archive's list says of one file.</summary>
+/// <param name="Path">Where it is.</param>
+/// <param name="ContentType">Its media type.</param>
+/// <param name="ETag">The tag that it had: the first half of its SHA-256 in hexadecimal digits.</param>
+/// <param name="Properties">What clients have said about it, by <c>{namespace}local</c>: text, or one XML element; absent if nothing.</param>
+internal sealed record ManifestEntry(string Path, string ContentType, string ETag, IReadOnlyDictionary<string, string>? Properties = null);

@@ -1,0 +1,38 @@
+namespace OrleansPim.Gateway.Requests;
+
+/// <summary>A collection as requests and answers name it: its kind as a word, and its name.</summary>
+internal static class CollectionAddress
+{
+    private const string AddressBook = "addressBook";
+    private const string Calendar = "calendar";
+    private const string Photos = "photos";
+
+    /// <summary>The words for all kinds.</summary>
+    public static string[] Kinds { get; } = [AddressBook, Calendar, Photos];
+
+    /// <exception cref="HttpRefusal">It names no collection.</exception>
+    public static CollectionId Read(string? kind, string? name)
+    {
+        var id = new CollectionId(KindOf(kind), name ?? string.Empty);
+        return NameRefusal.Of(id) is { } refusal ? throw HttpRefusal.BadRequest(refusal) : id;
+    }
+
+    public static string KindText(CollectionKind kind) => kind switch
+    {
+        CollectionKind.AddressBook => AddressBook,
+        CollectionKind.Calendar => Calendar,
+        _ => Photos,
+    };
+
+    /// <exception cref="HttpRefusal">It names no item.</exception>
+    public static ItemName ReadItem(string? name) =>
+        NameRefusal.Of(name) is { } refusal ? throw HttpRefusal.BadRequest(refusal) : new ItemName(name!);
+
+    private static CollectionKind KindOf(string? kind) => kind switch
+    {
+        AddressBook => CollectionKind.AddressBook,
+        Calendar => CollectionKind.Calendar,
+        Photos => CollectionKind.Photos,
+        _ => throw HttpRefusal.BadRequest($"The kind is {AddressBook}, {Calendar} or {Photos}."),
+    };
+}

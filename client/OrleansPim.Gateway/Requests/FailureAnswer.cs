@@ -1,0 +1,93 @@
+using System.Globalization;
+using Microsoft.Extensions.Options;
+using Microsoft.Net.Http.Headers;
+
+namespace OrleansPim.Gateway.Requests;
+
+/// <summary>Turns a failure into the answer that keeps the phone's copy safe: 503 for our trouble, 4xx for theirs, and a cut connection for
+/// a listing that cannot be completed.</summary>
+internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, ILogger<FailureAnswer> logger)
+{
+    /// <summary>Whether this failure is one that has an answer; anything else is a mistake of ours and goes to the host.</summary>
+    public static bool CanAnswer(Exception exception, HttpContext http) =>
+        exception is HttpRefusal or PimException or BadHttpRequestException or OutOfMemoryException
+        || IsBadFraming(exception) || http.RequestAborted.IsCancellationRequested;
+
+    /// <summary>What a refusal by the grain means to an HTTP client.</summary>
+    public static HttpRefusal Translate(InvalidException invalid) => invalid.Reason switch
+    {
+        InvalidReason.UnknownSubscriber => HttpRefusal.Forbidden("This address is not yours."),
+        InvalidReason.TooLarge => new HttpRefusal(StatusCodes.Status413PayloadTooLarge, invalid.Message),
+        InvalidReason.CollectionId or InvalidReason.ItemName => HttpRefusal.Forbidden(invalid.Message),
+        InvalidReason.Property => new HttpRefusal(StatusCodes.Status409Conflict, invalid.Message),
+        InvalidReason.RateLimited => new HttpRefusal(StatusCodes.Status429TooManyRequests, invalid.Message),
+        InvalidReason.ContentMissing => new HttpRefusal(StatusCodes.Status503ServiceUnavailable, invalid.Message),
+        _ => HttpRefusal.BadRequest(invalid.Message),
+    };
+
+    /// <summary>Logs what is trouble of ours.</summary>
+    public void Report(HttpContext http, Exception exception)
+    {
+        if (exception is OutOfMemoryException)
+            LogOutOfMemory(http.Request.Method, exception);
+
+        // Refusals of an overloaded silo are counted there; a log line for each would add to the load.
+        if (exception is not PimException or InvalidException || CallPolicy.RetryAfterOf(exception) is not null)
+            return;
+        if (exception is CorruptException)
+            LogCorrupt(http.Request.Method, exception.Message);
+        else
+            LogUnavailable(http.Request.Method, exception.Message);
+    }
+
+    public Task WriteAsync(HttpContext http, Exception exception, bool hasBegunAnswer)
+    {
+        Report(http, exception);
+        if (http.RequestAborted.IsCancellationRequested || hasBegunAnswer || http.Response.HasStarted)
+        {
+            http.Abort();
+            return Task.CompletedTask;
+        }
+        return exception switch
+        {
+            HttpRefusal refusal => ErrorBody.WriteAsync(http, refusal),
+
+            // What the gateway has just uploaded was collected before it was named: trouble of ours, and gone with the next attempt.
+            InvalidException { Reason: InvalidReason.ContentMissing } => WriteUnavailableAsync(http, exception),
+            InvalidException invalid => ErrorBody.WriteAsync(http, Translate(invalid)),
+            _ when IsBadFraming(exception) => ErrorBody.WriteAsync(http, HttpRefusal.BadRequest("The request is malformed.")),
+            BadHttpRequestException bad => ErrorBody.WriteAsync(http, new HttpRefusal(bad.StatusCode, "The request is malformed.")),
+            _ => WriteUnavailableAsync(http, exception),
+        };
+    }
+
+    /// <summary>The server reports a chunk whose length is beyond all numbers as trouble of its own.</summary>
+    private static bool IsBadFraming(Exception exception) => exception is IOException { InnerException: OverflowException };
+
+    /// <summary>Says when to come back, and takes back what was already said of a body that could not be read then.</summary>
+    public void Postpone(HttpResponse response, Exception exception)
+    {
+        response.ContentLength = null;
+        foreach (var name in (ReadOnlySpan<string>)[HeaderNames.ETag, HeaderNames.LastModified, HeaderNames.AcceptRanges, HeaderNames.ContentRange])
+            response.Headers.Remove(name);
+        var wait = CallPolicy.RetryAfterOf(exception) ?? options.Value.RetryAfter;
+        response.Headers.RetryAfter = ((long)wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Never 404, never empty, never an invalid token: whatever cannot be read now is still there.</summary>
+    private Task WriteUnavailableAsync(HttpContext http, Exception exception)
+    {
+        http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+        Postpone(http.Response, exception);
+        return ErrorBody.WriteTextAsync(http, "Not available now; your data is safe. Please try again later.");
+    }
+
+    [LoggerMessage(4002, LogLevel.Warning, "Answered {Method} with 503: {Reason}")]
+    private partial void LogUnavailable(string method, string reason);
+
+    [LoggerMessage(4080, LogLevel.Error, "Answered {Method} with 503 because the heap is full: raise the memory limit, or lower Pim:Silo:MemoryBudgetBytes")]
+    private partial void LogOutOfMemory(string method, Exception exception);
+
+    [LoggerMessage(4003, LogLevel.Error, "Answered {Method} with 503 because stored data failed verification: {Reason}")]
+    private partial void LogCorrupt(string method, string reason);
+}

@@ -1,0 +1,33 @@
+using System.Globalization;
+using System.Text;
+
+namespace OrleansPim.Gateway.Requests;
+
+/// <summary>Says why a name cannot be one.</summary>
+internal static class NameRefusal
+{
+    /// <summary>Of an item, an address book, a calendar or one folder.</summary>
+    /// <returns><see langword="null"/> if the name can be one.</returns>
+    public static string? Of(string? name)
+    {
+        if (ItemName.IsValid(name))
+            return null;
+        var length = Encoding.UTF8.GetByteCount(name ?? string.Empty);
+        return length > ItemName.MaximumLength
+            ? string.Create(CultureInfo.InvariantCulture, $"This name has {length} bytes, and a name may have {ItemName.MaximumLength}: choose a shorter one.")
+            : "A name is text without slashes and control characters, and neither '.' nor '..'.";
+    }
+
+    /// <summary>Of a collection, with the folders that it lies in.</summary>
+    /// <inheritdoc cref="Of(string)"/>
+    public static string? Of(CollectionId collection)
+    {
+        if (collection.IsValid)
+            return null;
+        if (collection.Kind != CollectionKind.Photos)
+            return Of(collection.Name);
+        var folders = collection.Name.Split('/');
+        return folders.Select(Of).FirstOrDefault(refusal => refusal is not null) ?? string.Create(
+            CultureInfo.InvariantCulture, $"This folder would lie {folders.Length} deep, and folders may lie {CollectionId.MaximumDepth} deep: put it further up.");
+    }
+}

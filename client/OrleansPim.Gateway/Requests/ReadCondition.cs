@@ -1,0 +1,58 @@
+using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
+
+namespace OrleansPim.Gateway.Requests;
+
+/// <summary>Judges the conditions of a GET in the order of RFC 9110 section 13.2.2.</summary>
+internal static class ReadCondition
+{
+    /// <returns>304 or 412; <see langword="null"/> when the body is to be sent.</returns>
+    public static int? Judge(HttpRequest request, ItemInfo info)
+    {
+        if (EntityTags.Parse(request.Headers.IfMatch) is { } match && !match.ContainsStrong(info.ETag))
+            return StatusCodes.Status412PreconditionFailed;
+        if (request.Headers.IfMatch.Count == 0 && IsModifiedSince(request, info))
+            return StatusCodes.Status412PreconditionFailed;
+        if (EntityTags.Parse(request.Headers.IfNoneMatch) is { } noneMatch)
+            return noneMatch.ContainsWeak(info.ETag) ? StatusCodes.Status304NotModified : null;
+        return TryParseDate(request.Headers.IfModifiedSince, out var since) && info.ModifiedAt.ToUnixTimeSeconds() <= since.ToUnixTimeSeconds()
+            ? StatusCodes.Status304NotModified
+            : null;
+    }
+
+    /// <summary>Whether <c>If-Unmodified-Since</c> names a time before the item's last change; a malformed one says nothing.</summary>
+    public static bool IsModifiedSince(HttpRequest request, ItemInfo info) =>
+        TryParseDate(request.Headers.IfUnmodifiedSince, out var since) && info.ModifiedAt.ToUnixTimeSeconds() > since.ToUnixTimeSeconds();
+
+    /// <summary>Reads an HTTP date in any of its three forms (RFC 9110 section 5.6.7).</summary>
+    public static bool TryParseDate(string? text, out DateTimeOffset date) => HeaderUtilities.TryParseDate(text, out date);
+}
+
+/// <summary>The tags of an <c>If-Match</c> or <c>If-None-Match</c> header (RFC 9110 section 13.1).</summary>
+/// <param name="IsAny">Whether it is <c>*</c>.</param>
+/// <param name="Tags">The tags, quotes and all.</param>
+internal sealed record EntityTags(bool IsAny, IReadOnlyList<EntityTagHeaderValue> Tags)
+{
+    /// <summary>The most tags of one header.</summary>
+    public const int MaximumTags = 64;
+
+    /// <returns><see langword="null"/> if there is no such header.</returns>
+    /// <exception cref="HttpRefusal">The header is malformed: guessing would overwrite what the client means to protect.</exception>
+    public static EntityTags? Parse(StringValues header)
+    {
+        if (header.Count == 0)
+            return null;
+        if (!EntityTagHeaderValue.TryParseList(header, out var tags) || tags.Count is 0 or > MaximumTags)
+            throw HttpRefusal.BadRequest("The entity tags are malformed.");
+        return new EntityTags(tags.Contains(EntityTagHeaderValue.Any), [.. tags]);
+    }
+
+    /// <summary>Whether the tag is among these, by strong comparison: a weak one never is.</summary>
+    public bool ContainsStrong(ETag tag) => IsAny || Tags.Any(candidate => !candidate.IsWeak && IsSame(candidate, tag));
+
+    /// <summary>Whether the tag is among these, by weak comparison.</summary>
+    public bool ContainsWeak(ETag tag) => IsAny || Tags.Any(candidate => IsSame(candidate, tag));
+
+    private static bool IsSame(EntityTagHeaderValue candidate, ETag tag) =>
+        candidate.Tag.Length == tag.Value.Length + 2 && candidate.Tag.AsSpan()[1..^1].SequenceEqual(tag.Value);
+}

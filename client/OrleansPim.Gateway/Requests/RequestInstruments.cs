@@ -1,0 +1,113 @@
+using System.Collections.Frozen;
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+
+namespace OrleansPim.Gateway.Requests;
+
+/// <summary>Counts, times and traces the requests of phones.</summary>
+/// <remarks>Thread-safe; one for a process. The labels are few, whatever clients send, and never name a subscriber.</remarks>
+internal sealed class RequestInstruments
+{
+    /// <summary>The meter of this assembly.</summary>
+    public const string MeterName = "OrleansPim.Gateway";
+
+    private const string OtherMethod = "other";
+
+    private readonly TimeProvider _time;
+    private readonly FrozenSet<string> _methods;
+    private readonly Counter<long> _requests;
+    private readonly Histogram<double> _duration;
+
+    /// <summary>Makes the instruments.</summary>
+    /// <param name="meters">Owns the meter.</param>
+    /// <param name="methods">The HTTP methods that are served. All other methods share one label.</param>
+    /// <param name="time">Measures the durations.</param>
+    public RequestInstruments(IMeterFactory meters, IEnumerable<string> methods, TimeProvider time)
+    {
+        _time = time;
+        _methods = methods.ToFrozenSet();
+        var meter = meters.Create(MeterName);
+        _requests = meter.CreateCounter<long>("pim.dav.requests", description: "Requests of phones, by the class of their answer.");
+        _duration = meter.CreateHistogram<double>("pim.dav.request.duration", "s", "From a request's headers to the end of its answer.");
+    }
+
+    /// <summary>Lets a request be answered, and measures it.</summary>
+    public async Task MeasureAsync(HttpContext http, Func<HttpContext, Task> answer)
+    {
+        var start = _time.GetTimestamp();
+        var isAnswered = false;
+        using var trace = RequestTrace.Start(NameOf(http.Request.Method));
+        try
+        {
+            await answer(http).ConfigureAwait(false);
+            isAnswered = true;
+        }
+        finally
+        {
+            RequestTrace.Answer(trace, isAnswered ? http.Response.StatusCode : StatusCodes.Status500InternalServerError);
+            var method = new KeyValuePair<string, object?>("method", NameOf(http.Request.Method));
+            _requests.Add(1, method, new KeyValuePair<string, object?>("class", ClassOf(http, isAnswered)));
+
+            // How long somebody listens says nothing of how fast we are.
+            if (!IsStream(http))
+                _duration.Record(_time.GetElapsedTime(start).TotalSeconds, method);
+        }
+    }
+
+    private static bool IsStream(HttpContext http) => http.Response.ContentType == ContentTypes.EventStream;
+
+    private string NameOf(string method) => _methods.Contains(method) ? method : OtherMethod;
+
+    // What is not answered here is answered by the host, with a 500; a connection that was cut has no answer, whoever cut it.
+    private static string ClassOf(HttpContext http, bool isAnswered) => http.RequestAborted.IsCancellationRequested && !IsStream(http) ? "aborted"
+        : !isAnswered ? "5xx"
+        : (http.Response.StatusCode / 100) switch
+        {
+            1 => "1xx",
+            2 => "2xx",
+            3 => "3xx",
+            4 => "4xx",
+            _ => "5xx",
+        };
+}
+
+/// <summary>The span of a request, with which its trace begins.</summary>
+/// <remarks>Thread-safe. It holds the method and the status, and no address: addresses name subscribers.</remarks>
+internal static class RequestTrace
+{
+    /// <summary>The source of this assembly.</summary>
+    public const string SourceName = "OrleansPim.Gateway";
+
+    /// <summary>With this tag a request's span begins, so that samplers can tell it from everything else that begins a trace.</summary>
+    private const string MethodTag = "http.request.method";
+
+    private static readonly ActivitySource Source = new(SourceName);
+
+    /// <summary>A request begins.</summary>
+    /// <param name="method">From a small fixed set, whatever the client sent.</param>
+    /// <returns><see langword="null"/> if it is not traced.</returns>
+    public static Activity? Start(string method)
+    {
+        if (!Source.HasListeners())
+            return null;
+
+        // The server has an activity of its own, which takes over what a client sends: a phone must not choose what is traced.
+        var server = Activity.Current;
+        Activity.Current = null;
+        var request = Source.StartActivity(
+            method, ActivityKind.Server, parentContext: default, [new KeyValuePair<string, object?>(MethodTag, method)]);
+        if (request is null)
+            Activity.Current = server;
+        return request;
+    }
+
+    /// <summary>The request was answered.</summary>
+    public static void Answer(Activity? request, int status)
+    {
+        if (request is null)
+            return;
+        request.SetTag("http.response.status_code", status);
+        if (status >= StatusCodes.Status500InternalServerError)
+            request.SetStatus(ActivityStatusCode.Error);
+    }
+}

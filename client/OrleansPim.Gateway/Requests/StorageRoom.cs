@@ -1,0 +1,57 @@
+namespace OrleansPim.Gateway.Requests;
+
+/// <summary>How much more a subscriber may store, so that nothing is uploaded to the regions that will be refused.</summary>
+/// <param name="Length">The most bytes of the body that is to come.</param>
+/// <param name="Present">Bytes that are stored now.</param>
+/// <param name="Quota">Bytes that may be stored.</param>
+/// <remarks>A forecast from what is there now: what counts in the end is what the grain decides.</remarks>
+internal sealed record StorageRoom(long Length, long Present, long Quota)
+{
+    /// <summary>How long a body may be that is to lie under a name.</summary>
+    /// <param name="subscriber">Whose.</param>
+    /// <param name="quota">In bytes.</param>
+    /// <param name="collection">Where it is to lie.</param>
+    /// <param name="name">Under which name.</param>
+    /// <param name="length">How long it is said to be.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public static async Task<StorageRoom> FindAsync(
+        SubscriberClient subscriber, long quota, CollectionId collection, ItemName name, long length, CancellationToken cancellationToken)
+    {
+        // It is not the subscriber's room that it takes.
+        if (subscriber.Source is not null)
+            return new StorageRoom(quota, 0, quota);
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        var room = quota - info.Bytes;
+        if (length <= room)
+            return new StorageRoom(room, info.Bytes, quota);
+        var replaced = await subscriber.GetItemAsync(collection, name, cancellationToken).ConfigureAwait(false);
+
+        // When nothing is left, what is there may still be replaced by something no longer.
+        return new StorageRoom(Math.Max(room, 0) + (replaced?.Info.Length ?? 0), info.Bytes, quota);
+    }
+
+    /// <summary>Refuses changes after which more would be stored than may be, in whichever order they are done.</summary>
+    /// <exception cref="HttpRefusal">507.</exception>
+    public static async Task CheckAsync(SubscriberClient subscriber, long quota, IReadOnlyList<Change> changes, CancellationToken cancellationToken)
+    {
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        var lengths = new Dictionary<(CollectionId, ItemName), long>();
+        foreach (var change in changes)
+        {
+            if (change is PutItem put)
+                lengths[(put.Collection, put.Name)] = put.Content?.Length ?? put.Body!.Length;
+            else if (change is DeleteItem delete)
+                lengths[(delete.Collection, delete.Name)] = 0;
+        }
+        var growth = lengths.Values.Sum();
+        if (info.Bytes + growth <= quota)
+            return;
+        foreach (var (collection, name) in lengths.Keys)
+            growth -= (await subscriber.GetItemAsync(collection, name, cancellationToken).ConfigureAwait(false))?.Info.Length ?? 0;
+        if (growth > 0 && info.Bytes + growth > quota)
+            throw new StorageRoom(0, info.Bytes, quota).Refuse();
+    }
+
+    /// <summary>The answer to a body for which there is none.</summary>
+    public HttpRefusal Refuse() => Refusals.Translate(new ReachedLimit(LimitKind.Bytes, Present, Quota));
+}
