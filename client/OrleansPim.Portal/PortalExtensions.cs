@@ -80,9 +80,11 @@ public static class PortalExtensions
 
         // The gateway maps "/" for all methods. Routing prefers this endpoint for GET, because it names the method.
         var (dav, instruments) = (services.GetRequiredService<DavEndpoint>(), services.GetRequiredService<RequestInstruments>());
-        group.MapGet("/", http => AcceptsHtml(http.Request) ? routes.Root(http) : instruments.MeasureAsync(http, dav.HandleAsync)).ExcludeFromDescription();
+        group.MapGet("/", http => IsBrowser(http.Request) ? routes.Root(http) : instruments.MeasureAsync(http, dav.HandleAsync)).ExcludeFromDescription();
         return group;
     }
 
-    private static bool AcceptsHtml(HttpRequest request) => request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase);
+    /// <summary>Whether a request is a browser's navigation to a page.</summary>
+    internal static bool IsBrowser(HttpRequest request) =>
+        HttpMethods.IsGet(request.Method) && request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase);
 }

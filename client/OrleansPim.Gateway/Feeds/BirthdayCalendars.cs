@@ -28,11 +28,11 @@ internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
         var (cards, count) = (new Dictionary<Card, IReadOnlyList<MadeEvent>>(), 0);
         foreach (var book in books)
         {
-            await foreach (var item in ListAsync(subscriber, book, cancellationToken).ConfigureAwait(false))
+            await foreach (var item in ListAsync(subscriber, book, cancellationToken))
             {
                 var card = new Card($"{book.Id.Name}\n{item.Info.Uid ?? item.Info.Name.Value}", item.Info.ETag, settings.ReminderDays);
                 cards[card] = known?.Cards.GetValueOrDefault(card)
-                    ?? BirthdayEvents.Of(await ItemBody.ReadAsync(subscriber, item, cancellationToken).ConfigureAwait(false), card.Identity, card.ReminderDays);
+                    ?? BirthdayEvents.Of(await ItemBody.ReadAsync(subscriber, item, cancellationToken), card.Identity, card.ReminderDays);
                 if ((count += cards[card].Count) <= MaximumEvents)
                     continue;
                 memory.Keep(info.Id, info.Id.Value, new Overfull(state), state.Length * sizeof(char));
@@ -52,7 +52,7 @@ internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
         var request = new ListRequest { Collection = book.Id, WithBodies = true };
         do
         {
-            var page = await subscriber.ListAsync(request, cancellationToken).ConfigureAwait(false);
+            var page = await subscriber.ListAsync(request, cancellationToken);
             if (page is null || page.Collection.Sequence < book.Sequence)
                 throw new UnavailableException("An address book went away while its birthdays were read.");
             foreach (var item in page.Items)

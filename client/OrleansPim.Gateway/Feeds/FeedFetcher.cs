@@ -58,13 +58,13 @@ internal sealed class FeedFetcher : IDisposable
         var hasPlace = false;
         try
         {
-            await _places.WaitAsync(deadline.Token).ConfigureAwait(false);
+            await _places.WaitAsync(deadline.Token);
             hasPlace = true;
-            using var response = await FollowAsync(address, former, deadline.Token).ConfigureAwait(false);
+            using var response = await FollowAsync(address, former, deadline.Token);
             return response?.StatusCode switch
             {
                 HttpStatusCode.NotModified when former is not null => new FeedState(former with { ReadAt = failed.TriedAt }, null, failed.TriedAt),
-                HttpStatusCode.OK => Take(OutsideFile.Read(await ReadAsync(response.Content, deadline.Token).ConfigureAwait(false), keepsReminders), response, failed),
+                HttpStatusCode.OK => Take(OutsideFile.Read(await ReadAsync(response.Content, deadline.Token), keepsReminders), response, failed),
                 _ => failed,
             };
         }
@@ -112,12 +112,10 @@ internal sealed class FeedFetcher : IDisposable
         if (content.Headers.ContentLength > MaximumLength)
             throw HttpRefusal.TooLarge(MaximumLength);
         using var whole = new MemoryStream();
-        var limited = new LimitedStream(await content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false), MaximumLength);
-        await using (limited.ConfigureAwait(false))
+        await using (var limited = new LimitedStream(await content.ReadAsStreamAsync(cancellationToken), MaximumLength))
         {
-            var text = await SavedText.OpenAsync(limited, cancellationToken).ConfigureAwait(false);
-            await using (text.ConfigureAwait(false))
-                await text.CopyToAsync(whole, cancellationToken).ConfigureAwait(false);
+            await using (var text = await SavedText.OpenAsync(limited, cancellationToken))
+                await text.CopyToAsync(whole, cancellationToken);
         }
 
         var named = content.Headers.ContentType?.CharSet is { } charset ? CodePages.Find(charset.Trim('"')) : null;
@@ -131,7 +129,7 @@ internal sealed class FeedFetcher : IDisposable
         for (var redirects = 0; redirects <= MaximumRedirects && _guard.Allows(address); redirects++)
         {
             using var request = NewRequest(address, first, former);
-            var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+            var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if ((int)response.StatusCode is not (301 or 302 or 303 or 307 or 308) || response.Headers.Location is not { } next)
                 return response;
             response.Dispose();

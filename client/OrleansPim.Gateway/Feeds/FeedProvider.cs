@@ -20,13 +20,13 @@ internal sealed class FeedProvider(BirthdayCalendars birthdays, OutsideCalendars
 
     public async Task<IReadOnlyList<CollectionInfo>> ListAsync(SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken)
     {
-        return info.Feeds is { Calendars: { Count: > 0 } feeds } ? await Task.WhenAll(feeds.Where(feed => feed.IsOn).Select(DescribeAsync)).ConfigureAwait(false) : [];
+        return info.Feeds is { Calendars: { Count: > 0 } feeds } ? await Task.WhenAll(feeds.Where(feed => feed.IsOn).Select(DescribeAsync)) : [];
 
         async Task<CollectionInfo> DescribeAsync(Feed feed)
         {
             try
             {
-                return FeedSource.Describe(feed, await MakeAsync(subscriber, info, feed, OutsideCalendars.ShortPatience, cancellationToken).ConfigureAwait(false));
+                return FeedSource.Describe(feed, await MakeAsync(subscriber, info, feed, OutsideCalendars.ShortPatience, cancellationToken));
             }
             catch (PimException)
             {
@@ -38,6 +38,6 @@ internal sealed class FeedProvider(BirthdayCalendars birthdays, OutsideCalendars
 
     private async Task<MadeCalendar?> MakeAsync(SubscriberClient subscriber, SubscriberInfo info, Feed feed, TimeSpan patience, CancellationToken cancellationToken) =>
         feed.Source is null
-            ? await birthdays.MakeAsync(subscriber, info, feed.Settings, cancellationToken).ConfigureAwait(false)
-            : (await outside.ReadAsync(subscriber, feed, patience, cancellationToken).ConfigureAwait(false)).Copy?.Calendar;
+            ? await birthdays.MakeAsync(subscriber, info, feed.Settings, cancellationToken)
+            : (await outside.ReadAsync(subscriber, feed, patience, cancellationToken)).Copy?.Calendar;
 }

@@ -44,11 +44,11 @@ internal sealed class FeedSource(SubscriberClient subscriber, CollectionId id, F
     }
 
     public async Task<CollectionInfo?> DescribeAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
-        await ReadAsync(cancellationToken).ConfigureAwait(false) is { } made ? Describe(feed!, made) : null;
+        await ReadAsync(cancellationToken) is { } made ? Describe(feed!, made) : null;
 
     public async Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken)
     {
-        if (await ReadAsync(cancellationToken).ConfigureAwait(false) is not { } made)
+        if (await ReadAsync(cancellationToken) is not { } made)
             return null;
         var names = made.Events.Keys.Where(name => request.After is not { } after || name.CompareTo(after) > 0).Take(request.Limit + 1).ToList();
         return new ItemPage
@@ -61,14 +61,14 @@ internal sealed class FeedSource(SubscriberClient subscriber, CollectionId id, F
 
     public async Task<IReadOnlyList<Item?>> GetItemsAsync(IReadOnlyList<ItemName> names, CancellationToken cancellationToken)
     {
-        var made = await ReadAsync(cancellationToken).ConfigureAwait(false);
+        var made = await ReadAsync(cancellationToken);
         return [.. names.Select(name => made?.Events.GetValueOrDefault(name) is { } one ? new Item { Info = InfoOf(made, name), Body = one.Body } : null)];
     }
 
     // One state follows another at once, like one entry: no page ends in between.
     public async Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken)
     {
-        if (await ReadAsync(cancellationToken).ConfigureAwait(false) is not { } made)
+        if (await ReadAsync(cancellationToken) is not { } made)
             return null;
         var page = new SyncPage { Token = SyncTokenState.TooOld, Changes = [], Sequence = Sequence, HasMore = false, Epoch = made.Tag };
         var seen = request.Epoch is { } tag ? made.TagsAt(tag) : new Dictionary<ItemName, ETag>();
@@ -91,12 +91,12 @@ internal sealed class FeedSource(SubscriberClient subscriber, CollectionId id, F
         };
         var refusal = feed is null && request.Changes is not [CreateCollection] ? RefusalReason.CollectionMissing
             : put is null ? RefusalReason.NotAllowed
-            : await subscriber.Feeds.ChangeAsync(request.RequestId, request.Device, put, cancellationToken).ConfigureAwait(false);
+            : await subscriber.Feeds.ChangeAsync(request.RequestId, request.Device, put, cancellationToken);
         return refusal is { } reason ? new ChangeResult { Sequence = 0, Refusal = new ChangeRefusal(0, reason) } : new ChangeResult { Sequence = 0, Outcomes = [default] };
     }
 
     private async Task<MadeCalendar?> ReadAsync(CancellationToken cancellationToken) => feed is null ? null
-        : _made ??= await make(feed, cancellationToken).ConfigureAwait(false) ?? throw new UnavailableException("An outside calendar cannot be read now.");
+        : _made ??= await make(feed, cancellationToken) ?? throw new UnavailableException("An outside calendar cannot be read now.");
 
     private ItemInfo InfoOf(MadeCalendar made, ItemName name) => new()
     {

@@ -27,11 +27,11 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
         http.Response.Headers.XContentTypeOptions = "nosniff";
         try
         {
-            await AnswerAsync(http).ConfigureAwait(false);
+            await AnswerAsync(http);
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http))
         {
-            await failures.WriteAsync(http, exception, hasBegunAnswer: false).ConfigureAwait(false);
+            await failures.WriteAsync(http, exception, hasBegunAnswer: false);
         }
     }
 
@@ -44,7 +44,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
         }
 
         var secret = LinkSecret.Find(http.Request.Path.Value ?? string.Empty) ?? throw HttpRefusal.NotFound();
-        var linked = await client.Subscriber(secret.Subscriber).Feeds.OpenLinkAsync(secret.Hash, http.RequestAborted).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
+        var linked = await client.Subscriber(secret.Subscriber).Feeds.OpenLinkAsync(secret.Hash, http.RequestAborted) ?? throw HttpRefusal.NotFound();
         if (!limit.TryTake(secret.Hash))
         {
             http.Response.Headers.RetryAfter = "60";
@@ -62,21 +62,20 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
             return;
         }
 
-        await SendAsync(http, secret, linked, since, version).ConfigureAwait(false);
+        await SendAsync(http, secret, linked, since, version);
     }
 
     private async Task SendAsync(HttpContext http, LinkSecret secret, LinkedCalendar linked, DateTime since, Version version)
     {
         var name = TextOf(linked.Calendar, DisplayName) is { Length: > 0 } given ? given
-            : await DefaultNameAsync(secret.Subscriber, linked, http.RequestAborted).ConfigureAwait(false);
-        var file = new FileBufferingWriteStream(MaximumInMemory);
-        await using (file.ConfigureAwait(false))
+            : await DefaultNameAsync(secret.Subscriber, linked, http.RequestAborted);
+        await using (var file = new FileBufferingWriteStream(MaximumInMemory))
         {
             var head = PublishedCalendar.Begin(name, TextOf(linked.Calendar, FeedSource.Colour), TextOf(linked.Calendar, TimeZone));
-            await file.WriteAsync(head, http.RequestAborted).ConfigureAwait(false);
+            await file.WriteAsync(head, http.RequestAborted);
             var published = new PublishedCalendar(linked.ShowsDetails, Encoding.UTF8.GetBytes(secret.Secret), since);
-            await WriteEventsAsync(file, client.Subscriber(secret.Subscriber), linked.Calendar, published, http.RequestAborted).ConfigureAwait(false);
-            await file.WriteAsync(PublishedCalendar.End, http.RequestAborted).ConfigureAwait(false);
+            await WriteEventsAsync(file, client.Subscriber(secret.Subscriber), linked.Calendar, published, http.RequestAborted);
+            await file.WriteAsync(PublishedCalendar.End, http.RequestAborted);
 
             var disposition = new ContentDispositionHeaderValue("inline");
             disposition.SetHttpFileName($"{string.Concat(name.EnumerateRunes().Where(Rune.IsLetterOrDigit).Take(60))}.ics");
@@ -84,14 +83,14 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
             (http.Response.ContentType, http.Response.ContentLength) = ("text/calendar; charset=utf-8", file.Length);
             http.Response.Headers.ContentDisposition = disposition.ToString();
             if (HttpMethods.IsGet(http.Request.Method))
-                await file.DrainBufferAsync(http.Response.BodyWriter, http.RequestAborted).ConfigureAwait(false);
+                await file.DrainBufferAsync(http.Response.BodyWriter, http.RequestAborted);
         }
     }
 
     // A link that shows only busy times names its owner by the user name, which its address reveals anyway.
     private async Task<string> DefaultNameAsync(SubscriberId owner, LinkedCalendar linked, CancellationToken cancellationToken)
     {
-        var profile = (await client.Subscriber(owner).GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false)).Profile;
+        var profile = (await client.Subscriber(owner).GetInfoAsync(ReadConsistency.Bounded, cancellationToken)).Profile;
         return SharedNames.OfUnnamed(linked.Calendar.Id, (linked.ShowsDetails ? profile?.Name : null) ?? owner.Value, profile?.Language);
     }
 
@@ -101,13 +100,13 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
         var request = new ListRequest { Collection = calendar.Id, WithBodies = true };
         do
         {
-            var page = await subscriber.ListAsync(request, cancellationToken).ConfigureAwait(false);
+            var page = await subscriber.ListAsync(request, cancellationToken);
             if (page is null || page.Collection.Sequence != calendar.Sequence)
                 throw new UnavailableException("The calendar of a link changed while it was read.");
             foreach (var item in page.Items)
             {
-                var body = await ItemBody.ReadAsync(subscriber, item, cancellationToken).ConfigureAwait(false);
-                await file.WriteAsync(published.Add(body.ToArray()), cancellationToken).ConfigureAwait(false);
+                var body = await ItemBody.ReadAsync(subscriber, item, cancellationToken);
+                await file.WriteAsync(published.Add(body.ToArray()), cancellationToken);
             }
 
             request = request with { After = page.After };

@@ -27,7 +27,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
         try
         {
             if (IsDue(state, feed, time.GetUtcNow()))
-                state = await FetchAsync(subscriber.Id, address, keepsReminders).WaitAsync(patience, time, cancellationToken).ConfigureAwait(false);
+                state = await FetchAsync(subscriber.Id, address, keepsReminders).WaitAsync(patience, time, cancellationToken);
         }
         catch (TimeoutException)
         {
@@ -36,7 +36,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
 
         if (IsBehind(state, feed))
             return state with { Copy = null };
-        await TellAsync(subscriber, feed, state.Copy, Pause, cancellationToken).ConfigureAwait(false);
+        await TellAsync(subscriber, feed, state.Copy, Pause, cancellationToken);
         return state;
     }
 
@@ -44,8 +44,8 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     public async Task<FeedState> ReadNowAsync(SubscriberClient subscriber, Feed feed, CancellationToken cancellationToken)
     {
         var state = await FetchAsync(subscriber.Id, new Uri(feed.Source!), feed.Settings.KeepsReminders)
-            .WaitAsync(cancellationToken).ConfigureAwait(false);
-        await TellAsync(subscriber, feed, state.Copy, TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+            .WaitAsync(cancellationToken);
+        await TellAsync(subscriber, feed, state.Copy, TimeSpan.Zero, cancellationToken);
         return state;
     }
 
@@ -63,7 +63,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
             try
             {
                 var former = memory.Find<FeedState>(user, key)?.Copy;
-                var state = await fetcher.FetchAsync(address, keepsReminders, former).ConfigureAwait(false);
+                var state = await fetcher.FetchAsync(address, keepsReminders, former);
                 if (!memory.Fits(BytesOf(key, state)))
                     state = new FeedState(former, FeedTrouble.NoRoom, state.TriedAt);
                 return memory.Keep(user, key, state, BytesOf(key, state), Dropped);
@@ -101,6 +101,6 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
         if (copy is null || (feed.Reading is { } known && copy.ReadAt - known.At <= (copy.Calendar.Tag == known.Tag ? Longest : pause)))
             return;
         var put = new PutFeed { Id = feed.Id, Reading = new FeedReading(copy.Calendar.Tag, copy.ReadAt) };
-        await subscriber.Feeds.ChangeAsync(DeviceId.Administration, put, cancellationToken).ConfigureAwait(false);
+        await subscriber.Feeds.ChangeAsync(DeviceId.Administration, put, cancellationToken);
     }
 }

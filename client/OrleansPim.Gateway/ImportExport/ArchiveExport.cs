@@ -52,21 +52,20 @@ internal sealed class ArchiveExport(TimeProvider time)
         for (var pass = 1; ; pass++)
         {
             foreach (var collection in subscriber.Collections)
-                await WriteAsync(client, archive, collection.Id, entries, cancellationToken).ConfigureAwait(false);
-            if (!await Departures.AnyAsync(client, subscriber, cancellationToken).ConfigureAwait(false))
+                await WriteAsync(client, archive, collection.Id, entries, cancellationToken);
+            if (!await Departures.AnyAsync(client, subscriber, cancellationToken))
                 break;
 
             // What left a place that was still to be listed may have come to one that was listed before.
             if (pass == MaximumPasses)
                 throw new UnavailableException("So much was moved and deleted during the export that it could not be completed.");
-            subscriber = await client.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+            subscriber = await client.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         }
 
         var manifest = new Manifest(client.Id.Value, startedAt, [.. subscriber.Collections.Select(CollectionModel.Of)], [.. entries.Values]);
-        var output = await archive.CreateEntry(Manifest.Path).OpenAsync(cancellationToken).ConfigureAwait(false);
-        await using (output.ConfigureAwait(false))
+        await using (var output = await archive.CreateEntry(Manifest.Path).OpenAsync(cancellationToken))
         {
-            await JsonSerializer.SerializeAsync(output, manifest, JsonSerializerOptions.Web, cancellationToken).ConfigureAwait(false);
+            await JsonSerializer.SerializeAsync(output, manifest, JsonSerializerOptions.Web, cancellationToken);
         }
     }
 
@@ -78,12 +77,12 @@ internal sealed class ArchiveExport(TimeProvider time)
         do
         {
             var page = await client.ListAsync(
-                new ListRequest { Collection = collection, After = after, WithBodies = true }, cancellationToken).ConfigureAwait(false);
+                new ListRequest { Collection = collection, After = after, WithBodies = true }, cancellationToken);
             foreach (var item in page?.Items ?? [])
             {
                 var path = ArchivePath.Write(item.Info.Collection, item.Info.Name);
                 if (!entries.ContainsKey(path))
-                    entries.Add(path, await WriteAsync(client, archive, path, item, cancellationToken).ConfigureAwait(false));
+                    entries.Add(path, await WriteAsync(client, archive, path, item, cancellationToken));
             }
 
             after = page?.After;
@@ -98,18 +97,17 @@ internal sealed class ArchiveExport(TimeProvider time)
         var entry = archive.CreateEntry(path, CompressionLevel.Fastest);
         if (item.Info.ModifiedAt.Year is >= FirstYear and <= LastYear)
             entry.LastWriteTime = item.Info.ModifiedAt;
-        var output = await entry.OpenAsync(cancellationToken).ConfigureAwait(false);
-        await using (output.ConfigureAwait(false))
+        await using (var output = await entry.OpenAsync(cancellationToken))
         {
             if (item.Body is { } body)
             {
-                await output.WriteAsync(body, cancellationToken).ConfigureAwait(false);
+                await output.WriteAsync(body, cancellationToken);
             }
             else
             {
                 var content = item.Info.Content ?? throw new CorruptException($"Item {item.Info.Name} has neither body nor content.");
-                await foreach (var chunk in client.ReadContentAsync(content, cancellationToken).ConfigureAwait(false))
-                    await output.WriteAsync(chunk, cancellationToken).ConfigureAwait(false);
+                await foreach (var chunk in client.ReadContentAsync(content, cancellationToken))
+                    await output.WriteAsync(chunk, cancellationToken);
             }
         }
 
@@ -128,7 +126,7 @@ internal static class Departures
     {
         foreach (var collection in before.Collections)
         {
-            if (await AnyAsync(subscriber, before, collection.Id, cancellationToken).ConfigureAwait(false))
+            if (await AnyAsync(subscriber, before, collection.Id, cancellationToken))
                 return true;
         }
 
@@ -142,7 +140,7 @@ internal static class Departures
         while (true)
         {
             // A collection that is gone or was made anew has no page, or none that goes on from there.
-            var page = await subscriber.SyncAsync(request, cancellationToken).ConfigureAwait(false);
+            var page = await subscriber.SyncAsync(request, cancellationToken);
             if (page is not { Token: SyncTokenState.Valid } || page.Changes.Any(change => change.Info is null))
                 return true;
             if (!page.HasMore)
@@ -186,8 +184,8 @@ internal sealed class ArchiveOutput(Stream body) : Stream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
     {
-        await SendWaitingAsync(cancellationToken).ConfigureAwait(false);
-        await body.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);
+        await SendWaitingAsync(cancellationToken);
+        await body.WriteAsync(buffer, cancellationToken);
         _position += buffer.Length;
     }
 
@@ -198,8 +196,8 @@ internal sealed class ArchiveOutput(Stream body) : Stream
 
     public override async Task FlushAsync(CancellationToken cancellationToken)
     {
-        await SendWaitingAsync(cancellationToken).ConfigureAwait(false);
-        await body.FlushAsync(cancellationToken).ConfigureAwait(false);
+        await SendWaitingAsync(cancellationToken);
+        await body.FlushAsync(cancellationToken);
     }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
@@ -212,7 +210,7 @@ internal sealed class ArchiveOutput(Stream body) : Stream
     {
         if (_waiting.Length == 0)
             return;
-        await body.WriteAsync(_waiting.GetBuffer().AsMemory(0, (int)_waiting.Length), cancellationToken).ConfigureAwait(false);
+        await body.WriteAsync(_waiting.GetBuffer().AsMemory(0, (int)_waiting.Length), cancellationToken);
         _waiting.SetLength(0);
     }
 }

@@ -20,20 +20,20 @@ internal sealed class ArchiveFile(string path, ZipArchiveEntry entry, ImportAllo
     /// <param name="cancellationToken">Stops the wait for it to open.</param>
     public async Task<T> ReadAsync<T>(long limit, Func<HttpRefusal>? refusal, Func<Stream, Task<T>> read, CancellationToken cancellationToken)
     {
-        var raw = await entry.OpenAsync(cancellationToken).ConfigureAwait(false);
+        var raw = await entry.OpenAsync(cancellationToken);
         var whole = new ChecksumStream(raw, entry.Crc32, allowance);
         var limited = new LimitedStream(whole, limit, refusal);
-        await using (raw.ConfigureAwait(false))
-        await using (whole.ConfigureAwait(false))
-        await using (limited.ConfigureAwait(false))
-            return await read(limited).ConfigureAwait(false);
+        await using (raw)
+        await using (whole)
+        await using (limited)
+            return await read(limited);
     }
 
     /// <summary>All its bytes.</summary>
     public Task<byte[]> ReadAllAsync(long limit, Func<HttpRefusal>? refusal, CancellationToken cancellationToken) => ReadAsync(limit, refusal, async bytes =>
     {
         using var body = new MemoryStream();
-        await bytes.CopyToAsync(body, cancellationToken).ConfigureAwait(false);
+        await bytes.CopyToAsync(body, cancellationToken);
         return body.ToArray();
     }, cancellationToken);
 }
@@ -50,7 +50,7 @@ internal sealed class ChecksumStream(Stream inner, uint expected, ImportAllowanc
     /// <exception cref="HttpRefusal">The file is not the one that was put into the archive, or there is too much in it.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        var read = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        var read = await inner.ReadAsync(buffer, cancellationToken);
         allowance.TakeBytes(read);
         _checksum.Append(buffer.Span[..read]);
         return read > 0 || buffer.IsEmpty || _checksum.GetCurrentHashAsUInt32() == expected

@@ -89,7 +89,7 @@ internal sealed class ArchiveDirectoryLimit(Stream file, long limit) : Stream
     /// <inheritdoc/>
     /// <exception cref="HttpRefusal">The directory is too long.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken) =>
-        Count(await file.ReadAsync(buffer, cancellationToken).ConfigureAwait(false));
+        Count(await file.ReadAsync(buffer, cancellationToken));
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();

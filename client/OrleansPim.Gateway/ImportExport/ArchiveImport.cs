@@ -8,7 +8,8 @@ namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Stores what an archive holds: our own, or one with the files of other programs.</summary>
 internal sealed class ArchiveImport(
-    ImportCall call, ImportCollections collections, ImportBatch batch, ForeignImport foreign, ImportTally tally, ImportAllowance allowance, GatewayOptions options)
+    ImportCall call, ImportCollections collections, ImportBatch batch, ForeignImport foreign, ImportTally tally, ImportAllowance allowance,
+    GatewayOptions options)
 {
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
     {
@@ -44,17 +45,16 @@ internal sealed class ArchiveImport(
     /// <exception cref="InvalidDataException">It is no archive.</exception>
     public async Task ImportAsync(Stream file)
     {
-        var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes);
-        await using (limited.ConfigureAwait(false))
+        await using (var limited = new ArchiveDirectoryLimit(file, ImportLimits.ArchiveDirectoryBytes))
         {
             var archive = await ZipArchive.CreateAsync(
-                limited, ZipArchiveMode.Read, leaveOpen: true, new ArchiveNameEncoding(), call.Cancellation).ConfigureAwait(false);
-            await using (archive.ConfigureAwait(false))
+                limited, ZipArchiveMode.Read, leaveOpen: true, new ArchiveNameEncoding(), call.Cancellation);
+            await using (archive)
             {
                 if (archive.Entries.Count > ImportLimits.ArchiveEntries)
                     throw HttpRefusal.BadRequest($"An archive has at most {ImportLimits.ArchiveEntries} files.");
                 limited.IsLifted = true;
-                await ImportAsync(archive).ConfigureAwait(false);
+                await ImportAsync(archive);
             }
         }
     }
@@ -62,16 +62,16 @@ internal sealed class ArchiveImport(
     private async Task ImportAsync(ZipArchive archive)
     {
         var files = new ArchiveFiles(archive);
-        var manifest = await ReadManifestAsync(files).ConfigureAwait(false);
+        var manifest = await ReadManifestAsync(files);
         var listed = (manifest?.Entries ?? []).OfType<ManifestEntry>().DistinctBy(entry => ArchiveFiles.Clean(entry.Path)).ToDictionary(entry => ArchiveFiles.Clean(entry.Path));
         foreach (var collection in (manifest?.Collections ?? []).OfType<CollectionModel>())
-            await EnsureAsync(collection).ConfigureAwait(false);
+            await EnsureAsync(collection);
         var missing = listed.Keys.ToHashSet(StringComparer.Ordinal);
         foreach (var (path, entry) in files.All())
         {
             missing.Remove(path);
             if (listed.GetValueOrDefault(path) is var known && (known is not null || !ArchiveFiles.IsHidden(path)))
-                await ImportAsync(new ArchiveFile(path, entry, allowance), known).ConfigureAwait(false);
+                await ImportAsync(new ArchiveFile(path, entry, allowance), known);
         }
 
         // Not refused: whoever splits a long archive has the list in one part only.
@@ -86,7 +86,7 @@ internal sealed class ArchiveImport(
         Action<string, string> refuse = holdsText ? tally.Refuse : tally.RefuseFile;
         try
         {
-            await ImportAsync(file, listed is null ? await KindOfAsync(file).ConfigureAwait(false) : FileKind.Own, listed).ConfigureAwait(false);
+            await ImportAsync(file, listed is null ? await KindOfAsync(file) : FileKind.Own, listed);
         }
         catch (Exception refusal) when (refusal is HttpRefusal or InvalidException)
         {
@@ -101,7 +101,7 @@ internal sealed class ArchiveImport(
     /// <summary>What a file is that no list of ours names.</summary>
     private async Task<FileKind> KindOfAsync(ArchiveFile file) => file.Path switch
     {
-        var path when ForeignImport.KindOf(path) is { } kind && !await IsItemAsync(file, kind).ConfigureAwait(false) => FileKind.Foreign,
+        var path when ForeignImport.KindOf(path) is { } kind && !await IsItemAsync(file, kind) => FileKind.Foreign,
         var path when ArchivePath.IsOfExport(path) => FileKind.Own,
         var path when ForeignPhoto.Find(path) is not null => FileKind.Photo,
         var path when path.Split('/').Contains("..") => FileKind.Outside,
@@ -114,19 +114,19 @@ internal sealed class ArchiveImport(
         switch (kind)
         {
             case FileKind.Foreign:
-                await ImportForeignAsync(file, ForeignImport.KindOf(file.Path)!.Value).ConfigureAwait(false);
+                await ImportForeignAsync(file, ForeignImport.KindOf(file.Path)!.Value);
                 break;
             case FileKind.Own:
-                await _items.ImportOwnAsync(file, listed).ConfigureAwait(false);
+                await _items.ImportOwnAsync(file, listed);
                 break;
             case FileKind.Photo:
                 var (folder, name) = ForeignPhoto.Find(file.Path)!.Value;
-                await _items.ImportPhotoAsync(file, folder, name).ConfigureAwait(false);
+                await _items.ImportPhotoAsync(file, folder, name);
                 break;
             case FileKind.Outside:
                 tally.RefuseFile(file.Path, "The path leads out of the archive.");
                 break;
-            case FileKind.Table when await ReadTextAsync(file, (census, text) => foreign.TryImportTableAsync(file.Path, census, text)).ConfigureAwait(false):
+            case FileKind.Table when await ReadTextAsync(file, (census, text) => foreign.TryImportTableAsync(file.Path, census, text)):
                 break;
             default:
                 tally.Skip(file.Path);
@@ -139,7 +139,7 @@ internal sealed class ArchiveImport(
     {
         if (ArchivePath.Read(file.Path)?.Collection.Kind != kind || file.Length > options.MaximumItemLength)
             return false;
-        var body = await file.ReadAllAsync(options.MaximumItemLength, null, call.Cancellation).ConfigureAwait(false);
+        var body = await file.ReadAllAsync(options.MaximumItemLength, null, call.Cancellation);
         try
         {
             UploadReader.Identify(body, kind);
@@ -154,7 +154,7 @@ internal sealed class ArchiveImport(
     private Task<bool> ImportForeignAsync(ArchiveFile file, CollectionKind kind) => ReadTextAsync(file, async (census, text) =>
     {
         var target = ArchivePath.Read(file.Path)?.Collection is { } collection && collection.Kind == kind ? collection : (CollectionId?)null;
-        await foreign.ImportAsync(file.Path, kind, target, census, text).ConfigureAwait(false);
+        await foreign.ImportAsync(file.Path, kind, target, census, text);
         return true;
     });
 
@@ -162,8 +162,8 @@ internal sealed class ArchiveImport(
     private async Task<bool> ReadTextAsync(ArchiveFile file, Func<CodePageCensus, Stream, Task<bool>> import)
     {
         var census = await file.ReadAsync(
-            ImportLimits.ArchiveBytes, null, text => CodePageCensus.TakeAsync(text, call.Cancellation), call.Cancellation).ConfigureAwait(false);
-        return await file.ReadAsync(ImportLimits.ArchiveBytes, null, text => import(census, text), call.Cancellation).ConfigureAwait(false);
+            ImportLimits.ArchiveBytes, null, text => CodePageCensus.TakeAsync(text, call.Cancellation), call.Cancellation);
+        return await file.ReadAsync(ImportLimits.ArchiveBytes, null, text => import(census, text), call.Cancellation);
     }
 
     /// <summary>Makes a collection; one that cannot be made is told of, and the others are stored without it.</summary>
@@ -171,7 +171,7 @@ internal sealed class ArchiveImport(
     {
         try
         {
-            await collections.EnsureAsync(model).ConfigureAwait(false);
+            await collections.EnsureAsync(model);
         }
         catch (Exception refusal) when (refusal is HttpRefusal or InvalidException)
         {
@@ -185,12 +185,12 @@ internal sealed class ArchiveImport(
             return null;
         try
         {
-            var raw = await entry.OpenAsync(call.Cancellation).ConfigureAwait(false);
+            var raw = await entry.OpenAsync(call.Cancellation);
             var limited = new LimitedStream(raw, ImportLimits.ManifestBytes);
-            await using (raw.ConfigureAwait(false))
-            await using (limited.ConfigureAwait(false))
+            await using (raw)
+            await using (limited)
             {
-                return await JsonSerializer.DeserializeAsync<Manifest>(limited, Options, call.Cancellation).ConfigureAwait(false);
+                return await JsonSerializer.DeserializeAsync<Manifest>(limited, Options, call.Cancellation);
             }
         }
         catch (JsonException)

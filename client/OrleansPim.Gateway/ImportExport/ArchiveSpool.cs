@@ -15,12 +15,11 @@ internal static class ArchiveSpool
         var file = Open();
         try
         {
-            var body = new LimitedStream(source, ImportLimits.ArchiveBytes);
-            await using (body.ConfigureAwait(false))
+            await using (var body = new LimitedStream(source, ImportLimits.ArchiveBytes))
             {
                 var buffer = new byte[BufferLength];
-                while (await body.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is var read and > 0)
-                    await WriteAsync(file, buffer.AsMemory(0, read), cancellationToken).ConfigureAwait(false);
+                while (await body.ReadAsync(buffer, cancellationToken) is var read and > 0)
+                    await WriteAsync(file, buffer.AsMemory(0, read), cancellationToken);
             }
 
             file.Position = 0;
@@ -28,7 +27,7 @@ internal static class ArchiveSpool
         }
         catch
         {
-            await file.DisposeAsync().ConfigureAwait(false);
+            await file.DisposeAsync();
             throw;
         }
     }
@@ -51,8 +50,8 @@ internal static class ArchiveSpool
     {
         try
         {
-            await file.WriteAsync(bytes, cancellationToken).ConfigureAwait(false);
-            await file.FlushAsync(cancellationToken).ConfigureAwait(false);
+            await file.WriteAsync(bytes, cancellationToken);
+            await file.FlushAsync(cancellationToken);
         }
         catch (IOException exception)
         {

@@ -38,23 +38,23 @@ internal sealed class FileImport(LockGuard locks, IOptions<GatewayOptions> optio
         var tally = new ImportTally(report);
         var batch = new ImportBatch(call, tally, locks, options.Value.SubscriberQuota, choices.Replaces, choices.IsPreview);
         var collections = new ImportCollections(call, tally, choices.Replaces, choices.IsPreview);
-        await collections.ReadAsync().ConfigureAwait(false);
+        await collections.ReadAsync();
         var allowance = new ImportAllowance();
         var foreign = new ForeignImport(call, collections, batch, tally, allowance, options.Value, choices);
-        if (await ForeignImport.KindOfAsync(file, call.Cancellation).ConfigureAwait(false) is { } kind)
-            await foreign.ImportAsync(WholeBody, kind, null, await CountAsync(file, call.Cancellation).ConfigureAwait(false), file).ConfigureAwait(false);
-        else if (!await IsArchiveAsync(file, call.Cancellation).ConfigureAwait(false))
-            await ImportTableAsync(foreign, file, call.Cancellation).ConfigureAwait(false);
+        if (await ForeignImport.KindOfAsync(file, call.Cancellation) is { } kind)
+            await foreign.ImportAsync(WholeBody, kind, null, await CountAsync(file, call.Cancellation), file);
+        else if (!await IsArchiveAsync(file, call.Cancellation))
+            await ImportTableAsync(foreign, file, call.Cancellation);
         else
-            await ImportArchiveAsync(new ArchiveImport(call, collections, batch, foreign, tally, allowance, options.Value), file).ConfigureAwait(false);
-        await foreign.FinishAsync().ConfigureAwait(false);
-        await batch.FlushAsync().ConfigureAwait(false);
+            await ImportArchiveAsync(new ArchiveImport(call, collections, batch, foreign, tally, allowance, options.Value), file);
+        await foreign.FinishAsync();
+        await batch.FlushAsync();
         return tally.Result;
     }
 
     private static async Task ImportTableAsync(ForeignImport foreign, FileStream file, CancellationToken cancellationToken)
     {
-        if (!await foreign.TryImportTableAsync(WholeBody, await CountAsync(file, cancellationToken).ConfigureAwait(false), file).ConfigureAwait(false))
+        if (!await foreign.TryImportTableAsync(WholeBody, await CountAsync(file, cancellationToken), file))
         {
             throw HttpRefusal.BadRequest(
                 "The body is none of what is taken: contacts (.vcf), a calendar (.ics, .vcs), a table (.csv) whose first row names columns such as Name, E-mail and Phone, "
@@ -64,7 +64,7 @@ internal sealed class FileImport(LockGuard locks, IOptions<GatewayOptions> optio
 
     private static async Task<CodePageCensus> CountAsync(FileStream file, CancellationToken cancellationToken)
     {
-        var census = await CodePageCensus.TakeAsync(file, cancellationToken).ConfigureAwait(false);
+        var census = await CodePageCensus.TakeAsync(file, cancellationToken);
         file.Position = 0;
         return census;
     }
@@ -72,7 +72,7 @@ internal sealed class FileImport(LockGuard locks, IOptions<GatewayOptions> optio
     private static async Task<bool> IsArchiveAsync(FileStream file, CancellationToken cancellationToken)
     {
         var start = new byte[2];
-        await file.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
+        await file.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
         file.Position = 0;
         return start is [(byte)'P', (byte)'K'];
     }
@@ -81,7 +81,7 @@ internal sealed class FileImport(LockGuard locks, IOptions<GatewayOptions> optio
     {
         try
         {
-            await import.ImportAsync(file).ConfigureAwait(false);
+            await import.ImportAsync(file);
         }
         catch (InvalidDataException)
         {

@@ -18,7 +18,8 @@ namespace OrleansPim.Gateway.ImportExport;
 /// <param name="options">The longest item.</param>
 /// <param name="choices">The character set, where to, and whether people are put together.</param>
 internal sealed class ForeignImport(
-    ImportCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, ImportAllowance allowance, GatewayOptions options, ImportChoices choices)
+    ImportCall call, ImportCollections collections, ImportBatch batch, ImportTally tally, ImportAllowance allowance, GatewayOptions options,
+    ImportChoices choices)
 {
     private readonly KnownContacts _known = new(call);
     /// <summary>How many contacts wait at most until all people are known of whom they speak; further ones are taken as they come.</summary>
@@ -50,7 +51,7 @@ internal sealed class ForeignImport(
     {
         const int StartLength = 128;
         var start = new byte[StartLength];
-        var length = await file.ReadAtLeastAsync(start, StartLength, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
+        var length = await file.ReadAtLeastAsync(start, StartLength, throwOnEndOfStream: false, cancellationToken);
         file.Position = 0;
         var text = (SavedText.FindWide(start) ?? Encoding.UTF8).GetString(start, 0, length).TrimStart('\uFEFF', ' ', '\t', '\r', '\n');
         return text.StartsWith("BEGIN:VCARD", StringComparison.OrdinalIgnoreCase) ? CollectionKind.AddressBook
@@ -68,9 +69,8 @@ internal sealed class ForeignImport(
     public async Task ImportAsync(string path, CollectionKind kind, CollectionId? target, CodePageCensus census, Stream file)
     {
         var old = FindCharset(path, census);
-        var text = await SavedText.OpenAsync(file, call.Cancellation).ConfigureAwait(false);
-        await using (text.ConfigureAwait(false))
-            await ImportAsync(path, kind, target, kind == CollectionKind.AddressBook ? ReadCardsAsync(text, old) : ReadCalendarAsync(text, old)).ConfigureAwait(false);
+        await using (var text = await SavedText.OpenAsync(file, call.Cancellation))
+            await ImportAsync(path, kind, target, kind == CollectionKind.AddressBook ? ReadCardsAsync(text, old) : ReadCalendarAsync(text, old));
     }
 
     /// <summary>Stores the contacts of a table.</summary>
@@ -81,14 +81,13 @@ internal sealed class ForeignImport(
     /// <exception cref="HttpRefusal">It holds no contacts, or is too long.</exception>
     public async Task<bool> TryImportTableAsync(string path, CodePageCensus census, Stream file)
     {
-        var text = await SavedText.OpenAsync(file, call.Cancellation).ConfigureAwait(false);
-        await using (text.ConfigureAwait(false))
+        await using (var text = await SavedText.OpenAsync(file, call.Cancellation))
         {
             var old = census.Strays == 0 ? CodePages.Usual : choices.Charset ?? CodePages.Guess(census);
-            if (ContactTable.Find(LegacyText.Decode(await ReadAllAsync(text).ConfigureAwait(false), null, old).TrimStart('\uFEFF')) is not { } table)
+            if (ContactTable.Find(LegacyText.Decode(await ReadAllAsync(text), null, old).TrimStart('\uFEFF')) is not { } table)
                 return false;
             FindCharset(path, census);
-            await ImportAsync(path, CollectionKind.AddressBook, null, ReadTable(table).ToAsyncEnumerable()).ConfigureAwait(false);
+            await ImportAsync(path, CollectionKind.AddressBook, null, ReadTable(table).ToAsyncEnumerable());
             if (table.FindShortened() is { } number)
                 tally.Note($"Phone numbers such as {number} lack digits that a spreadsheet has left out. Save their column as text, and import the file again.", new ImportRemark("shortened", number));
             if (table.FindShort() is { } last)
@@ -104,7 +103,7 @@ internal sealed class ForeignImport(
     public async Task FinishAsync()
     {
         foreach (var (path, target, read) in _waiting)
-            await AddAsync(path, target, read, isLast: true).ConfigureAwait(false);
+            await AddAsync(path, target, read, isLast: true);
         _waiting.Clear();
         if (_newer > 0)
             tally.Note($"Of {_newer} events or more that are here already the file has a newer version, which was not taken. To take it, import the file with existing=replace.", new ImportRemark("newer", _newer));
@@ -133,11 +132,11 @@ internal sealed class ForeignImport(
         var count = 0;
         try
         {
-            await foreach (var read in objects.ConfigureAwait(false))
+            await foreach (var read in objects)
             {
                 allowance.TakeObject();
                 var place = target ?? (kind == CollectionKind.AddressBook ? choices.Book : choices.Calendar);
-                await AddAsync($"{path}, number {++count}", place, read).ConfigureAwait(false);
+                await AddAsync($"{path}, number {++count}", place, read);
             }
         }
         catch (Exception refusal) when (refusal is HttpRefusal or ContentFormatException)
@@ -158,19 +157,20 @@ internal sealed class ForeignImport(
     private async IAsyncEnumerable<ForeignObject> ReadCardsAsync(Stream file, Encoding old)
     {
         var cards = new CardFileReader(file, options.MaximumItemLength);
-        while (await cards.ReadAsync(call.Cancellation).ConfigureAwait(false) is { } read)
+        while (await cards.ReadAsync(call.Cancellation) is { } read)
         {
             if (cards.IsCutOff)
                 throw CutOffFile.Refusal(read);
             byte[] card = cards.IsFollowed ? [.. read, .. "\r\nEND:VCARD\r\n"u8] : read;
-            yield return new ForeignObject(card, cards.IsTooLong ? () => throw HttpRefusal.TooLarge(options.MaximumItemLength) : () => ForeignCard.Mend(card, old, tally.Note));
+            yield return new ForeignObject(
+                card, cards.IsTooLong ? () => throw HttpRefusal.TooLarge(options.MaximumItemLength) : () => ForeignCard.Mend(card, old, tally.Note));
         }
     }
 
     /// <inheritdoc cref="ReadCardsAsync"/>
     private async IAsyncEnumerable<ForeignObject> ReadCalendarAsync(Stream file, Encoding old)
     {
-        var text = SavedText.ToUtf8(LegacyCalendar.Modernize(await ReadAllAsync(file).ConfigureAwait(false), old), old);
+        var text = SavedText.ToUtf8(LegacyCalendar.Modernize(await ReadAllAsync(file), old), old);
         var method = EventMessage.MethodOf(text);
         foreach (var body in CalendarFile.Split(text, tally.Note))
             yield return new ForeignObject(body, () => body) { Method = method };
@@ -187,9 +187,8 @@ internal sealed class ForeignImport(
     private async Task<byte[]> ReadAllAsync(Stream file)
     {
         using var buffer = new MemoryStream();
-        var limited = new LimitedStream(file, CalendarFile.MaximumLength);
-        await using (limited.ConfigureAwait(false))
-            await limited.CopyToAsync(buffer, call.Cancellation).ConfigureAwait(false);
+        await using (var limited = new LimitedStream(file, CalendarFile.MaximumLength))
+            await limited.CopyToAsync(buffer, call.Cancellation);
         return buffer.ToArray();
     }
 
@@ -217,17 +216,17 @@ internal sealed class ForeignImport(
                 var key = ContactKey.Of(ContactFields.Of(card), (DifferentPeople.MarkOf(card.Uid), string.Empty));
                 if (_uids.IsOfAnother(target, card, key))
                     card = VCard.Read(body = ForeignUid.Put(ComponentReader.Read(body), ForeignUid.Of(body)));
-                if (batch.Compares && choices.Merges && await TryMergeAsync(path, target, body, card, key).ConfigureAwait(false))
+                if (batch.Compares && choices.Merges && await TryMergeAsync(path, target, body, card, key))
                     return;
             }
 
             var (uid, component, type) = UploadReader.IdentifyOwn(body, target.Kind);
             var collection = component == "VTODO" && (target == CollectionId.Calendar || target == choices.Calendar) ? CollectionId.Tasks : target;
             var put = new PutItem { Collection = collection, Name = NameOf(uid, target.Kind), Body = body, ContentType = type, Uid = uid, Component = component };
-            await collections.EnsureAsync(collection, []).ConfigureAwait(false);
-            if (target.Kind == CollectionKind.Calendar && batch.Compares && await TryUpdateAsync(path, put, read.Method).ConfigureAwait(false))
+            await collections.EnsureAsync(collection, []);
+            if (target.Kind == CollectionKind.Calendar && batch.Compares && await TryUpdateAsync(path, put, read.Method))
                 return;
-            await batch.AddAsync(path, put, null).ConfigureAwait(false);
+            await batch.AddAsync(path, put, null);
         }
         catch (Exception refusal) when (refusal is HttpRefusal or InvalidException or ContentFormatException)
         {
@@ -243,11 +242,11 @@ internal sealed class ForeignImport(
         if (method is null && (batch.Replaces || _compared >= MaximumCompared))
             return false;
         if (method is not null && batch.Holds(put.Collection, put.Name))
-            await batch.FlushAsync().ConfigureAwait(false);
-        var there = await _events.FindAsync(put.Collection, put.Uid!).ConfigureAwait(false);
+            await batch.FlushAsync();
+        var there = await _events.FindAsync(put.Collection, put.Uid!);
         if (there is not null && !_rereads.TryRead(there.Info, put.Body!.Length))
             return method is null ? false : throw HttpRefusal.BadRequest("The file has too many messages about this long event. Import the rest separately.");
-        if (there is null || await ItemBody.TryReadAsync(call.Subscriber, there, call.Cancellation).ConfigureAwait(false) is not { } body)
+        if (there is null || await ItemBody.TryReadAsync(call.Subscriber, there, call.Cancellation) is not { } body)
         {
             _events.Add(put);
             return EventMessage.IsAnswer(method) ? throw HttpRefusal.BadRequest("This is an answer to an invitation, and its event is not here.") : false;
@@ -263,7 +262,9 @@ internal sealed class ForeignImport(
         if (EventMessage.Apply(method, body, put.Body!) is not { } updated)
             Keep(put.Component!, put.Body!);
         else
-            await batch.AddAsync(path, put with { Collection = there.Info.Collection, Name = there.Info.Name, Body = updated, IfMatch = there.Info.ETag }, null, BodyReader.ToArray(body)).ConfigureAwait(false);
+            await batch.AddAsync(
+                path, put with { Collection = there.Info.Collection, Name = there.Info.Name, Body = updated, IfMatch = there.Info.ETag },
+                null, BodyReader.ToArray(body));
         return true;
     }
 
@@ -271,13 +272,13 @@ internal sealed class ForeignImport(
     /// <returns><see langword="false"/> if there is nobody.</returns>
     private async ValueTask<bool> TryMergeAsync(string path, CollectionId book, byte[] source, VCard card, ContactKey key)
     {
-        if (await _known.FindAsync(book, card.Uid, key).ConfigureAwait(false) is not { } name)
+        if (await _known.FindAsync(book, card.Uid, key) is not { } name)
             return false;
         if (_rereads.WasRead(book, name))
-            await batch.FlushAsync().ConfigureAwait(false);
-        if (await call.Subscriber.GetItemAsync(book, name, call.Cancellation).ConfigureAwait(false) is not { } there
+            await batch.FlushAsync();
+        if (await call.Subscriber.GetItemAsync(book, name, call.Cancellation) is not { } there
             || !_rereads.TryRead(there.Info, source.Length)
-            || await ItemBody.TryReadAsync(call.Subscriber, there, call.Cancellation).ConfigureAwait(false) is not { } body)
+            || await ItemBody.TryReadAsync(call.Subscriber, there, call.Cancellation) is not { } body)
         {
             return false;
         }
@@ -312,7 +313,7 @@ internal sealed class ForeignImport(
             Component = VCard.ComponentName,
             IfMatch = there.Info.ETag,
         };
-        await batch.AddAsync(path, put, null, BodyReader.ToArray(body)).ConfigureAwait(false);
+        await batch.AddAsync(path, put, null, BodyReader.ToArray(body));
         return true;
     }
 

@@ -48,22 +48,23 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
         locks.Check(call.Subscriber.Id, [put]);
         if (isPreview)
         {
-            await tally.ShowAsync(put, before).ConfigureAwait(false);
+            await tally.ShowAsync(put, before);
             return;
         }
         if (put.Body?.Length > PutItem.MaximumInlineLength)
         {
-            if (!replaces && put.IfMatch is null && await call.Subscriber.GetItemAsync(put.Collection, put.Name, call.Cancellation).ConfigureAwait(false) is { } there && there.Info.Uid == put.Uid)
+            if (!replaces && put.IfMatch is null
+                && await call.Subscriber.GetItemAsync(put.Collection, put.Name, call.Cancellation) is { } there && there.Info.Uid == put.Uid)
             {
                 tally.Count(stored: false);
                 return;
             }
-            put = await UploadAsync(put, put.Body).ConfigureAwait(false);
+            put = await UploadAsync(put, put.Body);
         }
         put = put with { MustNotExist = !replaces && put.IfMatch is null };
         var length = put.Body?.Length ?? 0;
         if (_waiting.Count == MaximumItems || _bytes + length > MaximumBytes)
-            await FlushAsync().ConfigureAwait(false);
+            await FlushAsync();
         _waiting.Add(new Waiting(path, put, properties));
         _bytes += length;
     }
@@ -76,7 +77,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
     {
         while (_waiting.Count > 0)
         {
-            if (await StoreAsync(_waiting).ConfigureAwait(false) is not { } refused)
+            if (await StoreAsync(_waiting) is not { } refused)
                 _waiting.Clear();
             else
                 _waiting.RemoveAt(refused);
@@ -99,11 +100,11 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
 
     private async Task<PutItem> UploadAsync(PutItem put, byte[] body)
     {
-        var room = await StorageRoom.FindAsync(call.Subscriber, quota, put.Collection, put.Name, body.Length, call.Cancellation).ConfigureAwait(false);
+        var room = await StorageRoom.FindAsync(call.Subscriber, quota, put.Collection, put.Name, body.Length, call.Cancellation);
         if (body.Length > room.Length)
             throw room.Refuse();
         using var stream = new MemoryStream(body, writable: false);
-        return put with { Body = null, Content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation).ConfigureAwait(false) };
+        return put with { Body = null, Content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation) };
     }
 
     /// <summary>Commits items together, or none of them.</summary>
@@ -112,14 +113,14 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
     {
         try
         {
-            var result = await call.Subscriber.ChangeAsync(call.Device, [.. items.Select(item => item.Put)], call.Cancellation).ConfigureAwait(false);
+            var result = await call.Subscriber.ChangeAsync(call.Device, [.. items.Select(item => item.Put)], call.Cancellation);
             if (result.Refusal is not { } refusal)
             {
                 tally.Commit(result.Sequence);
                 tally.Count(stored: true, items.Count(item => item.Put.IfMatch is null));
                 tally.Merge(items.Count(item => item.Put.IfMatch is not null));
                 foreach (var item in items.Where(item => item.Properties is not null))
-                    await DescribeAsync(item).ConfigureAwait(false);
+                    await DescribeAsync(item);
                 return null;
             }
             var (path, put, _) = items[refusal.Index];
@@ -132,13 +133,13 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
 
             // Another contact or event has the name: a name is an accident, and both are wanted.
             var free = FreeName(put);
-            if (put.Name != free && (refusal.Existing == put.Name || (refusal.Reason == RefusalReason.PreconditionFailed && await IsOfAnotherAsync(put).ConfigureAwait(false))))
-                return await StoreUnderAsync(items, refusal.Index, free).ConfigureAwait(false);
+            if (put.Name != free && (refusal.Existing == put.Name || (refusal.Reason == RefusalReason.PreconditionFailed && await IsOfAnotherAsync(put))))
+                return await StoreUnderAsync(items, refusal.Index, free);
 
             // The same contact or event has another name: a phone may have uploaded it already.
             var elsewhere = refusal.Reason == RefusalReason.UidConflict && refusal.Existing != put.Name ? refusal.Existing : null;
             if (replaces && elsewhere is { } other)
-                return await StoreUnderAsync(items, refusal.Index, other).ConfigureAwait(false);
+                return await StoreUnderAsync(items, refusal.Index, other);
             if (refusal.Reason == RefusalReason.PreconditionFailed || elsewhere is not null)
                 tally.Count(stored: false);
             else
@@ -153,7 +154,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
         catch (InvalidException)
         {
             // It does not say which: the first alone, then the others again.
-            await StoreAsync([items[0]]).ConfigureAwait(false);
+            await StoreAsync([items[0]]);
             return 0;
         }
     }
@@ -165,7 +166,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
 
     /// <summary>Whether another contact or event has the name.</summary>
     private async Task<bool> IsOfAnotherAsync(PutItem put) => put.Uid is not null
-        && await call.Subscriber.GetItemAsync(put.Collection, put.Name, call.Cancellation).ConfigureAwait(false) is { } there && there.Info.Uid != put.Uid;
+        && await call.Subscriber.GetItemAsync(put.Collection, put.Name, call.Cancellation) is { } there && there.Info.Uid != put.Uid;
 
     /// <summary>Commits items together, one of them under another name.</summary>
     private async Task<int?> StoreUnderAsync(List<Waiting> items, int index, ItemName name)
@@ -182,7 +183,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
             return index;
         }
         items[index] = item with { Put = put };
-        return await StoreAsync(items).ConfigureAwait(false);
+        return await StoreAsync(items);
     }
 
     /// <summary>Sets what the archive says of an item that was stored. One that was kept keeps what it says itself.</summary>
@@ -201,7 +202,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
             };
             try
             {
-                var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation).ConfigureAwait(false);
+                var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
                 tally.Commit(result.Sequence);
                 if (result.Refusal is { } refusal)
                     tally.Refuse(item.Path, Refusals.Translate(refusal, call.Subscriber.Id, item.Put.Collection).Message);

@@ -11,7 +11,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, bool
     /// <summary>Looks up what there is.</summary>
     public async Task ReadAsync()
     {
-        foreach (var info in await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false))
+        foreach (var info in await call.Subscriber.GetCollectionsAsync(call.Cancellation))
             _known[info.Id] = info;
     }
 
@@ -24,9 +24,9 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, bool
 
         // A folder needs the folders above it.
         if (collection.Kind == CollectionKind.Photos && collection.Name.LastIndexOf('/') is var end and > 0)
-            await EnsureAsync(collection with { Name = collection.Name[..end] }, []).ConfigureAwait(false);
+            await EnsureAsync(collection with { Name = collection.Name[..end] }, []);
         var result = await call.Subscriber.ChangeAsync(
-            call.Device, [new CreateCollection { Collection = collection, Components = components }], call.Cancellation).ConfigureAwait(false);
+            call.Device, [new CreateCollection { Collection = collection, Components = components }], call.Cancellation);
         tally.Commit(result.Sequence);
         if (result.Refusal is { } refusal && refusal.Reason != RefusalReason.CollectionExists)
             throw Refusals.Translate(refusal, call.Subscriber.Id, collection);
@@ -37,7 +37,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, bool
     public async Task EnsureAsync(CollectionModel model)
     {
         var collection = CollectionAddress.Read(model.Kind, model.Name);
-        await EnsureAsync(collection, model.Components).ConfigureAwait(false);
+        await EnsureAsync(collection, model.Components);
         if (isPreview)
             return;
         var there = _known[collection]?.Properties;
@@ -45,7 +45,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, bool
         foreach (var name in refused)
             tally.Refuse(PathOf(collection), $"The property {name} is not taken.");
         foreach (var part in ImportedProperties.Split(values.Where(IsNews)))
-            await SetAsync(collection, part).ConfigureAwait(false);
+            await SetAsync(collection, part);
 
         bool IsNews(KeyValuePair<string, string?> pair) =>
             there is null || !there.TryGetValue(pair.Key, out var value) || (replaces && value != pair.Value);
@@ -56,7 +56,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, bool
         var change = new PutCollectionProperties { Collection = collection, Properties = properties };
         try
         {
-            var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation).ConfigureAwait(false);
+            var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
             tally.Commit(result.Sequence);
             if (result.Refusal is { } refusal)
                 tally.Refuse(PathOf(collection), Refusals.Translate(refusal, call.Subscriber.Id, collection).Message);

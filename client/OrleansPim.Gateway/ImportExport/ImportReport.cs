@@ -88,7 +88,7 @@ internal sealed class ImportReport(ImportCall call)
     /// <param name="length">Of a photo that is stored beside another one of its name, unless that is the same.</param>
     public async Task AddAsync(PutItem put, byte[]? before, long? length)
     {
-        var there = await ReadAsync(put.Collection).ConfigureAwait(false);
+        var there = await ReadAsync(put.Collection);
         var key = put.Uid ?? put.Name.Value;
         var isNew = there.TryAdd(key, length ?? 0) || (length is not null && there[key] != length);
         var list = before is not null ? Completed : isNew ? New : Known;
@@ -115,7 +115,7 @@ internal sealed class ImportReport(ImportCall call)
         ItemName? after = null;
         do
         {
-            var page = await call.Subscriber.ListAsync(new ListRequest { Collection = collection, After = after }, call.Cancellation).ConfigureAwait(false);
+            var page = await call.Subscriber.ListAsync(new ListRequest { Collection = collection, After = after }, call.Cancellation);
             foreach (var item in page?.Items ?? [])
                 there[item.Info.Uid ?? item.Info.Name.Value] = item.Info.Length;
             after = page?.After;

@@ -23,7 +23,8 @@ internal sealed class ImportTally(ImportReport? report)
 
     public ImportReport? Report => report;
 
-    public ImportResultModel Result => new(_stored, _kept, _refused, [.. _refusedRests.Concat(_refusals).Concat(_refusedFiles).Take(ImportLimits.NamedRefusals)])
+    public ImportResultModel Result => new(
+        _stored, _kept, _refused, [.. _refusedRests.Concat(_refusals).Concat(_refusedFiles).Take(ImportLimits.NamedRefusals)])
     {
         Merged = _merged,
         Found = _found,

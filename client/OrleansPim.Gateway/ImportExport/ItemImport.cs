@@ -14,12 +14,12 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         var path = listed?.Path ?? file.Path;
         if (batch.IsPreview && ArchivePath.Read(path) is ({ Kind: CollectionKind.Photos } folder, var name))
         {
-            await tally.ShowAsync(new PutItem { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) }).ConfigureAwait(false);
+            await tally.ShowAsync(new PutItem { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) });
             return;
         }
 
-        if (await ReadAsync(path, file, listed).ConfigureAwait(false) is { } put)
-            await batch.AddAsync(path, put, listed?.Properties).ConfigureAwait(false);
+        if (await ReadAsync(path, file, listed) is { } put)
+            await batch.AddAsync(path, put, listed?.Properties);
         else
             tally.Count(stored: false);
     }
@@ -30,15 +30,15 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         const int MaximumNames = 1_000;
         if (batch.IsPreview)
         {
-            await tally.ShowAsync(new PutItem { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) }, null, file.Length).ConfigureAwait(false);
+            await tally.ShowAsync(new PutItem { Collection = folder, Name = name, ContentType = UploadReader.PhotoType(null, name) }, null, file.Length);
             return;
         }
 
-        await collections.EnsureAsync(folder, []).ConfigureAwait(false);
+        await collections.EnsureAsync(folder, []);
         var free = name;
-        for (var number = 2; await FindAsync(folder, free).ConfigureAwait(false) is { } there; number++)
+        for (var number = 2; await FindAsync(folder, free) is { } there; number++)
         {
-            if (there.Info.Length == file.Length && await TagOfAsync(file).ConfigureAwait(false) == there.Info.ETag.Value)
+            if (there.Info.Length == file.Length && await TagOfAsync(file) == there.Info.ETag.Value)
             {
                 tally.Count(stored: false);
                 return;
@@ -47,15 +47,15 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
             free = number <= MaximumNames ? ForeignPhoto.Rename(name, number) : throw HttpRefusal.BadRequest("Too many others have this name.");
         }
 
-        await batch.AddAsync(file.Path, await NewPutAsync(file, folder, free, contentType: null).ConfigureAwait(false), null).ConfigureAwait(false);
+        await batch.AddAsync(file.Path, await NewPutAsync(file, folder, free, contentType: null), null);
     }
 
     /// <summary>The item that has a name, also if it is of this archive.</summary>
     private async Task<Item?> FindAsync(CollectionId collection, ItemName name)
     {
         if (batch.Holds(collection, name))
-            await batch.FlushAsync().ConfigureAwait(false);
-        return await call.Subscriber.GetItemAsync(collection, name, call.Cancellation).ConfigureAwait(false);
+            await batch.FlushAsync();
+        return await call.Subscriber.GetItemAsync(collection, name, call.Cancellation);
     }
 
     /// <summary>Reads and checks one file; a photo is uploaded already.</summary>
@@ -64,13 +64,13 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
     {
         if (ArchivePath.Read(path) is not var (collection, name))
             throw HttpRefusal.BadRequest("The path is none of contacts/, calendars/ or photos/, or a name in it is too long, too deep or not in UTF-8.");
-        await collections.EnsureAsync(collection, []).ConfigureAwait(false);
+        await collections.EnsureAsync(collection, []);
         if (!batch.Replaces && collection.Kind == CollectionKind.Photos && file.Length > PutItem.MaximumInlineLength
-            && await call.Subscriber.GetItemAsync(collection, name, call.Cancellation).ConfigureAwait(false) is not null)
+            && await call.Subscriber.GetItemAsync(collection, name, call.Cancellation) is not null)
         {
             return null;
         }
-        var put = await NewPutAsync(file, collection, name, listed?.ContentType).ConfigureAwait(false);
+        var put = await NewPutAsync(file, collection, name, listed?.ContentType);
 
         // The checksum of the archive is that of whoever packed it last.
         if (listed is not null && listed.ETag != TagOf(put))
@@ -86,7 +86,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
     private async Task<string> TagOfAsync(ArchiveFile file)
     {
         var hash = await file.ReadAsync(
-            options.MaximumPhotoLength, null, bytes => SHA256.HashDataAsync(bytes, call.Cancellation).AsTask(), call.Cancellation).ConfigureAwait(false);
+            options.MaximumPhotoLength, null, bytes => SHA256.HashDataAsync(bytes, call.Cancellation).AsTask(), call.Cancellation);
         return Convert.ToHexStringLower(hash)[..ETag.Length];
     }
 
@@ -96,19 +96,19 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         var limit = isPhoto ? options.MaximumPhotoLength : options.MaximumItemLength;
         var room = file.Length <= PutItem.MaximumInlineLength
             ? new StorageRoom(PutItem.MaximumInlineLength, 0, options.SubscriberQuota)
-            : await StorageRoom.FindAsync(call.Subscriber, options.SubscriberQuota, collection, name, file.Length, call.Cancellation).ConfigureAwait(false);
+            : await StorageRoom.FindAsync(call.Subscriber, options.SubscriberQuota, collection, name, file.Length, call.Cancellation);
         Func<HttpRefusal>? refusal = room.Length >= limit ? null
             : file.Length <= PutItem.MaximumInlineLength ? static () => HttpRefusal.BadRequest("The file is longer than the archive says.")
             : room.Refuse;
         var allowed = Math.Min(room.Length, limit);
         return isPhoto
-            ? await file.ReadAsync(allowed, refusal, bytes => ReadPhotoAsync(bytes, collection, name, contentType), call.Cancellation).ConfigureAwait(false)
-            : UploadReader.NewPut(collection, name, await file.ReadAllAsync(allowed, refusal, call.Cancellation).ConfigureAwait(false), contentType);
+            ? await file.ReadAsync(allowed, refusal, bytes => ReadPhotoAsync(bytes, collection, name, contentType), call.Cancellation)
+            : UploadReader.NewPut(collection, name, await file.ReadAllAsync(allowed, refusal, call.Cancellation), contentType);
     }
 
     private async Task<PutItem> ReadPhotoAsync(Stream bytes, CollectionId collection, ItemName name, string? contentType)
     {
-        var photo = await PhotoBody.ReadAsync(call.Subscriber, bytes, call.Cancellation).ConfigureAwait(false);
+        var photo = await PhotoBody.ReadAsync(call.Subscriber, bytes, call.Cancellation);
         return new PutItem
         {
             Collection = collection,

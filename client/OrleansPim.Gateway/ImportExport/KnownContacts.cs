@@ -19,7 +19,7 @@ internal sealed class KnownContacts(ImportCall call)
     /// <returns><see langword="null"/> if there is none, or if the contact is there by its own UID.</returns>
     public async ValueTask<ItemName?> FindAsync(CollectionId book, string uid, ContactKey contact)
     {
-        var index = await OpenAsync(book).ConfigureAwait(false);
+        var index = await OpenAsync(book);
         if (index.Uids.Contains(uid))
             return null;
         foreach (var key in Duplicates.StrictKeysOf(contact))
@@ -34,7 +34,7 @@ internal sealed class KnownContacts(ImportCall call)
     private async ValueTask<Book> OpenAsync(CollectionId book)
     {
         if (!_books.TryGetValue(book, out var index))
-            _books.Add(book, index = await ReadAsync(book).ConfigureAwait(false));
+            _books.Add(book, index = await ReadAsync(book));
         return index;
     }
 
@@ -44,11 +44,11 @@ internal sealed class KnownContacts(ImportCall call)
         ItemName? after = null;
         do
         {
-            var page = await call.Subscriber.ListAsync(new ListRequest { Collection = book, After = after, WithBodies = true }, call.Cancellation).ConfigureAwait(false);
+            var page = await call.Subscriber.ListAsync(new ListRequest { Collection = book, After = after, WithBodies = true }, call.Cancellation);
             foreach (var item in page?.Items ?? [])
             {
                 index.Uids.Add(item.Info.Uid ?? string.Empty);
-                foreach (var key in await KeysOfAsync(item).ConfigureAwait(false))
+                foreach (var key in await KeysOfAsync(item))
                     index.Names.TryAdd(HashOf(key), item.Info.Name);
             }
 
@@ -64,7 +64,7 @@ internal sealed class KnownContacts(ImportCall call)
             return [];
         try
         {
-            return await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false) is { } body
+            return await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation) is { } body
                 ? Duplicates.StrictKeysOf(ContactKey.Of(ContactFields.Read(body), DifferentPeople.Of(item.Info)))
                 : [];
         }

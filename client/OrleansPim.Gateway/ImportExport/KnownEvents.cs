@@ -10,11 +10,11 @@ internal sealed class KnownEvents(ImportCall call)
     /// <returns><see langword="null"/> if there is none.</returns>
     public async ValueTask<Item?> FindAsync(CollectionId calendar, string uid)
     {
-        _names ??= await ReadAsync().ConfigureAwait(false);
+        _names ??= await ReadAsync();
         if (!_names.TryGetValue(uid, out var places))
             return null;
         var (place, name) = places.Find(one => one.Calendar == calendar) is { Name.Value: not null } own ? own : places[0];
-        return await call.Subscriber.GetItemAsync(place, name, call.Cancellation).ConfigureAwait(false);
+        return await call.Subscriber.GetItemAsync(place, name, call.Cancellation);
     }
 
     /// <summary>Remembers an event that this import stores.</summary>
@@ -30,13 +30,13 @@ internal sealed class KnownEvents(ImportCall call)
     private async Task<Dictionary<string, List<(CollectionId Calendar, ItemName Name)>>> ReadAsync()
     {
         var names = new Dictionary<string, List<(CollectionId Calendar, ItemName Name)>>(StringComparer.Ordinal);
-        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         foreach (var calendar in collections.Select(collection => collection.Id).Where(id => id.Kind == CollectionKind.Calendar))
         {
             ItemName? after = null;
             do
             {
-                var page = await call.Subscriber.ListAsync(new ListRequest { Collection = calendar, After = after }, call.Cancellation).ConfigureAwait(false);
+                var page = await call.Subscriber.ListAsync(new ListRequest { Collection = calendar, After = after }, call.Cancellation);
                 foreach (var item in page?.Items ?? [])
                 {
                     if (!names.TryGetValue(item.Info.Uid ?? string.Empty, out var places))

@@ -15,7 +15,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
     public async Task<Ok<AccountModel>> AccountAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         return TypedResults.Ok(new AccountModel(
             info.Id.Value,
             info.CreatedAt,
@@ -34,7 +34,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
     public async Task<Ok<IReadOnlyList<AccountOrderModel>>> OrdersAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
-        var orders = await client.GetOrdersAsync(call.Subscriber.Id, call.Cancellation).ConfigureAwait(false);
+        var orders = await client.GetOrdersAsync(call.Subscriber.Id, call.Cancellation);
         return TypedResults.Ok<IReadOnlyList<AccountOrderModel>>([.. orders.Select(order => new AccountOrderModel(order.At, order.What, order.Role))]);
     }
 
@@ -44,7 +44,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         var call = JsonCall.Of(http);
 
         // Whoever made the password may be the one who comes with it, and needs a second person to delete an account.
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, call.Cancellation).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, call.Cancellation);
         var asker = info.Devices.FirstOrDefault(device => device.Id == call.Device);
         if (asker is not { IsByStaff: false })
         {
@@ -53,8 +53,10 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         }
 
         if (!asker.OwnsAccount)
-            throw HttpRefusal.Forbidden($"The password of the device {call.Device} is kept on a phone, which may be lost, so it cannot delete the account. Use the account's own password.");
-        var deletion = await call.Subscriber.DeleteAccountAsync(call.Cancellation).ConfigureAwait(false);
+            throw HttpRefusal.Forbidden(
+                $"The password of the device {call.Device} is kept on a phone, which may be lost, so it cannot delete the account. "
+                + "Use the account's own password.");
+        var deletion = await call.Subscriber.DeleteAccountAsync(call.Cancellation);
         return TypedResults.Ok(new AccountDeletionModel(deletion.At, deletion.GoneAt));
     }
 
@@ -64,14 +66,14 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
     public async Task<Ok<RestoredModel>> RestoreAsync(HttpContext http, [FromHeader(Name = JsonApiEndpoints.OrderKey)] string? order)
     {
         var call = JsonCall.Of(http);
-        var model = await JsonBody.ReadAsync<RestoreModel>(http, JsonApiLimits.RestoreBytes, "restore").ConfigureAwait(false);
+        var model = await JsonBody.ReadAsync<RestoreModel>(http, JsonApiLimits.RestoreBytes, "restore");
         if (model.Kind is null && model.Collection is not null)
             throw HttpRefusal.BadRequest("A collection needs its kind.");
         var collection = model.Kind is null ? (CollectionId?)null : CollectionAddress.Read(model.Kind, model.Collection);
         locks.CheckTree(call.Subscriber.Id, collection);
         var request = new RestoreRequest
         {
-            Sequence = await FindAsync(call, model.To).ConfigureAwait(false),
+            Sequence = await FindAsync(call, model.To),
             Collection = collection,
             OnlyMissing = model.OnlyMissing,
             // A silo of an older release that does not know of entries undoes no more than restores.
@@ -80,7 +82,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
             By = call.Device,
             Order = string.IsNullOrEmpty(order) ? null : new RequestId(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes(order)).AsSpan(0, 16))),
         };
-        var result = await call.Subscriber.RestoreAsync(request, call.Cancellation).ConfigureAwait(false);
+        var result = await call.Subscriber.RestoreAsync(request, call.Cancellation);
         return TypedResults.Ok(new RestoredModel(result.Before, result.Sequence, result.Restored, result.Removed, result.IsRepeated));
     }
 
@@ -92,7 +94,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
             throw HttpRefusal.BadRequest("This is neither a sequence nor a time such as 2026-03-01T12:00:00Z.");
         if (RestoreTime.Refuse(time, clock.GetUtcNow()) is { } refusal)
             throw HttpRefusal.BadRequest(refusal);
-        return await call.Subscriber.FindSequenceAsync(time, call.Cancellation).ConfigureAwait(false) is var found and > 0
+        return await call.Subscriber.FindSequenceAsync(time, call.Cancellation) is var found and > 0
             ? found
             : throw HttpRefusal.BadRequest("There was nothing yet at that time.");
     }

@@ -10,7 +10,7 @@ internal static class BatchReader
     /// <exception cref="HttpRefusal">It is no batch, or a body is too long or not what its collection takes.</exception>
     public static async Task<(JsonCall Call, ChangeRequest Request)> ReadAsync(JsonCall call, CollectionDirectory directory, GatewayOptions options)
     {
-        var batch = await JsonBody.ReadAsync<BatchModel>(call.Http, JsonApiLimits.BatchBytes, "batch").ConfigureAwait(false);
+        var batch = await JsonBody.ReadAsync<BatchModel>(call.Http, JsonApiLimits.BatchBytes, "batch");
         if (batch.Changes.Count is 0 or > ChangeRequest.MaximumChanges)
             throw HttpRefusal.BadRequest($"A batch has 1 to {ChangeRequest.MaximumChanges} changes.");
         if (batch.RequestId == Guid.Empty)
@@ -18,9 +18,9 @@ internal static class BatchReader
         var changes = batch.Changes.Select((model, index) => Read(model, index, options)).ToList();
         if (changes.Exists(change => change.Collection != changes[0].Collection) && changes.Exists(change => ShareId.Of(change.Collection) is not null))
             throw HttpRefusal.BadRequest("A batch that changes another person's collection changes no other.");
-        call = await call.OpenAsync(directory, changes[0].Collection).ConfigureAwait(false);
+        call = await call.OpenAsync(directory, changes[0].Collection);
         if (call.Subscriber.Source is null)
-            await PlaceAsync(call, changes, options).ConfigureAwait(false);
+            await PlaceAsync(call, changes, options);
         return (call, new ChangeRequest { RequestId = new RequestId(batch.RequestId), Device = call.Device, Changes = changes });
     }
 
@@ -41,10 +41,10 @@ internal static class BatchReader
                 continue;
             }
             if (!isChecked)
-                await StorageRoom.CheckAsync(call.Subscriber, options.SubscriberQuota, changes, call.Cancellation).ConfigureAwait(false);
+                await StorageRoom.CheckAsync(call.Subscriber, options.SubscriberQuota, changes, call.Cancellation);
             isChecked = true;
             using var stream = new MemoryStream(body, writable: false);
-            changes[index] = put with { Body = null, Content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation).ConfigureAwait(false) };
+            changes[index] = put with { Body = null, Content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation) };
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed class EventStreams
     {
         if (long.TryParse(http.Request.Headers["Last-Event-ID"].ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out var seen))
             since = seen;
-        var marks = await subscriber.Push.GetMarksAsync(device, http.RequestAborted).ConfigureAwait(false);
+        var marks = await subscriber.Push.GetMarksAsync(device, http.RequestAborted);
         var missed = marks.Collections.Where(mark => mark.Value > since && ShareId.Of(mark.Key) is null).Select(mark => mark.Key);
         return new Answer(this, subscriber, device, marks, $"{Changed(missed)}{Id(marks)}event: ready\ndata: {{}}\n\n");
     }
@@ -91,7 +91,7 @@ internal sealed class EventStreams
             {
                 response.Headers.RetryAfter = "60";
                 var refusal = $"A gateway has at most {MaximumOfSubscriber} event streams for an account, and {Maximum} in all.";
-                await ProblemAnswer.Of(StatusCodes.Status429TooManyRequests, refusal).ExecuteAsync(httpContext).ConfigureAwait(false);
+                await ProblemAnswer.Of(StatusCodes.Status429TooManyRequests, refusal).ExecuteAsync(httpContext);
                 return;
             }
 
@@ -102,7 +102,7 @@ internal sealed class EventStreams
                 // The last header keeps nginx from holding events back.
                 (response.ContentType, response.Headers.CacheControl, response.Headers["X-Accel-Buffering"]) = (ContentTypes.EventStream, "no-store", "no");
                 if (!HttpMethods.IsHead(httpContext.Request.Method))
-                    await FollowAsync(response, end.Token).ConfigureAwait(false);
+                    await FollowAsync(response, end.Token);
             }
             catch (Exception exception) when (exception is PimException || end.IsCancellationRequested)
             {
@@ -119,27 +119,27 @@ internal sealed class EventStreams
             var (known, text) = (first, opening);
             while (known.Stamp is not null && known.Stamp == first.Stamp)
             {
-                await response.WriteAsync(text, cancellationToken).ConfigureAwait(false);
-                await Task.Delay(Pace, streams._time, cancellationToken).ConfigureAwait(false);
-                var marks = await WaitAsync(known, cancellationToken).ConfigureAwait(false);
+                await response.WriteAsync(text, cancellationToken);
+                await Task.Delay(Pace, streams._time, cancellationToken);
+                var marks = await WaitAsync(known, cancellationToken);
 
                 // The id follows the events, so that a client that is cut off among them misses none. Alone it keeps proxies from closing the connection.
                 (known, text) = (marks, $"{Changed(marks.ChangedSince(known))}{Id(marks)}\n");
             }
 
-            await response.WriteAsync("event: signed-out\ndata: {}\n\n", cancellationToken).ConfigureAwait(false);
+            await response.WriteAsync("event: signed-out\ndata: {}\n\n", cancellationToken);
         }
 
         private async Task<ChangeMarks> WaitAsync(ChangeMarks known, CancellationToken cancellationToken)
         {
             try
             {
-                return await subscriber.Push.WaitAsync(device, known, cancellationToken).ConfigureAwait(false);
+                return await subscriber.Push.WaitAsync(device, known, cancellationToken);
             }
             catch (UnavailableException)
             {
                 // A silo has ended, or too few regions answer: the next answer has what is missed meanwhile.
-                await Task.Delay(RetryInterval, streams._time, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(RetryInterval, streams._time, cancellationToken);
                 return known;
             }
         }

@@ -28,8 +28,7 @@ internal sealed class ImportEndpoint(FileImport import)
         var old = charset is null ? null
             : CodePages.Find(charset) ?? throw HttpRefusal.BadRequest("This character set is not known. Examples are windows-1250, iso-8859-2 and shift_jis.");
         BodyReader.LiftServerLimit(http);
-        var file = await ArchiveSpool.ReadAsync(http.Request.Body, call.Cancellation).ConfigureAwait(false);
-        await using (file.ConfigureAwait(false))
-            return TypedResults.Ok(await import.ImportAsync(target, file, new ImportChoices(replaces, isPreview, old)).ConfigureAwait(false));
+        await using (var file = await ArchiveSpool.ReadAsync(http.Request.Body, call.Cancellation))
+            return TypedResults.Ok(await import.ImportAsync(target, file, new ImportChoices(replaces, isPreview, old)));
     }
 }

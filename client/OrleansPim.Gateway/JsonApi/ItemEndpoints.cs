@@ -14,14 +14,14 @@ internal sealed class ItemEndpoints(
     public static async Task<Ok<CollectionModel[]>> CollectionsAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
-        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         return TypedResults.Ok(collections.Select(CollectionModel.Of).ToArray());
     }
 
     public async Task<Ok<ItemPageModel>> ItemsAsync(
         HttpContext http, string? kind, string? collection, string? after, string? limit, string? bodies)
     {
-        var call = await JsonCall.Of(http).OpenAsync(directory, CollectionAddress.Read(kind, collection)).ConfigureAwait(false);
+        var call = await JsonCall.Of(http).OpenAsync(directory, CollectionAddress.Read(kind, collection));
         var request = new ListRequest
         {
             Collection = CollectionAddress.Read(kind, collection),
@@ -29,7 +29,7 @@ internal sealed class ItemEndpoints(
             Limit = ReadLimit(limit, ListRequest.MaximumLimit),
             WithBodies = ReadFlag(bodies),
         };
-        var page = await call.Subscriber.ListAsync(request, call.Cancellation).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
+        var page = await call.Subscriber.ListAsync(request, call.Cancellation) ?? throw HttpRefusal.NotFound();
         var items = page.Items.Select(item => item.Body is { } body && request.WithBodies ? ItemModel.Of(item.Info, body) : ItemModel.Of(item.Info));
         return TypedResults.Ok(new ItemPageModel([.. items], page.After?.Value));
     }
@@ -37,11 +37,11 @@ internal sealed class ItemEndpoints(
     /// <summary>The body of one item, byte for byte, whole or in parts; of a photo a thumbnail, if a size is given.</summary>
     public async Task<IResult> ContentAsync(HttpContext http, string? kind, string? collection, string? name)
     {
-        var call = await JsonCall.Of(http).OpenAsync(directory, CollectionAddress.Read(kind, collection)).ConfigureAwait(false);
+        var call = await JsonCall.Of(http).OpenAsync(directory, CollectionAddress.Read(kind, collection));
         var item = await call.Subscriber.GetItemAsync(
-            CollectionAddress.Read(kind, collection), CollectionAddress.ReadItem(name), call.Cancellation).ConfigureAwait(false)
+            CollectionAddress.Read(kind, collection), CollectionAddress.ReadItem(name), call.Cancellation)
             ?? throw HttpRefusal.NotFound();
-        await answers.WriteAsync(http, call.Subscriber, item).ConfigureAwait(false);
+        await answers.WriteAsync(http, call.Subscriber, item);
         return http.Response switch
         {
             { HasStarted: false, StatusCode: StatusCodes.Status412PreconditionFailed } => throw HttpRefusal.PreconditionFailed(),
@@ -53,13 +53,13 @@ internal sealed class ItemEndpoints(
 
     public async Task<Ok<SyncPageModel>> ChangesAsync(HttpContext http, string? kind, string? collection, string? since, string? limit)
     {
-        var call = await JsonCall.Of(http).OpenAsync(directory, CollectionAddress.Read(kind, collection)).ConfigureAwait(false);
+        var call = await JsonCall.Of(http).OpenAsync(directory, CollectionAddress.Read(kind, collection));
         var id = CollectionAddress.Read(kind, collection);
         var token = string.IsNullOrEmpty(since)
             ? (SyncToken?)null
             : tokens.ReadAny(call.Subscriber.Id, id, since) ?? throw HttpRefusal.BadRequest("The token is none of ours for this collection.");
         var request = SyncToken.ToRequest(id, token, call.Device, ReadLimit(limit, SyncRequest.MaximumLimit));
-        var page = await call.Subscriber.SyncAsync(request, call.Cancellation).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
+        var page = await call.Subscriber.SyncAsync(request, call.Cancellation) ?? throw HttpRefusal.NotFound();
         return page.Token switch
         {
             SyncTokenState.Valid => TypedResults.Ok(new SyncPageModel(
@@ -75,9 +75,9 @@ internal sealed class ItemEndpoints(
 
     public async Task<Ok<BatchResultModel>> ChangeAsync(HttpContext http)
     {
-        var (call, request) = await BatchReader.ReadAsync(JsonCall.Of(http), directory, options.Value).ConfigureAwait(false);
+        var (call, request) = await BatchReader.ReadAsync(JsonCall.Of(http), directory, options.Value);
         locks.Check(call.Subscriber.Id, request.Changes);
-        var result = await call.Subscriber.ChangeAsync(request, call.Cancellation).ConfigureAwait(false);
+        var result = await call.Subscriber.ChangeAsync(request, call.Cancellation);
         if (result.Refusal is { } refusal)
             throw new RefusedException(refusal, request.Changes[refusal.Index].Collection);
         if (request.Changes.Any(change => change is DeleteItem or DeleteCollection))

@@ -15,16 +15,16 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, PimClient 
         try
         {
             OtherSites.Refuse(http.Request);
-            if (await authenticator.AuthenticateAsync(http).ConfigureAwait(false) is not { } device)
+            if (await authenticator.AuthenticateAsync(http) is not { } device)
                 return ProblemAnswer.Of(StatusCodes.Status401Unauthorized, "Name and app password, please.");
 
             // The same words whether that subscriber exists or not.
             if (http.GetRouteValue("id") as string != device.Subscriber.Value)
                 return ProblemAnswer.Of(StatusCodes.Status403Forbidden, "This address is not yours.");
             var call = new JsonCall(http, client.Subscriber(device.Subscriber), device.Device);
-            await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation).ConfigureAwait(false);
+            await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);
             call.Attach();
-            return await next(context).ConfigureAwait(false);
+            return await next(context);
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http) || exception is RefusedException)
         {

@@ -22,7 +22,7 @@ internal static class JsonBody
     /// <exception cref="HttpRefusal">It is too long, or not that.</exception>
     public static async Task<T> ReadAsync<T>(HttpContext http, int limit, string name)
     {
-        var bytes = await BodyReader.ReadAsync(http, limit).ConfigureAwait(false);
+        var bytes = await BodyReader.ReadAsync(http, limit);
         try
         {
             return JsonSerializer.Deserialize<T>(bytes.Span, Options) ?? throw HttpRefusal.BadRequest($"A {name} is an object.");

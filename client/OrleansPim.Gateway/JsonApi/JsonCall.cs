@@ -16,10 +16,10 @@ internal sealed record JsonCall(HttpContext Http, SubscriberClient Subscriber, D
     /// <summary>The same call for one collection, wherever its items come from.</summary>
     public async ValueTask<JsonCall> OpenAsync(CollectionDirectory directory, CollectionId collection)
     {
-        var subscriber = await directory.OpenAsync(Subscriber, collection, Cancellation).ConfigureAwait(false);
+        var subscriber = await directory.OpenAsync(Subscriber, collection, Cancellation);
         if (subscriber.Source is null)
             return this;
-        await FreshRead.EnsureAsync(Http.Request, subscriber, Cancellation).ConfigureAwait(false);
+        await FreshRead.EnsureAsync(Http.Request, subscriber, Cancellation);
         return this with { Subscriber = subscriber };
     }
 

@@ -15,38 +15,38 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
     public async Task<Ok<SharesModel>> ListAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
-        var (grants, links) = SubscriberShares.Of(await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false));
-        var received = await client.Shares(call.Subscriber.Id).ListAsync(links, call.Cancellation).ConfigureAwait(false);
+        var (grants, links) = SubscriberShares.Of(await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation));
+        var received = await client.Shares(call.Subscriber.Id).ListAsync(links, call.Cancellation);
         return TypedResults.Ok(new SharesModel([.. grants.Select(ModelOf)], [.. received.Select(ModelOf)]));
     }
 
     public async Task<Ok<SharesModel>> GiveAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
-        var model = await JsonBody.ReadAsync<GiveModel>(http, MaximumBytes, "share").ConfigureAwait(false);
+        var model = await JsonBody.ReadAsync<GiveModel>(http, MaximumBytes, "share");
         var share = new GiveShare(CollectionAddress.Read(model.Kind, model.Collection), ShareRefusals.ReadPerson(model.With), model.Access switch
         {
             Read => ShareAccess.Read,
             ReadWrite => ShareAccess.ReadWrite,
             _ => throw HttpRefusal.BadRequest($"The access is {Read} or {ReadWrite}."),
         });
-        return await client.Shares(call.Subscriber.Id).GiveAsync(requestIds.Next(), call.Device, share, call.Cancellation).ConfigureAwait(false) is { } refusal
+        return await client.Shares(call.Subscriber.Id).GiveAsync(requestIds.Next(), call.Device, share, call.Cancellation) is { } refusal
             ? throw ShareRefusals.Translate(refusal)
-            : await ListAsync(http).ConfigureAwait(false);
+            : await ListAsync(http);
     }
 
     public async Task<Ok<SharesModel>> EndAsync(HttpContext http, string? kind, string? collection, string? with)
     {
         var call = JsonCall.Of(http);
         var share = new EndShare(CollectionAddress.Read(kind, collection), ShareRefusals.ReadPerson(with));
-        await client.Shares(call.Subscriber.Id).EndAsync(requestIds.Next(), call.Device, share, call.Cancellation).ConfigureAwait(false);
-        return await ListAsync(http).ConfigureAwait(false);
+        await client.Shares(call.Subscriber.Id).EndAsync(requestIds.Next(), call.Device, share, call.Cancellation);
+        return await ListAsync(http);
     }
 
     public async Task<Ok<SharesModel>> AnswerAsync(HttpContext http, string share)
     {
         var call = JsonCall.Of(http);
-        var model = await JsonBody.ReadAsync<ShareAnswerModel>(http, MaximumBytes, "reply").ConfigureAwait(false);
+        var model = await JsonBody.ReadAsync<ShareAnswerModel>(http, MaximumBytes, "reply");
         ShareState? state = model.State switch
         {
             null when model.Reminders is not null => null,
@@ -56,9 +56,9 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
             _ => throw HttpRefusal.BadRequest("The state is accepted, declined or left."),
         };
         var (shares, id) = (client.Shares(call.Subscriber.Id), ShareId.Read(share) ?? throw HttpRefusal.NotFound());
-        var isThere = (model.Reminders is not { } isOn || await shares.SwitchRemindersAsync(id, isOn, call.Cancellation).ConfigureAwait(false))
-            && (state is null || await shares.AnswerAsync(requestIds.Next(), call.Device, id, state.Value, call.Cancellation).ConfigureAwait(false));
-        return isThere ? await ListAsync(http).ConfigureAwait(false) : throw HttpRefusal.NotFound();
+        var isThere = (model.Reminders is not { } isOn || await shares.SwitchRemindersAsync(id, isOn, call.Cancellation))
+            && (state is null || await shares.AnswerAsync(requestIds.Next(), call.Device, id, state.Value, call.Cancellation));
+        return isThere ? await ListAsync(http) : throw HttpRefusal.NotFound();
     }
 
     private static GivenModel ModelOf(ShareGrant grant) => new(

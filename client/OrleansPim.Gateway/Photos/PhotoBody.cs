@@ -17,16 +17,14 @@ internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string
     {
         // Most photos are longer than this, and a stalled upload should hold no more.
         var start = new byte[PutItem.MaximumInlineLength + 1];
-        var length = await photo.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
+        var length = await photo.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
         if (length <= PutItem.MaximumInlineLength)
             return new PhotoBody(start.AsSpan(0, length).ToArray(), null, ExifDate.Find(start.AsSpan(0, length)));
         Array.Resize(ref start, StartLength);
-        length += await photo.ReadAtLeastAsync(start.AsMemory(length), StartLength - length, throwOnEndOfStream: false, cancellationToken)
-            .ConfigureAwait(false);
-        var whole = new PrefixedStream(start.AsMemory(0, length), photo);
-        await using (whole.ConfigureAwait(false))
+        length += await photo.ReadAtLeastAsync(start.AsMemory(length), StartLength - length, throwOnEndOfStream: false, cancellationToken);
+        await using (var whole = new PrefixedStream(start.AsMemory(0, length), photo))
         {
-            var content = await subscriber.WriteContentAsync(whole, cancellationToken).ConfigureAwait(false);
+            var content = await subscriber.WriteContentAsync(whole, cancellationToken);
             return new PhotoBody(null, content, ExifDate.Find(start.AsSpan(0, length)));
         }
     }

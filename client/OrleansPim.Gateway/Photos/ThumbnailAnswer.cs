@@ -30,14 +30,14 @@ internal sealed class ThumbnailAnswer(ThumbnailStore thumbnails)
             response.StatusCode = status;
             return;
         }
-        var thumbnail = await thumbnails.GetAsync(subscriber, photo, size, http.RequestAborted).ConfigureAwait(false);
+        var thumbnail = await thumbnails.GetAsync(subscriber, photo, size, http.RequestAborted);
         WriteTag(response, info);
         response.ContentType = thumbnail.ContentType;
         response.ContentLength = thumbnail.Body.Length;
         response.Headers.XContentTypeOptions = "nosniff";
         response.Headers.ContentSecurityPolicy = "default-src 'none'; sandbox";
         if (!HttpMethods.IsHead(http.Request.Method))
-            await response.BodyWriter.WriteAsync(thumbnail.Body, http.RequestAborted).ConfigureAwait(false);
+            await response.BodyWriter.WriteAsync(thumbnail.Body, http.RequestAborted);
     }
 
     private static void WriteTag(HttpResponse response, ItemInfo info)

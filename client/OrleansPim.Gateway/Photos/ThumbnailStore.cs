@@ -33,7 +33,7 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
         }
         try
         {
-            await _turns.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await _turns.WaitAsync(cancellationToken);
         }
         finally
         {
@@ -41,7 +41,7 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
         }
         try
         {
-            return _cache.TryGetValue(key, out known) ? known! : await MakeAsync(subscriber, photo, size, key, cancellationToken).ConfigureAwait(false);
+            return _cache.TryGetValue(key, out known) ? known! : await MakeAsync(subscriber, photo, size, key, cancellationToken);
         }
         finally
         {
@@ -57,7 +57,7 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
 
     private async Task<Thumbnail> MakeAsync(SubscriberClient subscriber, Item photo, int size, object key, CancellationToken cancellationToken)
     {
-        var bytes = await ReadAsync(subscriber, photo, cancellationToken).ConfigureAwait(false);
+        var bytes = await ReadAsync(subscriber, photo, cancellationToken);
         try
         {
             var thumbnail = ThumbnailMaker.Make(bytes, size);
@@ -74,7 +74,7 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
 
     private static async Task<byte[]> ReadAsync(SubscriberClient subscriber, Item photo, CancellationToken cancellationToken)
     {
-        var body = await ItemBody.ReadAsync(subscriber, photo, cancellationToken).ConfigureAwait(false);
+        var body = await ItemBody.ReadAsync(subscriber, photo, cancellationToken);
         return System.Runtime.InteropServices.MemoryMarshal.TryGetArray(body, out var array) && array.Offset == 0 && array.Count == array.Array!.Length
             ? array.Array
             : body.ToArray();

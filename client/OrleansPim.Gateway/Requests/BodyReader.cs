@@ -26,7 +26,7 @@ internal static class BodyReader
         {
             if (length == buffer.Length)
                 Array.Resize(ref buffer, Math.Max(FirstLength, (int)Math.Min(buffer.Length * 2L, limit + 1L)));
-            var read = await http.Request.Body.ReadAsync(buffer.AsMemory(length), http.RequestAborted).ConfigureAwait(false);
+            var read = await http.Request.Body.ReadAsync(buffer.AsMemory(length), http.RequestAborted);
             if (read == 0)
                 return buffer.AsMemory(0, length);
             length += read;

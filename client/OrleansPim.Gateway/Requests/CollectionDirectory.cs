@@ -11,14 +11,14 @@ internal sealed class CollectionDirectory(IEnumerable<ICollectionProvider> provi
     {
         if (ProviderOf(id) is not { } provider)
             return subscriber;
-        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         return IsOwn(info, id) ? subscriber : subscriber.With(info, provider.Open(subscriber, info, id));
     }
 
     /// <summary>All that is in the subscriber's homes, their own first.</summary>
     public async ValueTask<IReadOnlyList<CollectionInfo>> ListAsync(SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken)
     {
-        var others = await Task.WhenAll(_providers.Select(provider => provider.ListAsync(subscriber, info, cancellationToken))).ConfigureAwait(false);
+        var others = await Task.WhenAll(_providers.Select(provider => provider.ListAsync(subscriber, info, cancellationToken)));
         return [.. info.Collections, .. others.SelectMany(some => some).Where(other => !IsOwn(info, other.Id))];
     }
 

@@ -12,14 +12,14 @@ internal static class ErrorBody
         response.StatusCode = refusal.Status;
         if (refusal.Precondition is not { } precondition)
         {
-            await WriteTextAsync(http, refusal.Message).ConfigureAwait(false);
+            await WriteTextAsync(http, refusal.Message);
             return;
         }
         response.ContentType = "application/xml; charset=utf-8";
         var output = new Utf8XmlWriter(response.BodyWriter);
         output.Raw("<?xml version=\"1.0\" encoding=\"utf-8\"?>\n"u8);
         Write(output, precondition, XmlNamespaces.Declarations, refusal.Message);
-        await output.FlushAsync(http.RequestAborted).ConfigureAwait(false);
+        await output.FlushAsync(http.RequestAborted);
     }
 
     public static Task WriteTextAsync(HttpContext http, string message)

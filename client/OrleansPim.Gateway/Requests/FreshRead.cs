@@ -17,7 +17,7 @@ internal static class FreshRead
     public static async ValueTask EnsureAsync(HttpRequest request, SubscriberClient subscriber, CancellationToken cancellationToken)
     {
         if (IsRead(request.Method) && IsAsked(request))
-            await subscriber.ConfirmAsync(cancellationToken).ConfigureAwait(false);
+            await subscriber.ConfirmAsync(cancellationToken);
     }
 
     private static bool IsRead(string method) => method is "GET" or "HEAD" or "PROPFIND" or "REPORT";

@@ -11,16 +11,16 @@ internal static class ItemBody
     {
         if (item.Body is { } body)
         {
-            await output.WriteAsync(body.AsMemory((int)start, (int)length), cancellationToken).ConfigureAwait(false);
+            await output.WriteAsync(body.AsMemory((int)start, (int)length), cancellationToken);
             return;
         }
         var content = item.Info.Content ?? throw new CorruptException("An item has neither body nor content.");
         for (var index = (int)(start / ContentReference.ChunkLength); length > 0; index++)
         {
-            var chunk = await ReadChunkAsync(subscriber, content, index, cancellationToken).ConfigureAwait(false);
+            var chunk = await ReadChunkAsync(subscriber, content, index, cancellationToken);
             var offset = (int)(start - ((long)index * ContentReference.ChunkLength));
             var part = (int)Math.Min(chunk.Length - offset, length);
-            await output.WriteAsync(chunk.AsMemory(offset, part), cancellationToken).ConfigureAwait(false);
+            await output.WriteAsync(chunk.AsMemory(offset, part), cancellationToken);
             start += part;
             length -= part;
         }
@@ -32,7 +32,7 @@ internal static class ItemBody
     {
         try
         {
-            return await ReadAsync(subscriber, item, cancellationToken).ConfigureAwait(false);
+            return await ReadAsync(subscriber, item, cancellationToken);
         }
         catch (CorruptException)
         {
@@ -47,12 +47,12 @@ internal static class ItemBody
             return body;
         var content = item.Info.Content ?? throw new CorruptException("An item has neither body nor content.");
         if (content.Chunks.Count == 1)
-            return await ReadChunkAsync(subscriber, content, 0, cancellationToken).ConfigureAwait(false);
+            return await ReadChunkAsync(subscriber, content, 0, cancellationToken);
         var whole = new byte[content.Length];
         var length = 0;
         for (var index = 0; index < content.Chunks.Count; index++)
         {
-            var chunk = await ReadChunkAsync(subscriber, content, index, cancellationToken).ConfigureAwait(false);
+            var chunk = await ReadChunkAsync(subscriber, content, index, cancellationToken);
             chunk.CopyTo(whole, length);
             length += chunk.Length;
         }
@@ -61,6 +61,6 @@ internal static class ItemBody
 
     private static async Task<byte[]> ReadChunkAsync(
         SubscriberClient subscriber, ContentReference content, int index, CancellationToken cancellationToken) =>
-        await subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken).ConfigureAwait(false)
+        await subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken)
             ?? throw new CorruptException($"Content {content.Sha256} lacks its chunk {content.Chunks[index]}.");
 }

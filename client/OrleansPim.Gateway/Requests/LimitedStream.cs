@@ -10,7 +10,7 @@ internal sealed class LimitedStream(Stream inner, long limit, Func<HttpRefusal>?
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        var read = await inner.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        var read = await inner.ReadAsync(buffer, cancellationToken);
         _read += read;
         return _read <= limit ? read : throw refusal?.Invoke() ?? HttpRefusal.TooLarge(limit);
     }

@@ -28,6 +28,7 @@ internal static class NameRefusal
             return Of(collection.Name);
         var folders = collection.Name.Split('/');
         return folders.Select(Of).FirstOrDefault(refusal => refusal is not null) ?? string.Create(
-            CultureInfo.InvariantCulture, $"This folder would lie {folders.Length} deep, and folders may lie {CollectionId.MaximumDepth} deep: put it further up.");
+            CultureInfo.InvariantCulture,
+            $"This folder would lie {folders.Length} deep, and folders may lie {CollectionId.MaximumDepth} deep: put it further up.");
     }
 }

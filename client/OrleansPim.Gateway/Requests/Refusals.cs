@@ -20,7 +20,8 @@ internal static class Refusals
         RefusalReason.LimitReached or RefusalReason.QuotaExceeded => Translate(refusal.Limit),
         RefusalReason.DefaultCollection => HttpRefusal.Refused(
             Preconditions.DefaultCollectionNeeded, "Every subscriber has this collection: it is neither deleted, nor moved away, nor replaced."),
-        RefusalReason.NotAllowed when ShareId.Of(target) is not null => HttpRefusal.Refused(Preconditions.NeedPrivileges, "Its owner has not allowed you this."),
+        RefusalReason.NotAllowed when ShareId.Of(target) is not null => HttpRefusal.Refused(
+            Preconditions.NeedPrivileges, "Its owner has not allowed you this."),
         _ => HttpRefusal.Forbidden("This is not allowed here."),
     };
 

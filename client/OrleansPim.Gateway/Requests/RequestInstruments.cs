@@ -39,7 +39,7 @@ internal sealed class RequestInstruments
         using var trace = RequestTrace.Start(NameOf(http.Request.Method));
         try
         {
-            await answer(http).ConfigureAwait(false);
+            await answer(http);
             isAnswered = true;
         }
         finally

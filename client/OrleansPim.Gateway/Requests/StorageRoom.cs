@@ -20,11 +20,11 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
         // It is not the subscriber's room that it takes.
         if (subscriber.Source is not null)
             return new StorageRoom(quota, 0, quota);
-        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         var room = quota - info.Bytes;
         if (length <= room)
             return new StorageRoom(room, info.Bytes, quota);
-        var replaced = await subscriber.GetItemAsync(collection, name, cancellationToken).ConfigureAwait(false);
+        var replaced = await subscriber.GetItemAsync(collection, name, cancellationToken);
 
         // When nothing is left, what is there may still be replaced by something no longer.
         return new StorageRoom(Math.Max(room, 0) + (replaced?.Info.Length ?? 0), info.Bytes, quota);
@@ -34,7 +34,7 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
     /// <exception cref="HttpRefusal">507.</exception>
     public static async Task CheckAsync(SubscriberClient subscriber, long quota, IReadOnlyList<Change> changes, CancellationToken cancellationToken)
     {
-        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         var lengths = new Dictionary<(CollectionId, ItemName), long>();
         foreach (var change in changes)
         {
@@ -47,7 +47,7 @@ internal sealed record StorageRoom(long Length, long Present, long Quota)
         if (info.Bytes + growth <= quota)
             return;
         foreach (var (collection, name) in lengths.Keys)
-            growth -= (await subscriber.GetItemAsync(collection, name, cancellationToken).ConfigureAwait(false))?.Info.Length ?? 0;
+            growth -= (await subscriber.GetItemAsync(collection, name, cancellationToken))?.Info.Length ?? 0;
         if (growth > 0 && info.Bytes + growth > quota)
             throw new StorageRoom(0, info.Bytes, quota).Refuse();
     }

@@ -9,6 +9,7 @@ using MimeKit.Utils;
 namespace OrleansPim.Gateway.Mail;
 
 /// <summary>Hands plain text for one person to the operator's mail server. Thread-safe.</summary>
+/// <remarks>It never resumes on the caller's context, so it can be called from a grain or a Razor component.</remarks>
 public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
 {
     /// <summary>How long the server may take for one message.</summary>

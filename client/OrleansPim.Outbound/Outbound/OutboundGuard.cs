@@ -77,7 +77,7 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         var host = Bare(context.DnsEndPoint.Host);
-        var resolved = IPAddress.TryParse(host, out var literal) ? [literal] : await Dns.GetHostAddressesAsync(host, cancellationToken).ConfigureAwait(false);
+        var resolved = IPAddress.TryParse(host, out var literal) ? [literal] : await Dns.GetHostAddressesAsync(host, cancellationToken);
         if (!Allows(host, resolved))
             throw new HttpRequestException(HttpRequestError.ConnectionError, $"The host is not on the public internet, and {OutboundOptions.Section}:AllowedHosts does not name it.");
 
@@ -85,7 +85,7 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
         try
         {
             // To the addresses, not to the name: a second lookup might answer otherwise.
-            await socket.ConnectAsync(resolved, context.DnsEndPoint.Port, cancellationToken).ConfigureAwait(false);
+            await socket.ConnectAsync(resolved, context.DnsEndPoint.Port, cancellationToken);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

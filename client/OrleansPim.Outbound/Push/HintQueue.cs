@@ -59,7 +59,7 @@ internal sealed class HintQueue<TName, THint>(
     {
         try
         {
-            await foreach (var lane in _new.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
+            await foreach (var lane in _new.Reader.ReadAllAsync(cancellationToken))
                 lane.Run = CarryAsync(lane, cancellationToken);
         }
         finally
@@ -67,22 +67,22 @@ internal sealed class HintQueue<TName, THint>(
             List<Task> running;
             lock (_lock)
                 running = [.. _lanes.Values.SelectMany(own => own.Values).Select(lane => lane.Run)];
-            await Task.WhenAll(running).ConfigureAwait(false);
+            await Task.WhenAll(running);
         }
     }
 
     private async Task CarryAsync(Lane lane, CancellationToken cancellationToken)
     {
-        await Task.Delay(window, time, cancellationToken).ConfigureAwait(false);
+        await Task.Delay(window, time, cancellationToken);
         var attempts = 0;
         while (TakeOrEnd(lane) is { } hint)
         {
-            var pause = await deliver(lane.Subscriber, hint, cancellationToken).ConfigureAwait(false);
+            var pause = await deliver(lane.Subscriber, hint, cancellationToken);
             if (pause is not null && ++attempts < MaximumAttempts)
                 PutBack(lane, hint);
             else
                 attempts = 0;
-            await Task.Delay(pause > window ? pause.Value : window, time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(pause > window ? pause.Value : window, time, cancellationToken);
         }
     }
 

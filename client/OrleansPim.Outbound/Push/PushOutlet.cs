@@ -74,20 +74,20 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
 
     private async Task<TimeSpan?> SendAsync(SubscriberId subscriber, PushRegistration registration, CancellationToken cancellationToken)
     {
-        var answer = await _sender.SendAsync(registration, cancellationToken).ConfigureAwait(false);
+        var answer = await _sender.SendAsync(registration, cancellationToken);
         Count(answer.Outcome);
         var key = (subscriber, registration.Id);
         if (answer.Outcome is not (PushOutcome.Sent or PushOutcome.Gone) && !HasFailedTooLong(key))
             return answer.Outcome == PushOutcome.Refused ? null : answer.RetryAfter ?? RetryInterval;
         _failingSince.TryRemove(key, out _);
         if (answer.Outcome != PushOutcome.Sent)
-            await _client.Subscriber(subscriber).Push.UnregisterAsync(registration.Id, DeviceId.Administration, cancellationToken).ConfigureAwait(false);
+            await _client.Subscriber(subscriber).Push.UnregisterAsync(registration.Id, DeviceId.Administration, cancellationToken);
         return null;
     }
 
     private async Task<TimeSpan?> ForwardAsync(SubscriberId holder, LinkHint hint, CancellationToken cancellationToken)
     {
-        await _client.Subscriber(holder).Push.HintAsync(hint, cancellationToken).ConfigureAwait(false);
+        await _client.Subscriber(holder).Push.HintAsync(hint, cancellationToken);
         return null;
     }
 
@@ -105,7 +105,7 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
     {
         try
         {
-            return await delivery.ConfigureAwait(false);
+            return await delivery;
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {

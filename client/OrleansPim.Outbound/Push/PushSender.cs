@@ -30,11 +30,11 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
         // The settings may have changed since it was registered.
         if (!Uri.TryCreate(registration.Address, UriKind.Absolute, out var address) || !guard.Allows(address))
             return new PushAnswer(PushOutcome.Refused);
-        await _places.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _places.WaitAsync(cancellationToken);
         try
         {
             using var request = NewRequest(address, registration);
-            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if (!response.IsSuccessStatusCode)
                 LogNotTaken(address.Host, response.StatusCode);
             return Judge(response);

@@ -45,10 +45,10 @@ internal sealed class AgendaEndpoints(DigestCache digests) : IPortalArea
         var chosen = visit.Http.Request.Query["c"].ToHashSet(StringComparer.Ordinal);
         var (first, last) = (DayOf(visit), DayOf(visit).PlusDays(AgendaView.Length - 1));
         var month = first.ToYearMonth().ToDateInterval();
-        var reader = new AgendaReader(await digests.ReadAsync<CalendarList>(visit).ConfigureAwait(false), visit.Words.Zone, calendar => IsShown(calendar.Name));
+        var reader = new AgendaReader(await digests.ReadAsync<CalendarList>(visit), visit.Words.Zone, calendar => IsShown(calendar.Name));
         var entries = reader.Between(month.Start, LocalDate.Max(month.End, last));
         if (IsShown(AgendaView.Birthdays))
-            entries.AddRange(AgendaReader.Birthdays(await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false), month.Start, LocalDate.Max(month.End, last)));
+            entries.AddRange(AgendaReader.Birthdays(await digests.ReadAsync<ContactList>(visit), month.Start, LocalDate.Max(month.End, last)));
         var week = AgendaReader.ByDay(entries, first, last);
         var skip = visit.Skip(week.Count, AgendaView.PageSize);
         var days = new AgendaDays(first, [.. week.Skip(skip).Take(AgendaView.PageSize)], reader.Incomplete);

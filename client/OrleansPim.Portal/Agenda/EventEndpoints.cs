@@ -40,7 +40,7 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
     {
         routes.Get("/agenda/new", OpenNewAsync);
         routes.Post("/agenda/new", CreateAsync);
-        routes.Get(One, ItemPages.Readable(async visit => await FindAsync(visit).ConfigureAwait(false) is { } view ? visit.Show<EventPage>(view) : visit.NotFound()));
+        routes.Get(One, ItemPages.Readable(async visit => await FindAsync(visit) is { } view ? visit.Show<EventPage>(view) : visit.NotFound()));
         routes.Get($"{One}/edit", ItemPages.Readable(OpenAsync));
         routes.Post($"{One}/edit", ItemPages.Readable(SaveAsync));
         routes.Post($"{One}/delete", ItemPages.Readable(DeleteAsync));
@@ -53,7 +53,7 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
 
     private static async Task<EventView?> FindAsync(Visit visit)
     {
-        if (await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is not { Info.Component: Component } item)
+        if (await WholeItem.FindAsync(visit, Kind) is not { Info.Component: Component } item)
             return null;
         var series = new EventSeries(item.Body, ClockOf(visit));
         if (InstanceOf(visit) is not { } name || !series.IsSeries)
@@ -67,13 +67,13 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
 
     private static async Task<IResult> OpenNewAsync(Visit visit)
     {
-        var zone = visit.LacksZone ? await ReaderZone.FindAsync(visit.Subscriber, visit.Info, visit.Cancellation).ConfigureAwait(false) : visit.Words.Zone;
+        var zone = visit.LacksZone ? await ReaderZone.FindAsync(visit.Subscriber, visit.Info, visit.Cancellation) : visit.Words.Zone;
         return ShowForm(visit, ItemForm.Open(EventForm.New(AgendaEndpoints.DayOf(visit), zone), null), null);
     }
 
     private static async Task<IResult> OpenAsync(Visit visit)
     {
-        if (await FindAsync(visit).ConfigureAwait(false) is not { } stored)
+        if (await FindAsync(visit) is not { } stored)
             return visit.NotFound();
         var fields = EventForm.Write(stored.Series, stored.Fields, visit.Words.Zone);
         fields["which"] = stored.Instance is null ? "all" : "one";
@@ -88,11 +88,11 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
         EventForm.Check(form, visit.Words);
         if (visit.Chosen(form, Kind, Component) is not { } calendar || form.Errors.Count > 0)
             return ShowForm(visit, form, null);
-        var zone = await AdoptZoneAsync(visit, form).ConfigureAwait(false);
+        var zone = await AdoptZoneAsync(visit, form);
         if (form.Typed["zone"].Length == 0)
             form.Typed["zone"] = zone.Id;
         var wanted = EventForm.Read(form.Typed);
-        var item = await writer.CreateAsync(visit, calendar, uid => EventEdit.Create(uid, visit.Words.Now.UtcDateTime, wanted)).ConfigureAwait(false);
+        var item = await writer.CreateAsync(visit, calendar, uid => EventEdit.Create(uid, visit.Words.Now.UtcDateTime, wanted));
         return visit.Saved(ListOf(new EventSeries(item.Body, new DatabaseClock(zone)), wanted, zone), wanted.Title, Undo.Of(visit, item.Info.Sequence));
     }
 
@@ -103,7 +103,7 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
         if (visit.Info.Profile is not { TimeZone: null } profile || ReaderZone.Find(form.Typed["zone"]) is not { } zone)
             return visit.Words.Zone;
         var request = ItemWriter.IntentionOf(visit, "zone");
-        await visit.Subscriber.SetProfileAsync(request, visit.Author, profile with { TimeZone = zone.Id }, visit.Cancellation).ConfigureAwait(false);
+        await visit.Subscriber.SetProfileAsync(request, visit.Author, profile with { TimeZone = zone.Id }, visit.Cancellation);
         return zone;
     }
 
@@ -111,7 +111,7 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
     {
         var form = ItemForm.Read(visit);
         var (shown, wanted) = (EventForm.Read(form.Shown), EventForm.Read(form.Typed));
-        var stored = await FindAsync(visit).ConfigureAwait(false);
+        var stored = await FindAsync(visit);
         var destination = form.Typed["collection"] == form.Shown["collection"] ? null : visit.Chosen(form, Kind, Component);
         EventForm.Check(form, visit.Words);
         if (form.Errors.Count > 0 || shown.Start is null || shown.End is null)
@@ -134,7 +134,7 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
                 return ShowForm(visit, form, stored);
             },
         };
-        return await writer.SaveAsync(visit, edit).ConfigureAwait(false);
+        return await writer.SaveAsync(visit, edit);
 
         byte[]? Apply(byte[] body)
         {
@@ -154,17 +154,17 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
     private async Task<IResult> DeleteAsync(Visit visit)
     {
         var list = AgendaEndpoints.AddressOf(EventForm.FindTime(visit.Field("day")) is { } day ? LocalDate.FromDateTime(day) : visit.Words.Today);
-        var item = await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false);
+        var item = await WholeItem.FindAsync(visit, Kind);
         if (visit.Field("which") == "following" && item is not null)
-            return await DeleteFollowingAsync(visit, item, list).ConfigureAwait(false);
+            return await DeleteFollowingAsync(visit, item, list);
         if (visit.Field("which") != "one" || item is null)
-            return await writer.DeleteAsync(visit, Kind, list).ConfigureAwait(false);
+            return await writer.DeleteAsync(visit, Kind, list);
         if (InstanceOf(visit) is not { } name)
             return visit.NotFound();
         if (SeriesInstances.Delete(item.Body, ClockOf(visit), name) is null && item.Info.ETag == ItemWriter.VersionOf(visit))
-            return await writer.DeleteAsync(visit, Kind, list).ConfigureAwait(false);
+            return await writer.DeleteAsync(visit, Kind, list);
         var edit = new ItemEdit(Kind, body => SeriesInstances.Delete(body, ClockOf(visit), name), (_, undo) => visit.Done(list, visit.Words["event.left-out", visit.Field("title")], undo));
-        return await writer.SaveAsync(visit, edit).ConfigureAwait(false);
+        return await writer.SaveAsync(visit, edit);
     }
 
     private Task<IResult> DeleteFollowingAsync(Visit visit, WholeItem item, string list)

@@ -44,7 +44,7 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
 
     private async Task<IResult> ListAsync(Visit visit)
     {
-        var list = await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false);
+        var list = await digests.ReadAsync<ContactList>(visit);
         var (text, book) = (visit.Query("q").Trim(), visit.Query("book"));
         var found = (text.Length == 0 ? list.All : list.Find(text)).Where(contact => book.Length == 0 || contact.Collection.Name == book).ToList();
         return visit.Show<ContactsPage>(new ContactsView(list, found, visit.Skip(found.Count, ContactsView.PageSize)));
@@ -52,10 +52,10 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
 
     private async Task<IResult> ShowAsync(Visit visit)
     {
-        if (await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is not { Info: var item } whole)
+        if (await WholeItem.FindAsync(visit, Kind) is not { Info: var item } whole)
             return visit.NotFound();
         var contact = ContactFields.Read(whole.Body);
-        var list = await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false);
+        var list = await digests.ReadAsync<ContactList>(visit);
         var same = list.Doubles.Index().Where(pair => IsIt(pair.Item.First) || IsIt(pair.Item.Second))
             .Select(pair => ((int, ContactDigest)?)(pair.Index, IsIt(pair.Item.First) ? pair.Item.Second : pair.Item.First)).FirstOrDefault();
         return visit.Show<ContactPage>(new ContactView(item, contact, Portrait.Find(contact.Portrait) is not null, same));
@@ -65,13 +65,13 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
 
     private static async Task<IResult> SendPortraitAsync(Visit visit)
     {
-        if (await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is not { } item || Portrait.Find(ContactFields.Read(item.Body).Portrait) is not { } portrait)
+        if (await WholeItem.FindAsync(visit, Kind) is not { } item || Portrait.Find(ContactFields.Read(item.Body).Portrait) is not { } portrait)
             return visit.NotFound();
         PageResult.Protect(visit.Http.Response);
         return Results.Bytes(portrait.Bytes, portrait.ContentType);
     }
 
-    private static async Task<IResult> OpenAsync(Visit visit) => await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is { } item
+    private static async Task<IResult> OpenAsync(Visit visit) => await WholeItem.FindAsync(visit, Kind) is { } item
         ? ShowForm(visit, ItemForm.Open(ContactForm.Write(ContactFields.Read(item.Body)), item.Info), item)
         : visit.NotFound();
 
@@ -81,7 +81,7 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
         ContactForm.Check(form, visit.Words);
         if (visit.Chosen(form, Kind) is not { } book || form.Errors.Count > 0)
             return ShowForm(visit, form, null);
-        var item = await writer.CreateAsync(visit, book, uid => ContactEdit.Create(uid, ContactForm.Read(form.Typed))).ConfigureAwait(false);
+        var item = await writer.CreateAsync(visit, book, uid => ContactEdit.Create(uid, ContactForm.Read(form.Typed)));
         return visit.Saved(ItemAddress.Of(item.Info), ItemTitle.Of(item.Body), Undo.Of(visit, item.Info.Sequence));
     }
 
@@ -90,13 +90,13 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
         var form = ItemForm.Read(visit);
         ContactForm.Check(form, visit.Words);
         if (form.Errors.Count > 0)
-            return await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is { } stored ? ShowForm(visit, form, stored) : ShowForm(visit, form.AsOrphan(), null);
+            return await WholeItem.FindAsync(visit, Kind) is { } stored ? ShowForm(visit, form, stored) : ShowForm(visit, form.AsOrphan(), null);
         var edit = new ItemEdit(
             Kind, body => ContactEdit.Apply(body, ContactForm.Read(form.Shown), ContactForm.Read(form.Typed)), (item, undo) => visit.Saved(ItemAddress.Of(item.Info), ItemTitle.Of(item.Body), undo))
         {
             Gone = () => ShowForm(visit, form.AsOrphan(), null),
         };
-        return await writer.SaveAsync(visit, edit).ConfigureAwait(false);
+        return await writer.SaveAsync(visit, edit);
     }
 
     private static IResult ShowForm(Visit visit, ItemForm form, WholeItem? item) => visit.Show<ContactEditPage>(

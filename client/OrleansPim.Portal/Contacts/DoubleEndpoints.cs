@@ -59,13 +59,13 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
 
     private async Task<IResult> ShowAsync(Visit visit)
     {
-        var doubles = (await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false)).Doubles;
+        var doubles = (await digests.ReadAsync<ContactList>(visit)).Doubles;
         if (doubles.Count == 0)
             return visit.Show<DoublePage>(new DoubleView(0, 0, [], []));
         var index = visit.Skip(doubles.Count, 1);
         var (first, second) = doubles[index];
-        if (await WholeItem.FindAsync(visit, first.Collection, first.Name).ConfigureAwait(false) is not { } one
-            || await WholeItem.FindAsync(visit, second.Collection, second.Name).ConfigureAwait(false) is not { } other)
+        if (await WholeItem.FindAsync(visit, first.Collection, first.Name) is not { } one
+            || await WholeItem.FindAsync(visit, second.Collection, second.Name) is not { } other)
         {
             return visit.NotFound();
         }
@@ -85,7 +85,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
     private async Task<IResult> MergeAsync(Visit visit)
     {
         var (keep, drop) = visit.Field("keep") == "1" ? (1, 0) : (0, 1);
-        var (kept, dropped) = (await FindAsync(visit, keep).ConfigureAwait(false), await FindAsync(visit, drop).ConfigureAwait(false));
+        var (kept, dropped) = (await FindAsync(visit, keep), await FindAsync(visit, drop));
         if (kept is null || PlaceOf(visit, keep) == PlaceOf(visit, drop))
             return ChangedMeanwhile(visit);
         var delete = new DeleteItem { Collection = PlaceOf(visit, drop).Book, Name = PlaceOf(visit, drop).Name, IfMatch = ItemWriter.VersionOf(visit, $"version{drop}") };
@@ -93,14 +93,14 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
         if (dropped is not null)
         {
             var merged = Merge(kept.Body, dropped.Body, options.Value.MaximumItemLength);
-            var put = await writer.NewPutAsync(visit, kept.Info.Collection, kept.Info.Name, merged).ConfigureAwait(false);
-            var groups = await FollowInGroupsAsync(visit, kept.Info, dropped.Info).ConfigureAwait(false);
+            var put = await writer.NewPutAsync(visit, kept.Info.Collection, kept.Info.Name, merged);
+            var groups = await FollowInGroupsAsync(visit, kept.Info, dropped.Info);
             var result = await writer.CommitAsync(
-                visit, ItemWriter.IntentionOf(visit), [put with { IfMatch = ItemWriter.VersionOf(visit, $"version{keep}") }, delete, .. groups]).ConfigureAwait(false);
+                visit, ItemWriter.IntentionOf(visit), [put with { IfMatch = ItemWriter.VersionOf(visit, $"version{keep}") }, delete, .. groups]);
             sequence = result.IsCommitted ? result.Sequence : null;
         }
 
-        return (sequence ?? await writer.FindEntryAsync(visit, kept.Info.Collection, kept, [delete]).ConfigureAwait(false)) is { } entry
+        return (sequence ?? await writer.FindEntryAsync(visit, kept.Info.Collection, kept, [delete])) is { } entry
             ? visit.Done(visit.With("skip", visit.Query("skip")), visit.Words["double.merged", visit.TitleOf(ItemTitle.Of(kept.Body))], Undo.Of(visit, entry))
             : ChangedMeanwhile(visit);
     }
@@ -111,11 +111,11 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
         var references = new ContactReferences();
         references.Add(dropped.Uid!, kept.Uid!);
         var puts = new List<PutItem>();
-        var list = await digests.ReadAsync<ContactList>(visit).ConfigureAwait(false);
+        var list = await digests.ReadAsync<ContactList>(visit);
         foreach (var group in list.All.Where(contact => contact.IsGroup && contact.Collection == kept.Collection && contact.Collection == dropped.Collection))
         {
-            if (await WholeItem.FindAsync(visit, group.Collection, group.Name).ConfigureAwait(false) is { } item && references.Follow(item.Body) is var body && body != item.Body)
-                puts.Add(await writer.NewPutAsync(visit, group.Collection, group.Name, body, InlineGroupLength).ConfigureAwait(false) with { IfMatch = item.Info.ETag });
+            if (await WholeItem.FindAsync(visit, group.Collection, group.Name) is { } item && references.Follow(item.Body) is var body && body != item.Body)
+                puts.Add(await writer.NewPutAsync(visit, group.Collection, group.Name, body, InlineGroupLength) with { IfMatch = item.Info.ETag });
         }
 
         return puts;
@@ -123,7 +123,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
 
     private async Task<IResult> KeepApartAsync(Visit visit)
     {
-        if (await FindAsync(visit, 0).ConfigureAwait(false) is not { Info: var one } || await FindAsync(visit, 1).ConfigureAwait(false) is not { Info: var other })
+        if (await FindAsync(visit, 0) is not { Info: var one } || await FindAsync(visit, 1) is not { Info: var other })
             return ChangedMeanwhile(visit);
         var mark = DifferentPeople.MarkOf(other.Uid);
         var isUndo = visit.Field("undo").Length > 0;
@@ -135,7 +135,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
             Name = one.Name,
             Properties = new Dictionary<string, string?> { [DifferentPeople.Property] = others.Length == 0 ? null : others },
         };
-        if (!(await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [change]).ConfigureAwait(false)).IsCommitted)
+        if (!(await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [change])).IsCommitted)
             return ChangedMeanwhile(visit);
         var back = $"{Address}{QueryString.Create("skip", visit.Query("skip"))}";
         var fields = visit.Form.Where(field => field.Key is "book0" or "name0" or "book1" or "name1").ToDictionary(field => field.Key, field => field.Value.ToString());

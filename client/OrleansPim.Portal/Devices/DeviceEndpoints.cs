@@ -14,7 +14,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
 
     public void Map(PortalRoutes routes)
     {
-        routes.Get(List, async visit => visit.Show<DevicesPage>(await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false)));
+        routes.Get(List, async visit => visit.Show<DevicesPage>(await visit.Access().GetAsync(visit.Cancellation)));
         routes.Get("/devices/add", visit => Task.FromResult(visit.Show<NameDevicePage>(new DeviceNameForm(visit.Words["add.usual-name"], null))));
         routes.Post("/devices/add", Need.Password, AddAsync);
         routes.Get("/devices/add/{token}", ShowCodeAsync);
@@ -27,7 +27,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
     {
         if (!Guid.TryParse(visit.Field("epoch"), out var epoch))
             throw new BadHttpRequestException("The form names no rollback.");
-        return await visit.Access().DismissRollbackAsync(epoch, visit.Device, visit.Cancellation).ConfigureAwait(false)
+        return await visit.Access().DismissRollbackAsync(epoch, visit.Device, visit.Cancellation)
             ? visit.Done(List, visit.Words["rollback.dismissed"], undo: null)
             : Refuse(visit, RefusalReason.NotAllowed);
     }
@@ -39,7 +39,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         if (replaces is null && (name.Length == 0 || !LinkRequest.IsName(name)))
             return visit.Show<NameDevicePage>(new DeviceNameForm(name, visit.Words["add.bad-name", LinkRequest.MaximumNameLength]), StatusCodes.Status422UnprocessableEntity);
         var request = new LinkRequest(LinkPurpose.Phone, visit.Device) { Name = name, Replaces = replaces };
-        var result = await visit.Access().MakeLinkAsync(request, visit.Cancellation).ConfigureAwait(false);
+        var result = await visit.Access().MakeLinkAsync(request, visit.Cancellation);
         return result.Link is { } link ? new SeeOther($"/devices/add/{link.Token}") : Refuse(visit, result.Refusal);
     }
 
@@ -48,7 +48,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         var token = visit.Route("token");
         if (!OneTimeLink.TryParse(token, out var subscriber, out var secret) || subscriber != visit.Subscriber.Id)
             return visit.NotFound();
-        return await visit.Access().FindLinkAsync(secret, visit.Cancellation).ConfigureAwait(false) is { } link
+        return await visit.Access().FindLinkAsync(secret, visit.Cancellation) is { } link
             ? visit.Show<CodePage>(new PhoneCode(link, new Uri(PhoneSetup.SiteOf(visit, mail.Value), new OneTimeLink(subscriber, secret, link.Until).Path)))
             : visit.Done(List, visit.Words["add.over"], undo: null, visit.Words["add.over.text"]);
     }
@@ -59,12 +59,12 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         var device = DeviceOf(visit);
         var refusal = device == visit.Device
             ? RefusalReason.NotAllowed
-            : await visit.Access().SignOutAsync(requestIds.Next(), device, visit.Device, visit.Cancellation).ConfigureAwait(false);
+            : await visit.Access().SignOutAsync(requestIds.Next(), device, visit.Device, visit.Cancellation);
 
         // Another tab may have been quicker.
         if (refusal is not (null or RefusalReason.ItemMissing))
             return Refuse(visit, refusal);
-        var access = await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false);
+        var access = await visit.Access().GetAsync(visit.Cancellation);
         if (access.Find(device) is not { } found)
             return Refuse(visit, refusal);
         var revoked = access.SignedOut.FirstOrDefault(former => former.Device.Id == device)?.RevokedIn(visit.Words);
@@ -75,16 +75,16 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
     private async Task<IResult> LetInAsync(Visit visit)
     {
         var device = DeviceOf(visit);
-        var refusal = await visit.Access().LetInAsync(requestIds.Next(), device, visit.Device, visit.Cancellation).ConfigureAwait(false);
+        var refusal = await visit.Access().LetInAsync(requestIds.Next(), device, visit.Device, visit.Cancellation);
         if (refusal == RefusalReason.NotAllowed && SignInGate.Demand(visit, Need.Owner) is { } prompt)
             return prompt;
-        return refusal is null or RefusalReason.PreconditionFailed && await FindNameAsync(visit, device).ConfigureAwait(false) is { } name
+        return refusal is null or RefusalReason.PreconditionFailed && await FindNameAsync(visit, device) is { } name
             ? visit.Done(List, visit.Words["devices.let-in.done", name], UndoBy(SignOut, device))
             : Refuse(visit, refusal);
     }
 
     private static async Task<string?> FindNameAsync(Visit visit, DeviceId device) =>
-        (await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false)).Find(device)?.NameIn(visit.Words);
+        (await visit.Access().GetAsync(visit.Cancellation)).Find(device)?.NameIn(visit.Words);
 
     private static Undo UndoBy(string action, DeviceId device) => new(action, new Dictionary<string, string> { ["device"] = device.Value });
 

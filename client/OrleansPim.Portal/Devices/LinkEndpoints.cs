@@ -19,7 +19,7 @@ internal sealed class LinkEndpoints(PimClient client, Sessions sessions, IOption
     }
 
     private async Task<IResult> ShowAsync(Guest guest) => OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret)
-        && await client.Subscriber(subscriber).Access.FindLinkAsync(secret, guest.Cancellation).ConfigureAwait(false) is { } link
+        && await client.Subscriber(subscriber).Access.FindLinkAsync(secret, guest.Cancellation) is { } link
             ? guest.Show<LinkPage>(new OpenLink(subscriber, link))
             : Over(guest);
 
@@ -27,13 +27,13 @@ internal sealed class LinkEndpoints(PimClient client, Sessions sessions, IOption
     {
         if (!OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret))
             return Over(guest);
-        var result = await client.Subscriber(subscriber).Access.RedeemAsync(secret, guest.Request, guest.Cancellation).ConfigureAwait(false);
+        var result = await client.Subscriber(subscriber).Access.RedeemAsync(secret, guest.Request, guest.Cancellation);
         if (result.Credential is not { } credential)
             return result.Refusal == RefusalReason.LimitReached ? guest.Trouble(StatusCodes.Status409Conflict, "link.full") : Over(guest);
 
         // The form says which page is wanted, since a second click finds no link any more. What the password may do does not depend on it.
         if (guest.Field("purpose") == nameof(LinkPurpose.Account))
-            return (await sessions.BeginAsync(guest, subscriber, credential.Password).ConfigureAwait(false))?.Show<NewPasswordPage>(credential) ?? Over(guest);
+            return (await sessions.BeginAsync(guest, subscriber, credential.Password))?.Show<NewPasswordPage>(credential) ?? Over(guest);
         var setup = new PhoneSetup(PhoneSetup.SiteOf(guest, mail.Value), subscriber.Value, credential.Password, guest.Words.Now + LinkRequest.DefaultLifetime);
         return guest.Show<SetupPage>(new SetupChoices(setup, $"{ProfilePath}?{ProfileParameter}={guest.Supplies.Envelope.Close(ProfilePath, setup)}"));
     }

@@ -28,23 +28,23 @@ internal sealed class FeedEndpoints(FeedsView view, FeedFetcher fetcher, Outside
     {
         var kept = visit.Info.Collections.FirstOrDefault(one => KeptAddress.Is(one) && one.Id.Name == visit.Field("kept"));
         if (fetcher.Understand(kept is null ? visit.Field("url") : KeptAddress.In(kept.Properties[KeptAddress.Source.Expanded])) is not { } address)
-            return await RefuseAsync(visit, visit.Words["feeds.add.wrong"]).ConfigureAwait(false);
+            return await RefuseAsync(visit, visit.Words["feeds.add.wrong"]);
         if (!limit.TryTake(visit.Subscriber.Id.Value))
-            return await RefuseAsync(visit, visit.Words["feeds.too-often"]).ConfigureAwait(false);
-        var state = await outside.FetchAsync(visit.Subscriber.Id, address, keepsReminders: false).WaitAsync(visit.Cancellation).ConfigureAwait(false);
+            return await RefuseAsync(visit, visit.Words["feeds.too-often"]);
+        var state = await outside.FetchAsync(visit.Subscriber.Id, address, keepsReminders: false).WaitAsync(visit.Cancellation);
         if (state is not { Trouble: null, Copy: { } copy })
-            return await RefuseAsync(visit, visit.Words[$"feeds.trouble.{state.Trouble}"]).ConfigureAwait(false);
+            return await RefuseAsync(visit, visit.Words[$"feeds.trouble.{state.Trouble}"]);
 
         var name = kept is null ? copy.Name ?? address.Host : visit.NameOf(kept.Id);
         var colour = kept?.Properties.GetValueOrDefault(FeedSource.Colour) ?? Colours[FeedsView.Of(visit).Calendars.Count % Colours.Length];
         var put = new PutFeed { Id = Feed.AddressOf(visit.Request), Source = address.AbsoluteUri, Properties = Named(name, colour) };
-        var refusal = await ChangeAsync(visit, put).ConfigureAwait(false);
+        var refusal = await ChangeAsync(visit, put);
 
         // Or the phone would show it twice.
         if (kept is not null && refusal is null or RefusalReason.CollectionExists)
-            await visit.Subscriber.ChangeAsync(visit.Author, [new DeleteCollection { Collection = kept.Id, MustBeEmpty = true }], visit.Cancellation).ConfigureAwait(false);
+            await visit.Subscriber.ChangeAsync(visit.Author, [new DeleteCollection { Collection = kept.Id, MustBeEmpty = true }], visit.Cancellation);
         else if (refusal is not null)
-            return await RefuseAsync(visit, refusal == RefusalReason.CollectionExists ? visit.Words["feeds.add.twice"] : visit.Words["feeds.full"]).ConfigureAwait(false);
+            return await RefuseAsync(visit, refusal == RefusalReason.CollectionExists ? visit.Words["feeds.add.twice"] : visit.Words["feeds.full"]);
         return visit.Done(FeedsView.Address, visit.Words["feeds.on", name], null);
     }
 
@@ -54,7 +54,7 @@ internal sealed class FeedEndpoints(FeedsView view, FeedFetcher fetcher, Outside
             return visit.NotFound();
         var name = visit.NameOf(feed.Id, feed.Properties);
         var why = !limit.TryTake(visit.Subscriber.Id.Value) ? visit.Words["feeds.too-often"]
-            : (await outside.ReadNowAsync(visit.Subscriber, feed, visit.Cancellation).ConfigureAwait(false)).Trouble is { } trouble
+            : (await outside.ReadNowAsync(visit.Subscriber, feed, visit.Cancellation)).Trouble is { } trouble
             ? visit.Words["feeds.stays", visit.Words[$"feeds.trouble.{trouble}"]]
             : null;
         return why is null
@@ -68,7 +68,7 @@ internal sealed class FeedEndpoints(FeedsView view, FeedFetcher fetcher, Outside
         var put = new PutFeed { Id = IdOf(visit), IsOn = isOn, Properties = feed is null ? Named(visit.Words["feeds.birthdays"], "#c2487a") : null };
         var name = feed is null ? visit.Words["feeds.birthdays"] : visit.NameOf(feed.Id, feed.Properties);
         var undo = new Undo(Switch, new Dictionary<string, string> { ["feed"] = put.Id.Name, ["on"] = isOn ? "no" : "yes" });
-        return Answer(visit, await SetAsync(visit, put).ConfigureAwait(false), isOn ? visit.Words["feeds.on", name] : visit.Words["feeds.off", name], undo);
+        return Answer(visit, await SetAsync(visit, put), isOn ? visit.Words["feeds.on", name] : visit.Words["feeds.off", name], undo);
     }
 
     private async Task<IResult> SaveAsync(Visit visit)
@@ -81,12 +81,12 @@ internal sealed class FeedEndpoints(FeedsView view, FeedFetcher fetcher, Outside
             SkippedBooks = IdOf(visit) == Feed.Birthdays ? [.. FeedsView.BooksOf(visit).Select(book => book.Id.Name).Where(name => !visit.Form["book"].Contains(name))] : [],
         };
         return Find(visit) is { } feed
-            ? Answer(visit, await SetAsync(visit, new PutFeed { Id = feed.Id, Settings = settings }).ConfigureAwait(false), visit.Words["feeds.saved"], null)
+            ? Answer(visit, await SetAsync(visit, new PutFeed { Id = feed.Id, Settings = settings }), visit.Words["feeds.saved"], null)
             : visit.NotFound();
     }
 
     private static async Task<IResult> RemoveAsync(Visit visit) =>
-        Answer(visit, await ChangeAsync(visit, new RemoveFeed(IdOf(visit))).ConfigureAwait(false), visit.Words["feeds.removed"], null);
+        Answer(visit, await ChangeAsync(visit, new RemoveFeed(IdOf(visit))), visit.Words["feeds.removed"], null);
 
     private static IResult Answer(Visit visit, RefusalReason? refusal, string done, Undo? undo) => refusal switch
     {

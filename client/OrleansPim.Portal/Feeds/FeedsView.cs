@@ -30,7 +30,7 @@ internal sealed class FeedsView(OutsideCalendars outside, IOptions<MailOptions> 
     public async Task<IResult> ShowAsync(Visit visit, (string Field, string Error)? wrong = null)
     {
         var feeds = Of(visit);
-        var rows = await Task.WhenAll(feeds.Calendars.Where(feed => feed.Source is not null).Select(feed => ReadAsync(visit, feed))).ConfigureAwait(false);
+        var rows = await Task.WhenAll(feeds.Calendars.Where(feed => feed.Source is not null).Select(feed => ReadAsync(visit, feed)));
         var errors = wrong is var (field, error) ? new Dictionary<string, string> { [field] = error } : [];
         var model = new FeedsModel(rows, feeds.Calendars.FirstOrDefault(feed => feed.Id == Feed.Birthdays), feeds.Links, FindNewLink(visit, feeds), errors);
         return visit.Show<FeedsPage>(model, wrong is null ? StatusCodes.Status200OK : StatusCodes.Status422UnprocessableEntity);
@@ -44,7 +44,7 @@ internal sealed class FeedsView(OutsideCalendars outside, IOptions<MailOptions> 
 
     private async Task<FeedRow> ReadAsync(Visit visit, Feed feed)
     {
-        var state = feed.IsOn ? await outside.ReadAsync(visit.Subscriber, feed, OutsideCalendars.ShortPatience, visit.Cancellation).ConfigureAwait(false) : null;
+        var state = feed.IsOn ? await outside.ReadAsync(visit.Subscriber, feed, OutsideCalendars.ShortPatience, visit.Cancellation) : null;
         return new FeedRow(feed, state?.Copy?.ReadAt ?? feed.Reading?.At, state?.Trouble);
     }
 }

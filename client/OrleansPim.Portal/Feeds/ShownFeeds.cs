@@ -16,7 +16,7 @@ internal sealed class ShownFeeds(OutsideCalendars outside)
 
     private async Task<ShownFeed> FindAsync(Visit visit, Feed feed)
     {
-        var made = await TryReadAsync(visit, feed).ConfigureAwait(false);
+        var made = await TryReadAsync(visit, feed);
 
         // Its sequence never changes, so to the digests each state is another collection.
         var collection = FeedSource.Describe(feed, made) with { CreatedSequence = made is null ? 0 : BitConverter.ToInt64(made.Tag.ToByteArray()) };
@@ -27,7 +27,7 @@ internal sealed class ShownFeeds(OutsideCalendars outside)
     {
         try
         {
-            return (await outside.ReadAsync(visit.Subscriber, feed, FeedTimeout, visit.Cancellation).ConfigureAwait(false)).Copy?.Calendar;
+            return (await outside.ReadAsync(visit.Subscriber, feed, FeedTimeout, visit.Cancellation)).Copy?.Calendar;
         }
         catch (PimException)
         {

@@ -83,7 +83,7 @@ internal class Guest
         try
         {
             Form = Http.Request.HasFormContentType
-                ? await Http.Request.ReadFormAsync(FormLimits, Cancellation).ConfigureAwait(false)
+                ? await Http.Request.ReadFormAsync(FormLimits, Cancellation)
                 : throw new InvalidDataException("Its type only begins as that of a form.");
         }
         catch (NotSupportedException exception)

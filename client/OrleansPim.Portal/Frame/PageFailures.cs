@@ -34,7 +34,8 @@ internal sealed class PageFailures(FailureAnswer failures)
             InvalidException { Reason: InvalidReason.HistoryLost } => guest.Trouble(StatusCodes.Status409Conflict, "trouble.history-lost"),
             InvalidException { Reason: InvalidReason.RequestId } => guest.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before"),
             InvalidException { Reason: not InvalidReason.ContentMissing } invalid => Refuse(guest, FailureAnswer.Translate(invalid).Status),
-            HttpRefusal { Status: < StatusCodes.Status500InternalServerError or StatusCodes.Status507InsufficientStorage } refusal => Refuse(guest, refusal.Status),
+            HttpRefusal { Status: < StatusCodes.Status500InternalServerError or StatusCodes.Status507InsufficientStorage } refusal =>
+                Refuse(guest, refusal.Status),
             BadHttpRequestException bad => Refuse(guest, bad.StatusCode),
             InvalidDataException or IOException => Refuse(guest, StatusCodes.Status400BadRequest),
             _ => Postpone(guest, exception),

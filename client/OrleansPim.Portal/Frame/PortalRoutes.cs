@@ -44,9 +44,9 @@ internal sealed class PortalRoutes(
 
     private async Task<IResult> WithSharedAsync(Visit visit, Func<Visit, Task<IResult>> answer)
     {
-        await visit.FindSharedAsync(client.Shares(visit.Subscriber.Id)).ConfigureAwait(false);
-        visit.Outside = await feeds.FindAsync(visit).ConfigureAwait(false);
-        return await answer(visit).ConfigureAwait(false);
+        await visit.FindSharedAsync(client.Shares(visit.Subscriber.Id));
+        visit.Outside = await feeds.FindAsync(visit);
+        return await answer(visit);
     }
 
     private RequestDelegate Serve(Func<Guest, Task<IResult>> answer) => http => instruments.MeasureAsync(http, async _ =>
@@ -56,17 +56,17 @@ internal sealed class PortalRoutes(
         {
             if (FormOrigin.IsForeign(http.Request))
                 return guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-site");
-            await guest.ReadFormAsync().ConfigureAwait(false);
-            return await answer(guest).ConfigureAwait(false);
-        }).ConfigureAwait(false);
-        await result.ExecuteAsync(http).ConfigureAwait(false);
+            await guest.ReadFormAsync();
+            return await answer(guest);
+        });
+        await result.ExecuteAsync(http);
     });
 
     private async Task<IResult> AnswerAsync(Guest guest, Func<Task<IResult>> answer)
     {
         try
         {
-            return await answer().ConfigureAwait(false);
+            return await answer();
         }
         catch (Exception exception) when (PageFailures.CanAnswer(exception, guest.Http))
         {

@@ -27,7 +27,7 @@ internal static partial class ReaderZone
             return null;
         try
         {
-            var page = await subscriber.ListAsync(new ListRequest { Collection = largest.Id, Limit = Sample, WithBodies = true }, cancellationToken).ConfigureAwait(false);
+            var page = await subscriber.ListAsync(new ListRequest { Collection = largest.Id, Limit = Sample, WithBodies = true }, cancellationToken);
             return Commonest((page?.Items ?? []).Select(item => Encoding.UTF8.GetString(item.Body ?? [])));
         }
         catch (PimException)

@@ -73,12 +73,12 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     public async Task FindSharedAsync(SubscriberShares shares)
     {
         _shares = shares;
-        Shared = await ListSharesAsync(link => link.State == ShareState.Accepted).ConfigureAwait(false);
+        Shared = await ListSharesAsync(link => link.State == ShareState.Accepted);
     }
 
     /// <summary>Asks the owners of some of the subscriber's links, and names the collections in the reader's language.</summary>
     public async Task<IReadOnlyList<ReceivedShare>> ListSharesAsync(Func<ShareLink, bool> isWanted) =>
-        _shares is null ? [] : await _shares.ListAsync(info.Shares?.Links.Where(isWanted) ?? [], Words.Language.Code, Cancellation).ConfigureAwait(false);
+        _shares is null ? [] : await _shares.ListAsync(info.Shares?.Links.Where(isWanted) ?? [], Words.Language.Code, Cancellation);
 
     /// <summary>The accepted share at an address; <see langword="null"/> for any other collection.</summary>
     public ReceivedShare? FindShare(CollectionId id) => Shared.FirstOrDefault(share => share.Collection.Id == id);

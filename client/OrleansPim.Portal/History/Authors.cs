@@ -12,7 +12,7 @@ internal sealed class Authors(Visit visit, AccessInfo access)
     /// <summary>Those by whom the history can be narrowed.</summary>
     public IEnumerable<DeviceId> All => _devices.Select(device => device.Id).Prepend(visit.Author).Append(DeviceId.Administration);
 
-    public static async Task<Authors> ReadAsync(Visit visit) => new(visit, await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false));
+    public static async Task<Authors> ReadAsync(Visit visit) => new(visit, await visit.Access().GetAsync(visit.Cancellation));
 
     /// <summary>As it stands by itself, or begins a sentence.</summary>
     public string NameOf(DeviceId author) => NameOf(visit, _devices, author);

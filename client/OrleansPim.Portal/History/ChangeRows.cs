@@ -43,7 +43,7 @@ internal static class ChangeRows
     {
         var rows = new List<ChangeRow>();
         foreach (var some in events.Chunk(Concurrency))
-            rows.AddRange(await Task.WhenAll(some.Select(one => ReadAsync(visit, authors, one))).ConfigureAwait(false));
+            rows.AddRange(await Task.WhenAll(some.Select(one => ReadAsync(visit, authors, one))));
         return rows;
     }
 
@@ -51,7 +51,7 @@ internal static class ChangeRows
     {
         var named = new List<NamedChange>();
         foreach (var some in changes.Chunk(Concurrency))
-            named.AddRange(await Task.WhenAll(some.Select(change => NameAsync(visit, change, withFields))).ConfigureAwait(false));
+            named.AddRange(await Task.WhenAll(some.Select(change => NameAsync(visit, change, withFields))));
         return named;
     }
 
@@ -59,7 +59,7 @@ internal static class ChangeRows
     {
         var sums = ChangeWords.Sum(one.Counts);
         var samples = one.Samples.Where(change => sums.Any(sum => sum.Kind == change.What.Kind));
-        return new ChangeRow(one, authors.NameOf(one.Span.Author!.Value), await NameAsync(visit, samples, withFields: sums is [{ Count: 1 }]).ConfigureAwait(false));
+        return new ChangeRow(one, authors.NameOf(one.Span.Author!.Value), await NameAsync(visit, samples, withFields: sums is [{ Count: 1 }]));
     }
 
     private static async Task<NamedChange> NameAsync(Visit visit, ChangeDetail change, bool withFields)
@@ -72,13 +72,13 @@ internal static class ChangeRows
         }
 
         var newest = (change.After ?? change.Before)!;
-        var body = await ReadBodyAsync(visit, change, newest).ConfigureAwait(false);
+        var body = await ReadBodyAsync(visit, change, newest);
         var name = change.What.Kind == ItemKind.Photo ? newest.Info.Name.Value : ItemTitle.Of(body);
         var fields = !withFields ? []
             : change.What.Change == ChangeKind.Moved ? [(words["history.place"], PlaceOf(change.Before!), PlaceOf(newest))]
             : body is null ? []
             : change.After is null ? ItemFacts.Compare(words, body, null)
-            : ItemFacts.Compare(words, await ReadBodyAsync(visit, change, change.Before).ConfigureAwait(false), body);
+            : ItemFacts.Compare(words, await ReadBodyAsync(visit, change, change.Before), body);
         return new NamedChange(
             change,
             name.Length == 0 ? words["history.no-name"] : Notice.Shorten(name, NameLength),
@@ -90,5 +90,5 @@ internal static class ChangeRows
     /// <returns><see langword="null"/> for a photo, and for what is damaged everywhere: the other changes are told all the same.</returns>
     public static async Task<byte[]?> ReadBodyAsync(Visit visit, ChangeDetail change, Item? item) => item is null || change.What.Kind == ItemKind.Photo
         ? null
-        : item.Body ?? (await ItemBody.TryReadAsync(visit.Subscriber, item, visit.Cancellation).ConfigureAwait(false))?.ToArray();
+        : item.Body ?? (await ItemBody.TryReadAsync(visit.Subscriber, item, visit.Cancellation))?.ToArray();
 }

@@ -15,19 +15,19 @@ internal sealed class FieldUndo(ItemWriter writer)
     /// <returns><see langword="null"/> if the request is not one such edit, or no field can be reset.</returns>
     public async Task<IResult?> TryAsync(Visit visit, UndoRequest request, string back)
     {
-        if (await FindEditAsync(visit, request).ConfigureAwait(false) is not { Before: { } before, After: { } after } change
-            || await WholeItem.FindAsync(visit, after.Info.Collection, after.Info.Name).ConfigureAwait(false) is not { } now || now.Info.Uid != before.Info.Uid
-            || await ChangeRows.ReadBodyAsync(visit, change, before).ConfigureAwait(false) is not { } old
-            || await ChangeRows.ReadBodyAsync(visit, change, after).ConfigureAwait(false) is not { } edited
+        if (await FindEditAsync(visit, request) is not { Before: { } before, After: { } after } change
+            || await WholeItem.FindAsync(visit, after.Info.Collection, after.Info.Name) is not { } now || now.Info.Uid != before.Info.Uid
+            || await ChangeRows.ReadBodyAsync(visit, change, before) is not { } old
+            || await ChangeRows.ReadBodyAsync(visit, change, after) is not { } edited
             || Reverse(old, edited, now.Body) is not { } body)
         {
             return null;
         }
 
         // Old values are restored data too: they must not reach a share that never covered them.
-        if ((await visit.Subscriber.History.PreviewUndoAsync(request with { Overwrites = true }, visit.Cancellation).ConfigureAwait(false)).Paused is not [])
+        if ((await visit.Subscriber.History.PreviewUndoAsync(request with { Overwrites = true }, visit.Cancellation)).Paused is not [])
             return null;
-        return await StoreAsync(visit, now, body).ConfigureAwait(false) is { } sequence
+        return await StoreAsync(visit, now, body) is { } sequence
             ? visit.Done(back, visit.Words["history.fields", visit.TitleOf(ItemTitle.Of(body))], Undo.Of(visit, sequence), visit.Words["history.fields.text"])
             : null;
     }
@@ -35,7 +35,7 @@ internal sealed class FieldUndo(ItemWriter writer)
     private static async Task<ChangeDetail?> FindEditAsync(Visit visit, UndoRequest request)
     {
         var details = new DetailsRequest(request.Spans[0], request.Only?[0] ?? default, OnlyRemovals: false);
-        var changes = (await visit.Subscriber.History.GetDetailsAsync(details, visit.Cancellation).ConfigureAwait(false)).Changes;
+        var changes = (await visit.Subscriber.History.GetDetailsAsync(details, visit.Cancellation)).Changes;
         return changes.Where(change => request.Only?.Contains(change.Id) ?? true).ToList() is [{ What.Change: ChangeKind.Changed } edit] ? edit : null;
     }
 
@@ -56,9 +56,9 @@ internal sealed class FieldUndo(ItemWriter writer)
     private async Task<long?> StoreAsync(Visit visit, WholeItem now, byte[] body)
     {
         if (body.AsSpan().SequenceEqual(now.Body))
-            return await writer.FindEntryAsync(visit, now.Info.Collection, now, []).ConfigureAwait(false);
-        var put = await writer.NewPutAsync(visit, now.Info.Collection, now.Info.Name, body).ConfigureAwait(false) with { IfMatch = now.Info.ETag };
-        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [put]).ConfigureAwait(false);
+            return await writer.FindEntryAsync(visit, now.Info.Collection, now, []);
+        var put = await writer.NewPutAsync(visit, now.Info.Collection, now.Info.Name, body) with { IfMatch = now.Info.ETag };
+        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [put]);
         return result.IsCommitted ? result.Sequence : null;
     }
 }

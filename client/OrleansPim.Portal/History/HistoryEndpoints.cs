@@ -13,8 +13,8 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
 
     public void Map(PortalRoutes routes)
     {
-        routes.Get("/history", async visit => visit.Show<ChangesPage>(await ReadAsync(visit, onlyRemovals: false).ConfigureAwait(false)));
-        routes.Get("/history/deleted", async visit => visit.Show<DeletedPage>(await ReadAsync(visit, onlyRemovals: true).ConfigureAwait(false)));
+        routes.Get("/history", async visit => visit.Show<ChangesPage>(await ReadAsync(visit, onlyRemovals: false)));
+        routes.Get("/history/deleted", async visit => visit.Show<DeletedPage>(await ReadAsync(visit, onlyRemovals: true)));
         routes.Get("/history/changes/{span}", ChooseAsync);
         routes.Get("/history/before/{entry}", GoBackAsync);
     }
@@ -25,11 +25,11 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
     {
         var request = new DetailsRequest(
             SpanText.ReadSpan(visit.Route("span")), visit.Query("from") is { Length: > 0 } from ? SpanText.ReadChange(from) : default, OnlyRemovals: visit.Query("only") == "deleted");
-        var page = await visit.Subscriber.History.GetDetailsAsync(request, visit.Cancellation).ConfigureAwait(false);
+        var page = await visit.Subscriber.History.GetDetailsAsync(request, visit.Cancellation);
         if (page.Changes.Count == 0)
             return visit.NotFound();
-        var by = request.Span.Author is { } author ? (await Authors.ReadAsync(visit).ConfigureAwait(false)).NameOf(author) : visit.Words["history.by.anybody"];
-        return visit.Show<ChoosePage>(new Choice(request, by, await ChangeRows.NameAsync(visit, page.Changes, withFields: false).ConfigureAwait(false), page.Next));
+        var by = request.Span.Author is { } author ? (await Authors.ReadAsync(visit)).NameOf(author) : visit.Words["history.by.anybody"];
+        return visit.Show<ChoosePage>(new Choice(request, by, await ChangeRows.NameAsync(visit, page.Changes, withFields: false), page.Next));
     }
 
     private static async Task<IResult> GoBackAsync(Visit visit)
@@ -38,18 +38,18 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
             return visit.NotFound();
         var whole = new ChangeSpan(entry, visit.Info.Sequence, AuthorOf(visit));
         var undo = new UndoRequest { Order = new RequestIdSource().Next(), Spans = [whole], WithContents = true };
-        var result = await visit.Subscriber.History.PreviewUndoAsync(undo, visit.Cancellation).ConfigureAwait(false);
-        var rows = await UndoPreview.ListAsync(visit, result).ConfigureAwait(false);
-        var title = await TitleAsync(visit, whole).ConfigureAwait(false);
+        var result = await visit.Subscriber.History.PreviewUndoAsync(undo, visit.Cancellation);
+        var rows = await UndoPreview.ListAsync(visit, result);
+        var title = await TitleAsync(visit, whole);
         return visit.Show<UndoPreviewPage>(new UndoPreview(title, [("changes", SpanText.Of(whole))], result, rows) { IsGoingBack = true });
     }
 
     private static async Task<string> TitleAsync(Visit visit, ChangeSpan span)
     {
         if (span.Author is { } author)
-            return visit.Words[$"history.go-back.by.{Authors.KindOf(visit, author)}", (await Authors.ReadAsync(visit).ConfigureAwait(false)).NameOf(author)];
+            return visit.Words[$"history.go-back.by.{Authors.KindOf(visit, author)}", (await Authors.ReadAsync(visit)).NameOf(author)];
         var first = new HistoryRequest { After = span.First - 1, Before = span.First + 1, Limit = 1 };
-        return (await visit.Subscriber.History.ReadAsync(first, visit.Cancellation).ConfigureAwait(false)).Events is [var one, ..]
+        return (await visit.Subscriber.History.ReadAsync(first, visit.Cancellation)).Events is [var one, ..]
             ? visit.Words["history.go-back.title", visit.Words.Moment(one.At)]
             : visit.Words["history.go-back"];
     }
@@ -67,12 +67,12 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
             Limit = PageLength,
             WithContents = true,
         };
-        var page = await visit.Subscriber.History.ReadAsync(request, visit.Cancellation).ConfigureAwait(false);
-        var authors = await Authors.ReadAsync(visit).ConfigureAwait(false);
-        var rows = await ChangeRows.ReadAsync(visit, authors, page.Events).ConfigureAwait(false);
+        var page = await visit.Subscriber.History.ReadAsync(request, visit.Cancellation);
+        var authors = await Authors.ReadAsync(visit);
+        var rows = await ChangeRows.ReadAsync(visit, authors, page.Events);
         var filters = visit.Http.Request.Query.Where(parameter => parameter.Key is "q" or "by");
         var earlier = page.Earlier is { } next ? QueryHelpers.AddQueryString(visit.Http.Request.Path + QueryString.Create(filters), "before", $"{next}") : null;
-        return new HistoryList(request, authors, rows, await ReadOrdersAsync(visit, request, page).ConfigureAwait(false), earlier);
+        return new HistoryList(request, authors, rows, await ReadOrdersAsync(visit, request, page), earlier);
     }
 
     /// <summary>What staff did in the time of a page; on the first one all since, on the last one all before.</summary>
@@ -81,13 +81,14 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
         if (request.OnlyRemovals || request.Text is not null || (request.Author is { } author && author != DeviceId.Administration))
             return [];
         var after = page is { Earlier: not null, Events: [.., var oldest] } ? oldest.At : DateTimeOffset.MinValue;
-        var until = request.Before is null ? request.Until : await FindTimeAsync(visit, request).ConfigureAwait(false);
-        return [.. (await client.GetOrdersAsync(visit.Subscriber.Id, visit.Cancellation).ConfigureAwait(false)).Where(order => order.At > after && !(order.At > until))];
+        var until = request.Before is null ? request.Until : await FindTimeAsync(visit, request);
+        return [.. (await client.GetOrdersAsync(visit.Subscriber.Id, visit.Cancellation)).Where(order => order.At > after && !(order.At > until))];
     }
 
     /// <summary>Where the page before ended.</summary>
     private static async Task<DateTimeOffset?> FindTimeAsync(Visit visit, HistoryRequest request) =>
-        (await visit.Subscriber.History.ReadAsync(new HistoryRequest { Before = request.Before + 1, Limit = 1 }, visit.Cancellation).ConfigureAwait(false)).Events is [var last, ..] ? last.At : null;
+        (await visit.Subscriber.History.ReadAsync(new HistoryRequest { Before = request.Before + 1, Limit = 1 }, visit.Cancellation)).Events is [var last, ..]
+            ? last.At : null;
 }
 
 /// <summary>One page of the history.</summary>

@@ -41,8 +41,8 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
     private static async Task<IResult> SettleAsync(Visit visit)
     {
         var isOnPurpose = visit.Field("undo").Length == 0;
-        await visit.Subscriber.History.SettleDeletionsAsync(visit.Request, visit.Author, [.. DeletionsOf(visit).Select(deletion => deletion.Before)], isOnPurpose, visit.Cancellation)
-            .ConfigureAwait(false);
+        await visit.Subscriber.History.SettleDeletionsAsync(
+            visit.Request, visit.Author, [.. DeletionsOf(visit).Select(deletion => deletion.Before)], isOnPurpose, visit.Cancellation);
         var undo = new Undo(OnPurpose, new Dictionary<string, string> { ["deletions"] = visit.Field("deletions"), ["undo"] = "1" });
         return isOnPurpose ? visit.Done(BackOf(visit), visit.Words["history.wipe.noted"], undo, visit.Words["history.wipe.noted.text"]) : new SeeOther(BackOf(visit));
     }
@@ -67,14 +67,14 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
             Overwrites = visit.Field("anyway").Length > 0,
         };
         locks.CheckTree(visit.Subscriber.Id, collection: null);
-        if (await AskFirstAsync(visit, request).ConfigureAwait(false) is { } preview)
+        if (await AskFirstAsync(visit, request) is { } preview)
             return preview;
-        var result = await visit.Subscriber.History.UndoAsync(request, visit.Cancellation).ConfigureAwait(false);
+        var result = await visit.Subscriber.History.UndoAsync(request, visit.Cancellation);
 
         // One change is what the person has looked at; for more, going back shows first what it would do.
         if (result is not { Span: null, Kept: 1 } || request is not { Overwrites: false, Except: [], Only: null or [_], Spans: [var only] })
             return Answer(visit, result, anyway: null);
-        return (request.OnlyRemovals ? null : await fields.TryAsync(visit, request, BackOf(visit)).ConfigureAwait(false))
+        return (request.OnlyRemovals ? null : await fields.TryAsync(visit, request, BackOf(visit)))
             ?? Answer(visit, result, new Undo(Undo.OfHistory, AnywayFields(visit, only)) { Label = visit.Words["history.anyway"] });
     }
 
@@ -84,13 +84,13 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         var isSeen = visit.Field(UndoPreview.SeenField).Length > 0;
         if (request is { Except: [] } && (isSeen || request.OnlyRemovals))
             return null;
-        var result = await visit.Subscriber.History.PreviewUndoAsync(request with { WithContents = true }, visit.Cancellation).ConfigureAwait(false);
+        var result = await visit.Subscriber.History.PreviewUndoAsync(request with { WithContents = true }, visit.Cancellation);
         if (request is not { Except: [] } && result.Samples is null)
             throw new UnavailableException("The subscriber's silo runs an older release, which would also undo what was unticked.");
         if (isSeen || UndoPreview.RemovalsOf(result) <= UndoPreview.FewRemovals)
             return null;
         List<(string, string)> named = [.. UndoFields.SelectMany(name => visit.Form[name].Select(value => (name, value ?? string.Empty)))];
-        var rows = await UndoPreview.ListAsync(visit, result).ConfigureAwait(false);
+        var rows = await UndoPreview.ListAsync(visit, result);
         return visit.Show<UndoPreviewPage>(new UndoPreview(visit.Words["history.remove.title"], named, result, rows) { Back = BackOf(visit) });
     }
 
@@ -99,7 +99,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         if (DeletionsOf(visit) is not [_, ..] deletions)
             return visit.NotFound();
         locks.CheckTree(visit.Subscriber.Id, collection: null);
-        var result = await visit.Subscriber.History.UndoMassDeletionAsync(deletions, visit.Request, visit.Author, visit.Cancellation).ConfigureAwait(false);
+        var result = await visit.Subscriber.History.UndoMassDeletionAsync(deletions, visit.Request, visit.Author, visit.Cancellation);
         return Answer(visit, result, anyway: null);
     }
 

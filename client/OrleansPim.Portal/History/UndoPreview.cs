@@ -38,7 +38,7 @@ internal sealed record UndoPreview(string Title, IReadOnlyList<(string Name, str
     {
         if (result.Samples is null || result.Counts.Count > MaximumRows)
             return [];
-        var named = await ChangeRows.NameAsync(visit, result.Samples, withFields: true).ConfigureAwait(false);
+        var named = await ChangeRows.NameAsync(visit, result.Samples, withFields: true);
         var samples = named.ToLookup(one => PartOf(one.Change.What));
         var rows = new List<PreviewRow>();
         foreach (var count in result.Counts.OrderBy(count => count.Change != ChangeKind.Removed))

@@ -37,30 +37,29 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
     private async Task<IResult> ReceiveAsync(Visit visit)
     {
         var form = new FileForm(visit);
-        if (await form.ReadFileAsync().ConfigureAwait(false) is not { } sent)
+        if (await form.ReadFileAsync() is not { } sent)
             return Refuse(visit, "import.no-file");
-        var file = await ArchiveSpool.ReadAsync(sent.Body, visit.Cancellation).ConfigureAwait(false);
-        await using (file.ConfigureAwait(false))
+        await using (var file = await ArchiveSpool.ReadAsync(sent.Body, visit.Cancellation))
         {
             // The choices and the button stand below the file.
-            if (await form.ReadFileAsync().ConfigureAwait(false) is not null || file.Length == 0)
+            if (await form.ReadFileAsync() is not null || file.Length == 0)
                 return Refuse(visit, "import.not-understood");
             var name = ItemTitle.Shorten(sent.Name);
             if (form.Field("do") == "import")
-                return Tell(visit, await ImportAsync(visit, name, file, ChoicesOf(visit, form.Field), visit.Cancellation).ConfigureAwait(false));
+                return Tell(visit, await ImportAsync(visit, name, file, ChoicesOf(visit, form.Field), visit.Cancellation));
             if (file.Length > KeptFile.MaximumLength || visit.Info.Bytes + file.Length > options.Value.SubscriberQuota)
-                return await ShowAsync(visit, name, null, file, form.Field).ConfigureAwait(false);
-            var kept = new KeptFile(name, await visit.Subscriber.WriteContentAsync(file, visit.Cancellation).ConfigureAwait(false));
+                return await ShowAsync(visit, name, null, file, form.Field);
+            var kept = new KeptFile(name, await visit.Subscriber.WriteContentAsync(file, visit.Cancellation));
             return ToPreview(kept.Close(visit), form.Field);
         }
     }
 
     private async Task<IResult> PreviewAsync(Visit visit)
     {
-        if (KeptFile.Open(visit, visit.Query("file")) is not { } kept || await kept.ReadAsync(visit.Subscriber, visit.Cancellation).ConfigureAwait(false) is not { } file)
+        if (KeptFile.Open(visit, visit.Query("file")) is not { } kept || await kept.ReadAsync(visit.Subscriber, visit.Cancellation) is not { } file)
             return Refuse(visit, "import.file-gone");
-        await using (file.ConfigureAwait(false))
-            return await ShowAsync(visit, kept.Name, visit.Query("file"), file, visit.Query).ConfigureAwait(false);
+        await using (file)
+            return await ShowAsync(visit, kept.Name, visit.Query("file"), file, visit.Query);
     }
 
     private async Task<IResult> ConfirmAsync(Visit visit)
@@ -71,18 +70,18 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
             return ToPreview(visit.Field("file"), visit.Field);
         return Tell(visit, await running.RunAsync(visit.Subscriber.Id, ItemWriter.IntentionOf(visit), async cancellationToken =>
         {
-            if (await kept.ReadAsync(visit.Subscriber, cancellationToken).ConfigureAwait(false) is not { } file)
+            if (await kept.ReadAsync(visit.Subscriber, cancellationToken) is not { } file)
                 return Refusal(visit, "import.file-gone");
-            await using (file.ConfigureAwait(false))
-                return await ImportAsync(visit, kept.Name, file, ChoicesOf(visit, visit.Field), cancellationToken).ConfigureAwait(false);
-        }).ConfigureAwait(false));
+            await using (file)
+                return await ImportAsync(visit, kept.Name, file, ChoicesOf(visit, visit.Field), cancellationToken);
+        }));
     }
 
     private async Task<IResult> ShowAsync(Visit visit, string name, string? kept, FileStream file, Func<string, string> field)
     {
         var call = new ImportCall(visit.Subscriber, visit.Author, visit.Cancellation);
         var (choices, report) = (ChoicesOf(visit, field) with { IsPreview = true }, new ImportReport(call));
-        var result = await import.ImportAsync(call, file, choices, report).ConfigureAwait(false);
+        var result = await import.ImportAsync(call, file, choices, report);
         return visit.Show<PreviewPage>(new PreviewView(name, kept, choices, report, result.Skipped));
     }
 
@@ -90,7 +89,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
     {
         var call = new ImportCall(visit.Subscriber.InBatch(name), visit.Author, cancellationToken);
         var (words, report) = (visit.Words, new ImportReport(call));
-        var result = await import.ImportAsync(call, file, choices, report).ConfigureAwait(false);
+        var result = await import.ImportAsync(call, file, choices, report);
         var named = report.Refused.Named.Take(MaximumNamed).Select(refusal => ItemTitle.Shorten(visit.TitleOf(refusal.Title), ItemTitle.MaximumLength / 2)).ToList();
         string[] more =
         [
@@ -125,7 +124,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
     {
         try
         {
-            return await answer(visit).ConfigureAwait(false);
+            return await answer(visit);
         }
         catch (HttpRefusal refusal) when (refusal.Status == StatusCodes.Status400BadRequest)
         {

@@ -24,13 +24,13 @@ internal sealed record KeptFile(string Name, ContentReference Content)
         using var bytes = new MemoryStream((int)Content.Length);
         foreach (var chunk in Content.Chunks)
         {
-            if (await subscriber.ReadChunkAsync(chunk, cancellationToken).ConfigureAwait(false) is not { } part)
+            if (await subscriber.ReadChunkAsync(chunk, cancellationToken) is not { } part)
                 return null;
             bytes.Write(part);
         }
 
         bytes.Position = 0;
-        return await ArchiveSpool.ReadAsync(bytes, cancellationToken).ConfigureAwait(false);
+        return await ArchiveSpool.ReadAsync(bytes, cancellationToken);
     }
 
     private static string PurposeOf(Visit visit) => $"import {visit.Subscriber.Id}";

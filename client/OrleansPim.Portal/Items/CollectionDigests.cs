@@ -36,7 +36,8 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
         _isWhole = false;
         for (var retries = 0; retries <= MaximumRetries;)
         {
-            var page = await visit.SubscriberOf(id).SyncAsync(_next with { Device = visit.Device, AtLeast = Math.Max(_next.AtLeast, atLeast) }, visit.Cancellation).ConfigureAwait(false);
+            var page = await visit.SubscriberOf(id).SyncAsync(
+                _next with { Device = visit.Device, AtLeast = Math.Max(_next.AtLeast, atLeast) }, visit.Cancellation);
             if (page?.Token == SyncTokenState.Ahead)
                 throw new UnavailableException("The pages have shown more of this subscriber than the ledger has now.");
             if (page?.Token != SyncTokenState.Valid)
@@ -53,7 +54,7 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
             }
 
             Take(page);
-            await ReadWantedAsync(visit).ConfigureAwait(false);
+            await ReadWantedAsync(visit);
             _isWhole = !page.HasMore && _wanted.Count == 0;
             if (_isWhole)
                 return;
@@ -83,11 +84,11 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
     {
         for (var names = _wanted.Keys.ToArray(); names.Length > 0;)
         {
-            var items = await visit.SubscriberOf(id).GetItemsAsync(id, [.. names.Take(ListRequest.MaximumLimit)], visit.Cancellation).ConfigureAwait(false);
+            var items = await visit.SubscriberOf(id).GetItemsAsync(id, [.. names.Take(ListRequest.MaximumLimit)], visit.Cancellation);
             names = names[items.Count..];
             foreach (var some in items.OfType<Item>().Where(item => item.Info.Sequence >= _wanted[item.Info.Name]).Chunk(MaximumReads))
             {
-                var bodies = await Task.WhenAll(some.Select(item => ItemBody.TryReadAsync(visit.SubscriberOf(id), item, visit.Cancellation).AsTask())).ConfigureAwait(false);
+                var bodies = await Task.WhenAll(some.Select(item => ItemBody.TryReadAsync(visit.SubscriberOf(id), item, visit.Cancellation).AsTask()));
                 foreach (var (item, body) in some.Zip(bodies))
                 {
                     _digests[item.Info.Name] = digest(item.Info, body.GetValueOrDefault());

@@ -62,10 +62,10 @@ internal sealed class DigestCache(IOptions<GatewayOptions> options) : IDisposabl
                 Remember(key, known = new Known<TList>(), 0);
         }
 
-        await known!.Turn.WaitAsync(visit.Cancellation).ConfigureAwait(false);
+        await known!.Turn.WaitAsync(visit.Cancellation);
         try
         {
-            await known.CatchUpAsync(visit).ConfigureAwait(false);
+            await known.CatchUpAsync(visit);
             return known.List ??= TList.Arrange(known.Digests);
         }
         finally
@@ -102,7 +102,7 @@ internal sealed class DigestCache(IOptions<GatewayOptions> options) : IDisposabl
 
         public async Task CatchUpAsync(Visit visit)
         {
-            var info = visit.Info.Sequence >= _sequence ? visit.Info : await AskAgainAsync(visit).ConfigureAwait(false);
+            var info = visit.Info.Sequence >= _sequence ? visit.Info : await AskAgainAsync(visit);
             _sequence = info.Sequence;
             var now = info.Collections.Concat(visit.OtherCollections)
                 .Where(collection => collection.Id.Kind == TList.Kind && collection.ItemCount > 0).ToDictionary(collection => collection.Id);
@@ -119,20 +119,20 @@ internal sealed class DigestCache(IOptions<GatewayOptions> options) : IDisposabl
                 if (digests.IsAt(collection.Sequence))
                     continue;
                 (List, _isChanged) = (null, true);
-                await digests.SyncAsync(visit, collection.Origin is null ? info.Sequence : 0).ConfigureAwait(false);
+                await digests.SyncAsync(visit, collection.Origin is null ? info.Sequence : 0);
             }
         }
 
         /// <summary>Mostly a later request has had its turn first. Otherwise the ledger went back in time: what was seen here holds the subscriber, as a phone's token does.</summary>
         private async Task<SubscriberInfo> AskAgainAsync(Visit visit)
         {
-            var info = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation).ConfigureAwait(false);
+            var info = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation);
             if (info.Epoch == visit.Info.Epoch && info.Sequence >= _sequence)
                 return info;
             if (info.Epoch == visit.Info.Epoch)
             {
                 var token = new SyncRequest { Collection = CollectionId.Contacts, Since = _sequence, Epoch = info.Epoch, Device = visit.Device };
-                await visit.Subscriber.SyncAsync(token, visit.Cancellation).ConfigureAwait(false);
+                await visit.Subscriber.SyncAsync(token, visit.Cancellation);
             }
 
             throw new UnavailableException("The pages have shown more of this subscriber than the ledger has now.");

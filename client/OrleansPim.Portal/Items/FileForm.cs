@@ -50,7 +50,7 @@ internal sealed class FileForm
     /// <exception cref="OtherAccountException">It was made for somebody else.</exception>
     public async Task<SentFile?> ReadFileAsync()
     {
-        while (await _reader.ReadNextSectionAsync(_visit.Cancellation).ConfigureAwait(false) is { } section)
+        while (await _reader.ReadNextSectionAsync(_visit.Cancellation) is { } section)
         {
             if (++_parts > MaximumParts)
                 throw new HttpRefusal(StatusCodes.Status413PayloadTooLarge, $"A form has at most {MaximumParts} files.");
@@ -59,7 +59,7 @@ internal sealed class FileForm
             if (section.AsFileSection() is { FileName: { Length: > 0 } name })
                 return new SentFile(name[(name.LastIndexOfAny(['/', '\\']) + 1)..].Replace("%22", "\"", StringComparison.Ordinal), section.Body);
             var value = new byte[MaximumFieldLength];
-            var length = await section.Body.ReadAtLeastAsync(value, value.Length, throwOnEndOfStream: false, _visit.Cancellation).ConfigureAwait(false);
+            var length = await section.Body.ReadAtLeastAsync(value, value.Length, throwOnEndOfStream: false, _visit.Cancellation);
             _fields[section.AsFormDataSection()?.Name ?? string.Empty] = System.Text.Encoding.UTF8.GetString(value, 0, length);
             _visit.CheckAccount(Field(FormAccount.Field));
         }

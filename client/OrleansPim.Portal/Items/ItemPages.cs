@@ -73,7 +73,7 @@ internal static class ItemPages
     {
         try
         {
-            return await answer(visit).ConfigureAwait(false);
+            return await answer(visit);
         }
         catch (Exception malformed) when (ItemDigest.IsMalformed(malformed))
         {

@@ -15,8 +15,9 @@ internal sealed record WholeItem(ItemInfo Info, byte[] Body)
 {
     /// <returns><see langword="null"/> if there is none.</returns>
     public static async Task<WholeItem?> FindAsync(Visit visit, CollectionId collection, ItemName name) =>
-        collection.IsValid && ItemName.IsValid(name.Value) && await visit.SubscriberOf(collection).GetItemAsync(collection, name, visit.Cancellation).ConfigureAwait(false) is { } item
-            ? new(item.Info, BodyReader.ToArray(await ItemBody.ReadAsync(visit.SubscriberOf(collection), item, visit.Cancellation).ConfigureAwait(false)))
+        collection.IsValid && ItemName.IsValid(name.Value)
+        && await visit.SubscriberOf(collection).GetItemAsync(collection, name, visit.Cancellation) is { } item
+            ? new(item.Info, BodyReader.ToArray(await ItemBody.ReadAsync(visit.SubscriberOf(collection), item, visit.Cancellation)))
             : null;
 
     /// <summary>The item that the address names, by its parts <c>collection</c> and <c>item</c>.</summary>
@@ -76,7 +77,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         // All commits of one form are one row of the history.
         var batch = new ChangeBatch(form ?? IntentionOf(visit), FileName: null);
         var change = new ChangeRequest { RequestId = request, Device = visit.Author, Changes = changes, Quota = options.Value.SubscriberQuota, Batch = batch };
-        var result = await subscriber.ChangeAsync(change, visit.Cancellation).ConfigureAwait(false);
+        var result = await subscriber.ChangeAsync(change, visit.Cancellation);
         return result.Refusal is { Reason: RefusalReason.LimitReached or RefusalReason.QuotaExceeded or RefusalReason.NotAllowed or RefusalReason.ComponentNotAccepted } refusal
             ? throw Refusals.Translate(refusal, visit.Subscriber.Id, changes[refusal.Index].Collection)
             : result;
@@ -96,9 +97,10 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         var put = new PutItem { Collection = collection, Name = name, Body = body, ContentType = type, Uid = uid, Component = component };
         if (body.Length <= inline || visit.SubscriberOf(collection).Source is not null)
             return put;
-        var room = await StorageRoom.FindAsync(visit.SubscriberOf(collection), options.Value.SubscriberQuota, collection, name, body.Length, visit.Cancellation).ConfigureAwait(false);
+        var room = await StorageRoom.FindAsync(
+            visit.SubscriberOf(collection), options.Value.SubscriberQuota, collection, name, body.Length, visit.Cancellation);
         using var stream = body.Length <= room.Length ? new MemoryStream(body, writable: false) : throw room.Refuse();
-        return put with { Body = null, Content = await visit.SubscriberOf(collection).WriteContentAsync(stream, visit.Cancellation).ConfigureAwait(false) };
+        return put with { Body = null, Content = await visit.SubscriberOf(collection).WriteContentAsync(stream, visit.Cancellation) };
     }
 
     /// <summary>Stores a new item, once however often its form is sent.</summary>
@@ -109,49 +111,49 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     public async Task<WholeItem> CreateAsync(Visit visit, CollectionId collection, Func<string, byte[]> create)
     {
         var name = NewNameOf(visit, collection.Kind);
-        var put = await NewPutAsync(visit, collection, name, create(UidOf(visit))).ConfigureAwait(false) with { MustNotExist = true };
+        var put = await NewPutAsync(visit, collection, name, create(UidOf(visit))) with { MustNotExist = true };
         try
         {
-            await CommitAsync(visit, IntentionOf(visit), [put]).ConfigureAwait(false);
+            await CommitAsync(visit, IntentionOf(visit), [put]);
         }
         catch (InvalidException sent) when (sent.Reason == InvalidReason.RequestId)
         {
             // The first click has stored the same, stamped a second earlier.
         }
 
-        return await WholeItem.FindAsync(visit, collection, name).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
+        return await WholeItem.FindAsync(visit, collection, name) ?? throw HttpRefusal.NotFound();
     }
 
     /// <summary>Stores an edit if the item is still the version that the form names; otherwise shows both.</summary>
     public async Task<IResult> SaveAsync(Visit visit, ItemEdit edit)
     {
         var source = new CollectionId(edit.Kind, visit.Route("collection"));
-        var item = await WholeItem.FindAsync(visit, edit.Kind).ConfigureAwait(false);
+        var item = await WholeItem.FindAsync(visit, edit.Kind);
         if (item?.Info.ETag == VersionOf(visit))
         {
             if (edit.Apply(item.Body) is not { } body)
                 return (edit.Impossible ?? visit.NotFound)();
             if (edit.Destination is null && body.AsSpan().SequenceEqual(item.Body))
                 return edit.Done(item, null);
-            var changes = await ChangesOfAsync(visit, source, item, edit, body).ConfigureAwait(false);
-            var result = await CommitAsync(visit, IntentionOf(visit), changes).ConfigureAwait(false);
+            var changes = await ChangesOfAsync(visit, source, item, edit, body);
+            var result = await CommitAsync(visit, IntentionOf(visit), changes);
             if (result.IsCommitted)
                 return edit.Done(new WholeItem(item.Info with { Collection = edit.Destination ?? source }, body), Undo.Of(visit, result.Sequence));
             if (result.Refusal!.Index > 0)
                 return visit.Trouble(StatusCodes.Status409Conflict, "item.not-moved");
-            item = await WholeItem.FindAsync(visit, edit.Kind).ConfigureAwait(false);
+            item = await WholeItem.FindAsync(visit, edit.Kind);
         }
 
         // The first click has split the item already.
         if (edit.Remainder is not null
-            && await WholeItem.FindAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind)).ConfigureAwait(false) is { } part)
+            && await WholeItem.FindAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind)) is { } part)
         {
             visit.ChangedElsewhere = visit.FindShare(source)?.Collection.Id;
             return edit.Done(part, Undo.Of(visit, part.Info.Sequence));
         }
 
-        var now = item ?? (edit.Destination is { } destination ? await WholeItem.FindAsync(visit, destination, new ItemName(visit.Route("item"))).ConfigureAwait(false) : null);
-        if (now is not null && await FindEntryAsync(visit, source, now, MoveOf(source, now.Info.Name, edit)).ConfigureAwait(false) is { } sequence)
+        var now = item ?? (edit.Destination is { } destination ? await WholeItem.FindAsync(visit, destination, new ItemName(visit.Route("item"))) : null);
+        if (now is not null && await FindEntryAsync(visit, source, now, MoveOf(source, now.Info.Name, edit)) is { } sequence)
             return edit.Done(now, Undo.Of(visit, sequence));
         if (item is null)
             return (edit.Gone ?? visit.NotFound)();
@@ -167,11 +169,11 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     public async Task<IResult> DeleteAsync(Visit visit, CollectionKind kind, string list)
     {
         var delete = new DeleteItem { Collection = new CollectionId(kind, visit.Route("collection")), Name = new ItemName(visit.Route("item")), IfMatch = VersionOf(visit) };
-        var result = await CommitAsync(visit, IntentionOf(visit), [delete]).ConfigureAwait(false);
+        var result = await CommitAsync(visit, IntentionOf(visit), [delete]);
         var words = visit.Words;
         if (result.IsCommitted)
             return visit.Done(list, words["item.deleted", visit.Field("title")], Undo.Of(visit, result.Sequence));
-        return await visit.SubscriberOf(delete.Collection).GetItemAsync(delete.Collection, delete.Name, visit.Cancellation).ConfigureAwait(false) is { } changed
+        return await visit.SubscriberOf(delete.Collection).GetItemAsync(delete.Collection, delete.Name, visit.Cancellation) is { } changed
             ? NotDeleted(visit, changed.Info)
             : visit.Done(list, words["item.gone-already", visit.Field("title")], null);
     }
@@ -202,7 +204,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         };
         try
         {
-            return await CommitAsync(visit, IntentionOf(visit), [put, .. others]).ConfigureAwait(false) is { IsCommitted: true } first ? first.Sequence : null;
+            return await CommitAsync(visit, IntentionOf(visit), [put, .. others]) is { IsCommitted: true } first ? first.Sequence : null;
         }
         catch (InvalidException other) when (other.Reason == InvalidReason.RequestId)
         {
@@ -214,10 +216,10 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     private async Task<Change[]> ChangesOfAsync(Visit visit, CollectionId source, WholeItem item, ItemEdit edit, byte[] body)
     {
         var kept = edit.Remainder?.Invoke(item.Body) ?? body;
-        var put = await NewPutAsync(visit, source, item.Info.Name, kept).ConfigureAwait(false) with { IfMatch = item.Info.ETag };
+        var put = await NewPutAsync(visit, source, item.Info.Name, kept) with { IfMatch = item.Info.ETag };
         if (edit.Remainder is null)
             return [put, .. MoveOf(source, item.Info.Name, edit)];
-        var added = await NewPutAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind), body).ConfigureAwait(false);
+        var added = await NewPutAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind), body);
         return [put, added with { MustNotExist = true }];
     }
 

@@ -28,7 +28,7 @@ internal sealed partial class DeletionMessenger(
     {
         var errands = new List<Errand>();
         using var timer = new PeriodicTimer(Tick, supplies.Time);
-        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
+        while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             var now = supplies.Time.GetUtcNow();
             errands.AddRange(recent.TakeDue().Take(RecentDeletions.MaximumEntries - errands.Count).Select(due => new Errand(due.Subscriber, due.Device, requestIds.Next())));
@@ -36,7 +36,7 @@ internal sealed partial class DeletionMessenger(
             var signedIn = rollbacks.Take().Except(waiting).Take(RecentDeletions.MaximumEntries - errands.Count).ToList();
             errands.AddRange(signedIn.Select(subscriber => new Errand(subscriber, Device: null, requestIds.Next())));
             var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stoppingToken };
-            await Parallel.ForEachAsync(errands.Where(errand => errand.Due <= now), parallel, TryAsync).ConfigureAwait(false);
+            await Parallel.ForEachAsync(errands.Where(errand => errand.Due <= now), parallel, TryAsync);
             errands.RemoveAll(errand => errand.IsOver);
         }
     }
@@ -45,7 +45,7 @@ internal sealed partial class DeletionMessenger(
     {
         try
         {
-            await TellAsync(errand, cancellationToken).ConfigureAwait(false);
+            await TellAsync(errand, cancellationToken);
             errand.IsOver = true;
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
@@ -61,19 +61,19 @@ internal sealed partial class DeletionMessenger(
     private async Task TellAsync(Errand errand, CancellationToken cancellationToken)
     {
         var subscriber = client.Subscriber(errand.Subscriber);
-        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         var compose = errand.Device is null
-            ? await ClaimRollbackAsync(errand, subscriber, info, cancellationToken).ConfigureAwait(false)
-            : await ClaimDeletionsAsync(errand, subscriber, info, cancellationToken).ConfigureAwait(false);
+            ? await ClaimRollbackAsync(errand, subscriber, info, cancellationToken)
+            : await ClaimDeletionsAsync(errand, subscriber, info, cancellationToken);
         if (compose is null)
             return;
-        var zone = await ReaderZone.FindAsync(subscriber, info, cancellationToken).ConfigureAwait(false) ?? DateTimeZone.Utc;
+        var zone = await ReaderZone.FindAsync(subscriber, info, cancellationToken) ?? DateTimeZone.Utc;
         var message = compose(supplies.Vocabulary.For(Language.Find(info.Profile?.Language) ?? Language.English, zone, supplies.Time.GetUtcNow()));
-        if (await MailAsync(errand, info.Profile?.Email, message, cancellationToken).ConfigureAwait(false))
+        if (await MailAsync(errand, info.Profile?.Email, message, cancellationToken))
             return;
         if (message.ToCalendarEntry() is not { } entry)
             LogGivenUp("There is no mail, and both calendar and tasks may have been wiped.");
-        else if ((await subscriber.ChangeAsync(Author, [entry], cancellationToken).ConfigureAwait(false)).Refusal is { Reason: not RefusalReason.PreconditionFailed } refusal)
+        else if ((await subscriber.ChangeAsync(Author, [entry], cancellationToken)).Refusal is { Reason: not RefusalReason.PreconditionFailed } refusal)
             LogGivenUp($"The calendar refused the entry: {refusal.Reason}.");
     }
 
@@ -85,15 +85,14 @@ internal sealed partial class DeletionMessenger(
             return null;
         if (info.Profile is null)
             throw new UnavailableException("The subscriber's silo is of a release that cannot note down who tells of a mass deletion.");
-        var claimed = await subscriber.Access.ClaimDeletionsAsync(errand.Claim, [.. deletions.Select(deletion => deletion.Before)], cancellationToken)
-            .ConfigureAwait(false);
-        deletions = await FindMissingAsync(subscriber, deletions.Where(deletion => claimed.Contains(deletion.Before)), cancellationToken).ConfigureAwait(false);
+        var claimed = await subscriber.Access.ClaimDeletionsAsync(errand.Claim, [.. deletions.Select(deletion => deletion.Before)], cancellationToken);
+        deletions = await FindMissingAsync(subscriber, deletions.Where(deletion => claimed.Contains(deletion.Before)), cancellationToken);
         return deletions.Count == 0 ? null : words => new DeletionMessage(words, info, deletions, options.Value.PagesUrl);
     }
 
     private async Task<Func<Words, OwnerMessage>?> ClaimRollbackAsync(
         Errand errand, SubscriberClient subscriber, SubscriberInfo info, CancellationToken cancellationToken) =>
-        info.Rollback is { } rollback && await subscriber.Access.ClaimRollbackAsync(errand.Claim, cancellationToken).ConfigureAwait(false)
+        info.Rollback is { } rollback && await subscriber.Access.ClaimRollbackAsync(errand.Claim, cancellationToken)
             ? words => new RollbackMessage(words, info, rollback, options.Value.PagesUrl)
             : null;
 
@@ -104,7 +103,7 @@ internal sealed partial class DeletionMessenger(
         var missing = new List<MassDeletion>();
         foreach (var deletion in deletions)
         {
-            if (await subscriber.History.PreviewMassDeletionAsync([deletion], cancellationToken).ConfigureAwait(false) is { Items: > 0 } offer)
+            if (await subscriber.History.PreviewMassDeletionAsync([deletion], cancellationToken) is { Items: > 0 } offer)
                 missing.Add(deletion with { Items = offer.Items, At = offer.At });
         }
 
@@ -119,7 +118,7 @@ internal sealed partial class DeletionMessenger(
         errand.HasTriedMail = true;
         try
         {
-            await mail.SendAsync(address, message.Subject, message.Text, cancellationToken).ConfigureAwait(false);
+            await mail.SendAsync(address, message.Subject, message.Text, cancellationToken);
             return true;
         }
         catch (MailException exception)

@@ -49,8 +49,8 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     private async Task<IResult> ShowAsync(Visit visit, CollectionId folder)
     {
         if (visit.Query("photo") is { Length: > 0 } name)
-            return await FindAsync(visit, folder, name).ConfigureAwait(false) is { } photo ? visit.Show<PhotoPage>(PhotoDigest.Of(photo.Info)) : visit.NotFound();
-        var photos = (await digests.ReadAsync<PhotoList>(visit).ConfigureAwait(false)).All.Where(photo => photo.Collection == folder).ToList();
+            return await FindAsync(visit, folder, name) is { } photo ? visit.Show<PhotoPage>(PhotoDigest.Of(photo.Info)) : visit.NotFound();
+        var photos = (await digests.ReadAsync<PhotoList>(visit)).All.Where(photo => photo.Collection == folder).ToList();
         return visit.Show<FolderPage>(new FolderView(folder, photos, visit.Skip(photos.Count, FolderView.PageSize)));
     }
 
@@ -59,20 +59,20 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     {
         var path = visit.Route("path");
         var slash = path.LastIndexOf('/');
-        if (await FindAsync(visit, new CollectionId(CollectionKind.Photos, path[..Math.Max(slash, 0)]), path[(slash + 1)..]).ConfigureAwait(false) is not { } photo)
+        if (await FindAsync(visit, new CollectionId(CollectionKind.Photos, path[..Math.Max(slash, 0)]), path[(slash + 1)..]) is not { } photo)
             return visit.NotFound();
         if (!ThumbnailAnswer.IsAsked(visit.Http.Request, photo.Info.Collection))
             Attach(visit.Http.Response, photo.Info.Name.Value);
-        await files.WriteAsync(visit.Http, visit.Subscriber, photo).ConfigureAwait(false);
+        await files.WriteAsync(visit.Http, visit.Subscriber, photo);
         return Results.Empty;
     }
 
     private async Task<IResult> DoAsync(Visit visit, CollectionId folder)
     {
         if (FileForm.IsSent(visit.Http.Request))
-            return await upload.StoreAsync(visit, folder).ConfigureAwait(false);
+            return await upload.StoreAsync(visit, folder);
         if (visit.Field("do") == "folder")
-            return await CreateFolderAsync(visit, folder).ConfigureAwait(false);
+            return await CreateFolderAsync(visit, folder);
         List<ChosenPhoto> chosen =
         [
             .. visit.Form["photo"].Select(text => text?.Split('/', 2)).Where(parts => parts is [_, var name] && ItemName.IsValid(name))
@@ -83,9 +83,9 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
         return visit.Field("do") switch
         {
             "download" when chosen is [var one] => new SeeOther(ItemAddress.OfFile(folder, one.Name)),
-            "download" => await SendArchiveAsync(visit, folder, chosen).ConfigureAwait(false),
-            "move-now" => await MoveAsync(visit, folder, chosen).ConfigureAwait(false),
-            "delete-now" => await DeleteAsync(visit, folder, chosen).ConfigureAwait(false),
+            "download" => await SendArchiveAsync(visit, folder, chosen),
+            "move-now" => await MoveAsync(visit, folder, chosen),
+            "delete-now" => await DeleteAsync(visit, folder, chosen),
             var other => visit.Show<ChosenPage>(new ChosenView(folder, chosen, other == "move")),
         };
     }
@@ -94,7 +94,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     {
         if (NewFolder(parent, visit.Field("name")) is not { } folder)
             return Refuse(visit, parent, "photo.no-name");
-        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [new CreateCollection { Collection = folder }]).ConfigureAwait(false);
+        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [new CreateCollection { Collection = folder }]);
         return result.IsCommitted ? visit.Done(ItemAddress.OfFolder(parent), visit.Words["photo.folder-made", visit.NameOf(folder)], Undo.Of(visit, result.Sequence))
             : Refuse(visit, parent, "photo.name-taken");
     }
@@ -102,7 +102,8 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     private async Task<IResult> DeleteAsync(Visit visit, CollectionId folder, List<ChosenPhoto> chosen)
     {
         var result = await writer.CommitAsync(
-            visit, ItemWriter.IntentionOf(visit), [.. chosen.Select(photo => new DeleteItem { Collection = folder, Name = photo.Name, IfMatch = photo.Version })]).ConfigureAwait(false);
+            visit, ItemWriter.IntentionOf(visit),
+            [.. chosen.Select(photo => new DeleteItem { Collection = folder, Name = photo.Name, IfMatch = photo.Version })]);
         return result.IsCommitted ? visit.Done(ItemAddress.OfFolder(folder), visit.Words.Count("photo.deleted", chosen.Count), Undo.Of(visit, result.Sequence))
             : Refuse(visit, folder, "photo.changed");
     }
@@ -115,12 +116,12 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
         if ((isNew && into is { } parent ? NewFolder(parent, visit.Field("name")) : into) is not { } destination || destination == folder)
             return visit.Show<ChosenPage>(new ChosenView(folder, chosen, IsMove: true, visit.Words[isNew ? "photo.no-name" : "photo.same-folder"]), StatusCodes.Status422UnprocessableEntity);
         var made = !isNew ? null
-            : await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "folder"), [new CreateCollection { Collection = destination }]).ConfigureAwait(false);
+            : await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "folder"), [new CreateCollection { Collection = destination }]);
         var moves = chosen.ConvertAll(photo => new MoveItem { Collection = folder, Name = photo.Name, Destination = destination, DestinationName = photo.Name });
         var numbers = new int[moves.Count];
         for (var attempt = 0; attempt < MaximumNames; attempt++)
         {
-            var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [.. moves]).ConfigureAwait(false);
+            var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [.. moves]);
             if (result.IsCommitted)
             {
                 var first = made is { IsCommitted: true } ? made.Sequence : result.Sequence;
@@ -139,24 +140,23 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     /// <summary>If a photo cannot be read the connection is cut, so that nobody keeps a part of the archive for all of it.</summary>
     private static async Task<IResult> SendArchiveAsync(Visit visit, CollectionId folder, List<ChosenPhoto> chosen)
     {
-        var photos = await visit.Subscriber.GetItemsAsync(folder, [.. chosen.Select(photo => photo.Name)], visit.Cancellation).ConfigureAwait(false);
+        var photos = await visit.Subscriber.GetItemsAsync(folder, [.. chosen.Select(photo => photo.Name)], visit.Cancellation);
         if (photos.OfType<Item>().Count() < chosen.Count)
             return Refuse(visit, folder, "photo.changed");
         var response = visit.Http.Response;
         PageResult.Protect(response);
         response.ContentType = "application/zip";
         Attach(response, $"{visit.NameOf(folder)}.zip");
-        var output = new ArchiveOutput(response.Body);
-        await using (output.ConfigureAwait(false))
+        await using (var output = new ArchiveOutput(response.Body))
         {
-            await response.StartAsync(visit.Cancellation).ConfigureAwait(false);
-            var archive = await ZipArchive.CreateAsync(output, ZipArchiveMode.Create, leaveOpen: true, entryNameEncoding: null, visit.Cancellation).ConfigureAwait(false);
+            await response.StartAsync(visit.Cancellation);
+            var archive = await ZipArchive.CreateAsync(output, ZipArchiveMode.Create, leaveOpen: true, entryNameEncoding: null, visit.Cancellation);
             foreach (var photo in photos)
-                await AddAsync(visit, archive, photo!).ConfigureAwait(false);
+                await AddAsync(visit, archive, photo!);
 
             // Closing it completes it, so that is not done after a failure.
-            await archive.DisposeAsync().ConfigureAwait(false);
-            await output.FlushAsync(visit.Cancellation).ConfigureAwait(false);
+            await archive.DisposeAsync();
+            await output.FlushAsync(visit.Cancellation);
         }
 
         return Results.Empty;
@@ -164,16 +164,16 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
 
     private static async Task AddAsync(Visit visit, ZipArchive archive, Item photo)
     {
-        var entry = await archive.CreateEntry(photo.Info.Name.Value.Replace('\\', '_'), CompressionLevel.NoCompression).OpenAsync(visit.Cancellation).ConfigureAwait(false);
-        await using (entry.ConfigureAwait(false))
+        var entry = await archive.CreateEntry(photo.Info.Name.Value.Replace('\\', '_'), CompressionLevel.NoCompression).OpenAsync(visit.Cancellation);
+        await using (entry)
         {
             var output = System.IO.Pipelines.PipeWriter.Create(entry);
-            await ItemBody.CopyAsync(output, visit.Subscriber, photo, 0, photo.Info.Length, visit.Cancellation).ConfigureAwait(false);
+            await ItemBody.CopyAsync(output, visit.Subscriber, photo, 0, photo.Info.Length, visit.Cancellation);
         }
     }
 
     private static async Task<Item?> FindAsync(Visit visit, CollectionId folder, string name) =>
-        folder.IsValid && ItemName.IsValid(name) ? await visit.Subscriber.GetItemAsync(folder, new ItemName(name), visit.Cancellation).ConfigureAwait(false) : null;
+        folder.IsValid && ItemName.IsValid(name) ? await visit.Subscriber.GetItemAsync(folder, new ItemName(name), visit.Cancellation) : null;
 
     private static CollectionId? NewFolder(CollectionId parent, string name) =>
         ItemName.IsValidForNew(name.Trim()) && parent with { Name = $"{parent.Name}/{name.Trim()}".TrimStart('/') } is { IsValid: true } folder ? folder : null;

@@ -19,11 +19,11 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
     {
         var form = new FileForm(visit);
         var (entries, known, refused) = (new List<long>(), 0, new List<(string Name, string Why)>());
-        while (await form.ReadFileAsync().ConfigureAwait(false) is { } file)
+        while (await form.ReadFileAsync() is { } file)
         {
             try
             {
-                if (await StoreAsync(visit, form.Request, folder, file).ConfigureAwait(false) is { } sequence)
+                if (await StoreAsync(visit, form.Request, folder, file) is { } sequence)
                     entries.Add(sequence);
                 else
                     known++;
@@ -60,11 +60,11 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
     {
         var name = ItemName.IsValidForNew(file.Name) ? new ItemName(file.Name) : throw HttpRefusal.BadRequest("No item has such a name.");
         var limit = options.Value.MaximumPhotoLength;
-        var room = await StorageRoom.FindAsync(visit.Subscriber, options.Value.SubscriberQuota, folder, name, 0, visit.Cancellation).ConfigureAwait(false);
+        var room = await StorageRoom.FindAsync(visit.Subscriber, options.Value.SubscriberQuota, folder, name, 0, visit.Cancellation);
         var limited = room.Length < limit ? new LimitedStream(file.Body, room.Length, room.Refuse) : new LimitedStream(file.Body, limit);
         PhotoBody photo;
-        await using (limited.ConfigureAwait(false))
-            photo = await PhotoBody.ReadAsync(visit.Subscriber, limited, visit.Cancellation).ConfigureAwait(false);
+        await using (limited)
+            photo = await PhotoBody.ReadAsync(visit.Subscriber, limited, visit.Cancellation);
         var put = new PutItem
         {
             Collection = folder,
@@ -78,12 +78,12 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
         var tag = ItemImport.TagOf(put);
         for (var number = 2; number < MaximumNames && ItemName.IsValid(put.Name.Value); number++)
         {
-            var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(form, $"{put.Name}/{tag}"), [put], form).ConfigureAwait(false);
+            var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(form, $"{put.Name}/{tag}"), [put], form);
             if (result.Refusal is not { } refusal)
                 return result.Sequence;
             if (refusal.Reason == RefusalReason.CollectionMissing)
                 break;
-            if ((await visit.Subscriber.GetItemAsync(folder, put.Name, visit.Cancellation).ConfigureAwait(false))?.Info.ETag.Value == tag)
+            if ((await visit.Subscriber.GetItemAsync(folder, put.Name, visit.Cancellation))?.Info.ETag.Value == tag)
                 return null;
             put = put with { Name = ForeignPhoto.Rename(name, number) };
         }

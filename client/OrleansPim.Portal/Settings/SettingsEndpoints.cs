@@ -30,7 +30,7 @@ internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessio
 
     private async Task<IResult> ShowAsync(Visit visit, ProfileForm form, Dictionary<string, string> errors)
     {
-        var access = visit.Info.Profile is null ? null : await visit.Access().GetAsync(visit.Cancellation).ConfigureAwait(false);
+        var access = visit.Info.Profile is null ? null : await visit.Access().GetAsync(visit.Cancellation);
         var view = new SettingsView(form, errors, access, options.Value.SubscriberQuota);
         return visit.Show<SettingsPage>(view, errors.Count == 0 ? StatusCodes.Status200OK : StatusCodes.Status422UnprocessableEntity);
     }
@@ -41,15 +41,15 @@ internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessio
         var form = ProfileForm.Read(visit, before);
         var profile = form.Apply(before);
         if (form.FindErrors(before, visit.Words) is { Count: > 0 } errors)
-            return await ShowAsync(visit, form, errors).ConfigureAwait(false);
+            return await ShowAsync(visit, form, errors);
 
         // Links to the account's own password are sent there.
         if (profile.Email != before.Email && SignInGate.Demand(visit, Need.Owner) is { } prompt)
             return prompt;
-        await visit.Subscriber.SetProfileAsync(ItemWriter.IntentionOf(visit), visit.Author, profile, visit.Cancellation).ConfigureAwait(false);
+        await visit.Subscriber.SetProfileAsync(ItemWriter.IntentionOf(visit), visit.Author, profile, visit.Cancellation);
 
         // The very same words were saved and taken back before, and are not saved twice.
-        if (profile != before && await visit.Subscriber.GetProfileAsync(visit.Cancellation).ConfigureAwait(false) == before)
+        if (profile != before && await visit.Subscriber.GetProfileAsync(visit.Cancellation) == before)
             return visit.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before");
         var undo = new Undo(Address, ProfileForm.Of(before).ToFields().Concat(ProfileForm.Of(profile).ToFormerFields()).ToDictionary());
         return visit.Done(Address, visit.Session.WordsOf(visit, profile)["settings.saved"], profile == before ? null : undo);
@@ -63,24 +63,25 @@ internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessio
 
     // By way of a link, whose page gives the same password to a second click: with the first one, who asks here stops owning the account.
     private static async Task<IResult> MakePasswordAsync(Visit visit) =>
-        (await visit.Access().MakeLinkAsync(new LinkRequest(LinkPurpose.Account, visit.Device), visit.Cancellation).ConfigureAwait(false)).Link is { } link
+        (await visit.Access().MakeLinkAsync(new LinkRequest(LinkPurpose.Account, visit.Device), visit.Cancellation)).Link is { } link
             ? new SeeOther($"{link.Path}?lang={visit.Words.Language.Code}")
             : visit.Trouble(StatusCodes.Status403Forbidden, "trouble.refused");
 
     private static async Task<IResult> MakeCodesAsync(Visit visit) =>
-        await visit.Access().MakeRecoveryCodesAsync(visit.Device, visit.Request, visit.Cancellation).ConfigureAwait(false) is { Count: > 0 } codes
+        await visit.Access().MakeRecoveryCodesAsync(visit.Device, visit.Request, visit.Cancellation) is { Count: > 0 } codes
             ? visit.Show<RecoveryCodesPage>(new RecoverySheet(codes))
             : visit.Trouble(StatusCodes.Status403Forbidden, "trouble.refused");
 
     private async Task<IResult> DeleteAsync(Visit visit)
     {
         if (!visit.Field("user-name").Trim().Equals(visit.Subscriber.Id.Value, StringComparison.OrdinalIgnoreCase))
-            return await ShowAsync(visit, ProfileForm.Of(visit.Info.Profile), new() { ["user-name"] = visit.Words["settings.delete.wrong", visit.Subscriber.Id] }).ConfigureAwait(false);
-        var newest = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation).ConfigureAwait(false);
+            return await ShowAsync(
+                visit, ProfileForm.Of(visit.Info.Profile), new() { ["user-name"] = visit.Words["settings.delete.wrong", visit.Subscriber.Id] });
+        var newest = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation);
 
         // A second click ends the first one's request, and must not leave half of it undone.
         if (newest.Devices.Any(device => visit.Session.IsOf(device) && device.OwnsAccount))
-            await visit.Subscriber.DeleteAccountAsync(CancellationToken.None).ConfigureAwait(false);
+            await visit.Subscriber.DeleteAccountAsync(CancellationToken.None);
         return new SeeOther(Address);
     }
 
@@ -88,13 +89,13 @@ internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessio
     private async Task<IResult> OpenBookmarkAsync(Guest guest)
     {
         var header = guest.Http.Request.Headers.Authorization.ToString();
-        if (header.Length == 0 && PeoplePages.IsBrowser(guest.Http.Request))
+        if (header.Length == 0 && PortalExtensions.IsBrowser(guest.Http.Request))
             return new SeeOther("/");
         try
         {
-            return await authenticator.AuthenticateAsync(guest.Http).ConfigureAwait(false) is { } who && BasicCredentials.TryParse(header, out var credentials)
-                && await sessions.BeginAsync(guest, who.Subscriber, credentials.Password, isTyped: false).ConfigureAwait(false) is { } visit
-                    ? await ShowAsync(visit, ProfileForm.Of(visit.Info.Profile), []).ConfigureAwait(false)
+            return await authenticator.AuthenticateAsync(guest.Http) is { } who && BasicCredentials.TryParse(header, out var credentials)
+                && await sessions.BeginAsync(guest, who.Subscriber, credentials.Password, isTyped: false) is { } visit
+                    ? await ShowAsync(visit, ProfileForm.Of(visit.Info.Profile), [])
                     : guest.Trouble(StatusCodes.Status401Unauthorized, "settings.basic");
         }
         catch (HttpRefusal exception) when (exception.Status == StatusCodes.Status429TooManyRequests)

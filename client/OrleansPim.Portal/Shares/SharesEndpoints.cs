@@ -40,7 +40,7 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
     private static async Task<IResult> ShowAsync(Visit visit, Dictionary<string, string> errors, SubscriberId? questioned = null)
     {
         var grants = SubscriberShares.Of(visit.Info).Grants;
-        var others = await visit.ListSharesAsync(link => link.State != ShareState.Accepted).ConfigureAwait(false);
+        var others = await visit.ListSharesAsync(link => link.State != ShareState.Accepted);
         var view = new SharesView(grants, [.. visit.Shared, .. others], errors) { Questioned = questioned };
         return visit.Show<SharesPage>(view, errors.Count > 0 ? StatusCodes.Status422UnprocessableEntity : StatusCodes.Status200OK);
     }
@@ -48,14 +48,14 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
     private async Task<IResult> GiveAsync(Visit visit)
     {
         if (ShareRefusals.FindPerson(visit.Field("who")) is not { } person)
-            return await RefuseAsync(visit, "who", "shares.wrong.name").ConfigureAwait(false);
+            return await RefuseAsync(visit, "who", "shares.wrong.name");
         if (person == visit.Subscriber.Id)
-            return await RefuseAsync(visit, "who", "shares.wrong.self").ConfigureAwait(false);
+            return await RefuseAsync(visit, "who", "shares.wrong.self");
         if (MayBeMailAddress(visit, person))
-            return await ShowAsync(visit, new() { ["who"] = visit.Words["shares.wrong.mail"] }, person).ConfigureAwait(false);
+            return await ShowAsync(visit, new() { ["who"] = visit.Words["shares.wrong.mail"] }, person);
         var share = new GiveShare(CollectionOf(visit), person, visit.Field("access") == nameof(ShareAccess.ReadWrite) ? ShareAccess.ReadWrite : ShareAccess.Read);
-        if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation).ConfigureAwait(false) is { } refusal)
-            return await RefuseAsync(visit, "what", refusal == RefusalReason.LimitReached ? "shares.wrong.full" : "shares.wrong.gone").ConfigureAwait(false);
+        if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)
+            return await RefuseAsync(visit, "what", refusal == RefusalReason.LimitReached ? "shares.wrong.full" : "shares.wrong.gone");
         var name = visit.NameOf(share.Collection);
         if (Find(visit, share.Collection, person) is not { State: ShareState.Accepted, Standing: not ShareStanding.Gone } before)
             return visit.Done(Page, visit.Words["shares.invited", person, name], UndoOf(End, share), visit.Words["shares.invited.text"]);
@@ -66,7 +66,7 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
     private async Task<IResult> EndAsync(Visit visit)
     {
         var share = new EndShare(CollectionOf(visit), ShareRefusals.ReadPerson(visit.Field("who")));
-        await SharesOf(visit).EndAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation).ConfigureAwait(false);
+        await SharesOf(visit).EndAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation);
         var before = Find(visit, share.Collection, share.With);
         var again = before is { Standing: not ShareStanding.Gone } ? UndoOf(Give, new GiveShare(share.Collection, share.With, before.Access)) with { Label = visit.Words["shares.again"] } : null;
         return visit.Done(Page, visit.Words["shares.ended", before?.WithName ?? share.With.Value, visit.NameOf(share.Collection)], again, visit.Words["shares.ended.text"]);
@@ -75,7 +75,8 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
     private async Task<IResult> AnswerAsync(Visit visit)
     {
         var state = Enum.TryParse<ShareState>(visit.Field("state"), out var read) ? read : throw new BadHttpRequestException("The form has no answer.");
-        if (LinkOf(visit) is not { } link || !await SharesOf(visit).AnswerAsync(ItemWriter.IntentionOf(visit), visit.Author, link.Id, state, visit.Cancellation).ConfigureAwait(false))
+        if (LinkOf(visit) is not { } link
+            || !await SharesOf(visit).AnswerAsync(ItemWriter.IntentionOf(visit), visit.Author, link.Id, state, visit.Cancellation))
             return Withdrawn(visit);
         var undo = new Undo(Answer, new Dictionary<string, string> { ["share"] = $"{link.Id}", ["state"] = $"{(state == ShareState.Accepted ? ShareState.Left : ShareState.Accepted)}" });
         var back = SeeOther.Local(visit.Field("back"), Page);
@@ -87,7 +88,7 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
     private async Task<IResult> SwitchAsync(Visit visit)
     {
         var isOn = visit.Field("reminders") == "on";
-        if (LinkOf(visit) is not { } link || !await SharesOf(visit).SwitchRemindersAsync(link.Id, isOn, visit.Cancellation).ConfigureAwait(false))
+        if (LinkOf(visit) is not { } link || !await SharesOf(visit).SwitchRemindersAsync(link.Id, isOn, visit.Cancellation))
             return Withdrawn(visit);
         var undo = new Undo("/shares/reminders", new Dictionary<string, string> { ["share"] = $"{link.Id}", ["reminders"] = isOn ? "off" : "on" });
         return visit.Done(Page, visit.Words[isOn ? "shares.reminded" : "shares.unreminded", visit.NameOf(link)], undo);

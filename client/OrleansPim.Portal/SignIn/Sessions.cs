@@ -23,8 +23,8 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
     {
         // The devices first: one that is made again in between must not lend its stamp to the password of the one before.
         var subscriber = client.Subscriber(id);
-        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, guest.Cancellation).ConfigureAwait(false);
-        var label = (await subscriber.AuthenticateAsync(password, guest.Cancellation).ConfigureAwait(false)).Device;
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, guest.Cancellation);
+        var label = (await subscriber.AuthenticateAsync(password, guest.Cancellation)).Device;
 
         // A device with that label would act with the rights of staff.
         if (label == DeviceId.Administration || info.Devices.FirstOrDefault(one => one.Id == label) is not { } device)
@@ -32,7 +32,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         var session = new Session(id.Value, device.Id.Value, device.CreatedAt, device.Stamp, guest.Words.Now, isTyped)
         {
             Language = Language.Find(guest.Query("lang"))?.Code ?? Read(guest)?.Language,
-            Zone = (await ReaderZone.FindAsync(subscriber, info, guest.Cancellation).ConfigureAwait(false))?.Id,
+            Zone = (await ReaderZone.FindAsync(subscriber, info, guest.Cancellation))?.Id,
         };
         guest.Http.Response.Cookies.Append(NameOf(guest.Http), supplies.Envelope.Close(Purpose, session), OptionsOf(guest.Http));
         return new Visit(guest, subscriber, session, info);
@@ -53,7 +53,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         var subscriber = client.Subscriber(SubscriberId.Parse(session.Subscriber));
         try
         {
-            var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, guest.Cancellation).ConfigureAwait(false);
+            var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, guest.Cancellation);
             return (info.Devices.Any(session.IsOf) ? new Visit(guest, subscriber, session, info) : null, info.DeletedAt is not null);
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)

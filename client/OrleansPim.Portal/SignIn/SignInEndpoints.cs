@@ -35,8 +35,8 @@ internal sealed class SignInEndpoints(PimClient client, SignInGate gate, Session
             return Refuse("recover.wrong", StatusCodes.Status403Forbidden);
         if (!throttle.TryEnter(address, user))
             return Refuse("sign-in.paused", StatusCodes.Status429TooManyRequests);
-        if ((await client.Subscriber(id).Access.RedeemAsync(guest.Field("code"), guest.Request, guest.Cancellation).ConfigureAwait(false)).Credential is { } credential
-            && await sessions.BeginAsync(guest, id, credential.Password).ConfigureAwait(false) is { } visit)
+        if ((await client.Subscriber(id).Access.RedeemAsync(guest.Field("code"), guest.Request, guest.Cancellation)).Credential is { } credential
+            && await sessions.BeginAsync(guest, id, credential.Password) is { } visit)
         {
             return visit.Show<NewPasswordPage>(credential);
         }

@@ -37,13 +37,14 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
     public async Task<IResult> PassAsync(Guest guest, Func<Visit, Task<IResult>> answer)
     {
         if (guest.Supplies.Envelope.Open<KeptForm>(KeptField, guest.Field(KeptField)) is { } kept)
-            return await SignInAsync(guest, new SignInForm(kept.Reason, guest.Field("user")) { Kept = guest.Field(KeptField) }, visit => GoOnAsync(visit, kept, answer)).ConfigureAwait(false);
-        var (found, isDeleted) = await sessions.FindAsync(guest).ConfigureAwait(false);
+            return await SignInAsync(
+                guest, new SignInForm(kept.Reason, guest.Field("user")) { Kept = guest.Field(KeptField) }, visit => GoOnAsync(visit, kept, answer));
+        var (found, isDeleted) = await sessions.FindAsync(guest);
         var account = guest.Field(FormAccount.Field);
         if (found is not null)
         {
             found.CheckAccount(account);
-            return await answer(found).ConfigureAwait(false);
+            return await answer(found);
         }
 
         if (isDeleted)
@@ -72,15 +73,15 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
         AuthenticatedDevice? who;
         try
         {
-            who = await authenticator.CheckAsync(guest.Http, new BasicCredentials(form.User, password)).ConfigureAwait(false);
+            who = await authenticator.CheckAsync(guest.Http, new BasicCredentials(form.User, password));
         }
         catch (HttpRefusal exception) when (exception.Status == StatusCodes.Status429TooManyRequests)
         {
             return guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.paused"] }, exception.Status);
         }
 
-        return who is not null && await sessions.BeginAsync(guest, who.Subscriber, password).ConfigureAwait(false) is { } visit
-            ? await goOn(visit).ConfigureAwait(false)
+        return who is not null && await sessions.BeginAsync(guest, who.Subscriber, password) is { } visit
+            ? await goOn(visit)
             : guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.wrong"] }, StatusCodes.Status403Forbidden);
     }
 

@@ -44,7 +44,7 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
 
     private async Task<IResult> ListAsync(Visit visit)
     {
-        var calendars = await digests.ReadAsync<CalendarList>(visit).ConfigureAwait(false);
+        var calendars = await digests.ReadAsync<CalendarList>(visit);
         var done = calendars.Tasks.Where(task => task.DoneAt is not null).OrderByDescending(task => task.DoneAt).ThenBy(task => task.Name);
         var unreadable = calendars.Unlisted.Count(item => item.Component == Component);
         return visit.Show<TasksPage>(new TasksView([.. calendars.OpenTasks(visit.Words.Zone), .. done], visit.Skip(calendars.Tasks.Count, TasksView.PageSize), unreadable));
@@ -52,7 +52,7 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
 
     private static async Task<IResult> OpenAsync(Visit visit)
     {
-        if (await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is not { Info.Component: Component } item)
+        if (await WholeItem.FindAsync(visit, Kind) is not { Info.Component: Component } item)
             return visit.NotFound();
         var series = new EventSeries(item.Body, new DatabaseClock(visit.Words.Zone));
         var task = series.FieldsOf(series.Main);
@@ -73,7 +73,7 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
         if (visit.Chosen(form, Kind, Component) is not { } list || form.Errors.Count > 0)
             return ShowForm(visit, form, null);
         var wanted = Read(visit, form.Typed);
-        var item = await writer.CreateAsync(visit, list, uid => TaskEdit.Create(uid, visit.Words.Now.UtcDateTime, wanted)).ConfigureAwait(false);
+        var item = await writer.CreateAsync(visit, list, uid => TaskEdit.Create(uid, visit.Words.Now.UtcDateTime, wanted));
         return visit.Saved(List, wanted.Title, Undo.Of(visit, item.Info.Sequence));
     }
 
@@ -81,7 +81,7 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
     {
         var form = Check(visit);
         if (form.Errors.Count > 0)
-            return await WholeItem.FindAsync(visit, Kind).ConfigureAwait(false) is { } stored ? ShowForm(visit, form, stored.Info) : ShowForm(visit, form.AsOrphan(), null);
+            return await WholeItem.FindAsync(visit, Kind) is { } stored ? ShowForm(visit, form, stored.Info) : ShowForm(visit, form.AsOrphan(), null);
         var edit = new ItemEdit(
             Kind,
             body => TaskEdit.Apply(body, new DatabaseClock(visit.Words.Zone), Read(visit, form.Shown), Read(visit, form.Typed)),
@@ -89,7 +89,7 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
         {
             Gone = () => ShowForm(visit, form.AsOrphan(), null),
         };
-        return await writer.SaveAsync(visit, edit).ConfigureAwait(false);
+        return await writer.SaveAsync(visit, edit);
     }
 
     private Task<IResult> TickAsync(Visit visit)

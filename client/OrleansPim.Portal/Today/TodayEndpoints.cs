@@ -34,8 +34,8 @@ internal sealed class TodayEndpoints(DigestCache digests) : IPortalArea
     {
         var (readCalendars, readContacts, readPhotos) = (digests.ReadAsync<CalendarList>(visit), digests.ReadAsync<ContactList>(visit), digests.ReadAsync<PhotoList>(visit));
         var readInvitations = visit.ListSharesAsync(link => link.State == ShareState.Invited);
-        await Task.WhenAll(readCalendars, readContacts, readPhotos, readInvitations).ConfigureAwait(false);
-        var (calendars, contacts, photos) = (await readCalendars.ConfigureAwait(false), await readContacts.ConfigureAwait(false), await readPhotos.ConfigureAwait(false));
+        await Task.WhenAll(readCalendars, readContacts, readPhotos, readInvitations);
+        var (calendars, contacts, photos) = (await readCalendars, await readContacts, await readPhotos);
         var (today, zone) = (visit.Words.Today, visit.Words.Zone);
         var reader = new AgendaReader(calendars, zone, _ => true);
         var (lastEvent, lastBirthday) = (today.PlusDays(EventDays - 1), today.PlusDays(BirthdayDays - 1));
@@ -46,6 +46,6 @@ internal sealed class TodayEndpoints(DigestCache digests) : IPortalArea
             [.. calendars.OpenTasks(zone).Take(MaximumRows).Where(task => task.Due?.In(zone).Date < today.PlusDays(TaskDays))],
             [.. AgendaReader.ByDay(AgendaReader.Birthdays(contacts, today, lastBirthday), today, lastBirthday).Take(MaximumRows)],
             [.. photos.All.Where(photo => photo.IsPicture).Take(MaximumPhotos)],
-            await readInvitations.ConfigureAwait(false)));
+            await readInvitations));
     }
 }

@@ -39,7 +39,7 @@ internal sealed class DavCall(HttpContext http, DavPath path, SubscriberClient s
     /// <exception cref="HttpRefusal">It is no XML, or beyond a limit.</exception>
     public async Task<DavElement?> ReadXmlAsync()
     {
-        var body = await BodyReader.ReadAsync(Http, XmlRequestReader.MaximumLength).ConfigureAwait(false);
+        var body = await BodyReader.ReadAsync(Http, XmlRequestReader.MaximumLength);
         return body.IsEmpty ? null : XmlRequestReader.Read(body);
     }
 

@@ -30,25 +30,25 @@ internal sealed class DavEndpoint(
                 OptionsAnswer.Write(http);
                 return;
             }
-            if (await authenticator.AuthenticateAsync(http).ConfigureAwait(false) is not { } device)
+            if (await authenticator.AuthenticateAsync(http) is not { } device)
             {
                 http.Response.StatusCode = StatusCodes.Status401Unauthorized;
-                await ErrorBody.WriteTextAsync(http, "Name and app password, please.").ConfigureAwait(false);
+                await ErrorBody.WriteTextAsync(http, "Name and app password, please.");
                 return;
             }
-            call = await NewCallAsync(http, device).ConfigureAwait(false);
+            call = await NewCallAsync(http, device);
             await (call.Path.Kind switch
             {
                 DavPathKind.Notifications => shares.AnswerNotificationsAsync(call),
                 DavPathKind.Principal when call.Path.Owner != device.Subscriber => ShareResources.AnswerOwnerAsync(call),
                 _ => ServeAsync(call),
-            }).ConfigureAwait(false);
+            });
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http))
         {
             if (call is not null && exception is HttpRefusal { Status: StatusCodes.Status405MethodNotAllowed } && !http.Response.HasStarted)
                 http.Response.Headers.Allow = OptionsAnswer.AllowOf(call.Path, http.Request.Method);
-            await failures.WriteAsync(http, exception, call?.HasBegunAnswer ?? false).ConfigureAwait(false);
+            await failures.WriteAsync(http, exception, call?.HasBegunAnswer ?? false);
         }
     }
 
@@ -57,10 +57,10 @@ internal sealed class DavEndpoint(
         var method = MethodOf(call);
         CheckEncoding(call.Http);
         DontNotifyHeader.Announce(call);
-        await FreshRead.EnsureAsync(call.Http.Request, call.Subscriber, call.Cancellation).ConfigureAwait(false);
-        await locks.CheckAsync(call).ConfigureAwait(false);
-        await ResourceCondition.CheckAsync(call).ConfigureAwait(false);
-        await method.HandleAsync(call).ConfigureAwait(false);
+        await FreshRead.EnsureAsync(call.Http.Request, call.Subscriber, call.Cancellation);
+        await locks.CheckAsync(call);
+        await ResourceCondition.CheckAsync(call);
+        await method.HandleAsync(call);
         locks.AfterSuccess(call);
     }
 
@@ -86,7 +86,7 @@ internal sealed class DavEndpoint(
             throw HttpRefusal.Forbidden("This address is not yours.");
         var subscriber = client.Subscriber(device.Subscriber);
         if (path.Kind is DavPathKind.Collection or DavPathKind.Item)
-            subscriber = await directory.OpenAsync(subscriber, path.Collection, http.RequestAborted).ConfigureAwait(false);
+            subscriber = await directory.OpenAsync(subscriber, path.Collection, http.RequestAborted);
         return new DavCall(http, path, subscriber, device.Device);
     }
 

@@ -12,7 +12,7 @@ internal sealed class WellKnownEndpoint(BasicAuthenticator authenticator, Failur
         try
         {
             // The challenge comes first, because some clients do not send their password again after a redirect.
-            if (await authenticator.AuthenticateAsync(http).ConfigureAwait(false) is null)
+            if (await authenticator.AuthenticateAsync(http) is null)
             {
                 http.Response.StatusCode = StatusCodes.Status401Unauthorized;
                 return;
@@ -23,7 +23,7 @@ internal sealed class WellKnownEndpoint(BasicAuthenticator authenticator, Failur
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http))
         {
-            await failures.WriteAsync(http, exception, hasBegunAnswer: false).ConfigureAwait(false);
+            await failures.WriteAsync(http, exception, hasBegunAnswer: false);
         }
     }
 }

@@ -38,7 +38,7 @@ internal sealed class PushRegistrations(
         if (body.Find(PushProperties.Named("trigger")) is { } trigger && trigger.Find(PushProperties.Named("content-update")) is null)
             throw HttpRefusal.Refused(NoTrigger, "The only trigger is content-update.");
         var registration = Read(call, body);
-        var result = await call.Subscriber.Push.RegisterAsync(registration, call.Cancellation).ConfigureAwait(false);
+        var result = await call.Subscriber.Push.RegisterAsync(registration, call.Cancellation);
         if (result.Refusal is { } refusal)
             throw Translate(refusal);
         var (request, headers) = (call.Http.Request, call.Http.Response.Headers);
@@ -52,10 +52,10 @@ internal sealed class PushRegistrations(
     {
         try
         {
-            if (await authenticator.AuthenticateAsync(http).ConfigureAwait(false) is not { } who)
+            if (await authenticator.AuthenticateAsync(http) is not { } who)
                 throw new HttpRefusal(StatusCodes.Status401Unauthorized, "Name and app password, please.");
             if (PushId.Read(http.GetRouteValue("id") as string) is not { } id
-                || !await client.Subscriber(who.Subscriber).Push.UnregisterAsync(id, who.Device, http.RequestAborted).ConfigureAwait(false))
+                || !await client.Subscriber(who.Subscriber).Push.UnregisterAsync(id, who.Device, http.RequestAborted))
             {
                 throw HttpRefusal.NotFound();
             }
@@ -64,7 +64,7 @@ internal sealed class PushRegistrations(
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http))
         {
-            await failures.WriteAsync(http, exception, hasBegunAnswer: false).ConfigureAwait(false);
+            await failures.WriteAsync(http, exception, hasBegunAnswer: false);
         }
     }
 

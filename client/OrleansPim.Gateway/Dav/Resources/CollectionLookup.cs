@@ -16,20 +16,20 @@ internal static class CollectionLookup
         var folder = call.Path.AsFolder;
         if (call.Path.Collection.Kind != CollectionKind.Photos || !folder.IsValid)
             throw HttpRefusal.NotFound();
-        await RequireAsync(call, folder).ConfigureAwait(false);
+        await RequireAsync(call, folder);
         return folder;
     }
 
     /// <exception cref="HttpRefusal">404: the subscriber has no such collection.</exception>
     public static async Task RequireAsync(DavCall call, CollectionId id)
     {
-        if (!await ExistsAsync(call, id).ConfigureAwait(false))
+        if (!await ExistsAsync(call, id))
             throw HttpRefusal.NotFound();
     }
 
     public static async ValueTask<bool> ExistsAsync(DavCall call, CollectionId id)
     {
-        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         return collections.Any(collection => collection.Id == id);
     }
 }

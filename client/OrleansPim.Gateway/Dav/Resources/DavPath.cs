@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Resources;

@@ -18,7 +18,7 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
     /// <exception cref="HttpRefusal">404: there is no such collection.</exception>
     public async Task<ItemPage> FirstAsync()
     {
-        var page = await ReadAsync(after: null).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
+        var page = await ReadAsync(after: null) ?? throw HttpRefusal.NotFound();
         _seen = page.Collection.Sequence;
         return page;
     }
@@ -33,7 +33,7 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
             return null;
         _isPaged = true;
         _listed.UnionWith(page.Items.Select(item => item.Info.Name));
-        var next = page.After is { } after ? await ReadAsync(after).ConfigureAwait(false) : await ReadArrivalsAsync(page).ConfigureAwait(false);
+        var next = page.After is { } after ? await ReadAsync(after) : await ReadArrivalsAsync(page);
         if (next is null && page.After is not null)
             throw new UnavailableException("The collection was deleted while it was listed.");
 
@@ -48,9 +48,16 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
         {
             if (!hasMore)
                 return null;
-            var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+            var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
             var sync = await call.Subscriber.SyncAsync(
-                new SyncRequest { Collection = collection, Since = _seen, Epoch = last.Collection.Origin?.Epoch ?? info.Epoch, AtLeast = last.Collection.Sequence }, call.Cancellation).ConfigureAwait(false);
+                new SyncRequest
+                {
+                    Collection = collection,
+                    Since = _seen,
+                    Epoch = last.Collection.Origin?.Epoch ?? info.Epoch,
+                    AtLeast = last.Collection.Sequence,
+                },
+                call.Cancellation);
             if (sync is not { Token: SyncTokenState.Valid })
                 throw new UnavailableException("The collection was replaced while it was listed.");
             (_seen, hasMore) = (sync.Sequence, sync.HasMore);
@@ -58,7 +65,7 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
         }
 
         // An answer may have no room for all of them, and one entry may have brought more than can be asked for at once: the rest is for the next page.
-        var items = await call.Subscriber.GetItemsAsync(collection, [.. _arrivals.Take(ListRequest.MaximumLimit)], call.Cancellation).ConfigureAwait(false);
+        var items = await call.Subscriber.GetItemsAsync(collection, [.. _arrivals.Take(ListRequest.MaximumLimit)], call.Cancellation);
         _arrivals.RemoveRange(0, items.Count);
         return last with { Items = [.. items.OfType<Item>()], After = null, Collection = last.Collection with { Sequence = _seen } };
     }

@@ -24,7 +24,7 @@ internal sealed class MemberTree(DavCall call, SubscriberInfo info)
             if (!isTop)
                 yield return collection;
             var listing = new ItemListing(call, collection.Collection!.Id, withBodies: false);
-            for (ItemPage? page = await FirstAsync(listing).ConfigureAwait(false); page is not null; page = await listing.NextAsync(page).ConfigureAwait(false))
+            for (ItemPage? page = await FirstAsync(listing); page is not null; page = await listing.NextAsync(page))
             {
                 foreach (var item in page.Items)
                     yield return DavResource.OfItem(collection.BaseHref, item.Info);
@@ -41,7 +41,7 @@ internal sealed class MemberTree(DavCall call, SubscriberInfo info)
     {
         try
         {
-            return await listing.FirstAsync().ConfigureAwait(false);
+            return await listing.FirstAsync();
         }
         catch (HttpRefusal)
         {

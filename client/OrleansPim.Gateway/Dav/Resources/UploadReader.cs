@@ -29,21 +29,21 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         if (call.Http.Request.Headers.ContentRange.Count > 0)
             throw HttpRefusal.BadRequest("A PUT of a part is not served (RFC 9110 section 14.5).");
         if (kind == CollectionKind.Photos)
-            return await ReadPhotoAsync(call).ConfigureAwait(false);
+            return await ReadPhotoAsync(call);
         CheckMediaType(call.Http.Request.ContentType, kind);
         var length = call.Http.Request.ContentLength;
         if (length > PutItem.MaximumInlineLength && length <= _options.MaximumItemLength)
-            await CheckRoomAsync(call, length.Value).ConfigureAwait(false);
-        var body = await BodyReader.ReadAsync(call.Http, _options.MaximumItemLength, Preconditions.MaximumSize(kind)).ConfigureAwait(false);
+            await CheckRoomAsync(call, length.Value);
+        var body = await BodyReader.ReadAsync(call.Http, _options.MaximumItemLength, Preconditions.MaximumSize(kind));
         var (uid, component, contentType) = Identify(body, kind);
         if (body.Length <= PutItem.MaximumInlineLength || call.Subscriber.Source is not null)
             return new Upload(contentType, BodyReader.ToArray(body), null, uid, component);
 
         // A length that was told was judged above.
         if (length is null)
-            await CheckRoomAsync(call, body.Length).ConfigureAwait(false);
+            await CheckRoomAsync(call, body.Length);
         using var stream = BodyReader.Open(body);
-        var content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation).ConfigureAwait(false);
+        var content = await call.Subscriber.WriteContentAsync(stream, call.Cancellation);
         return new Upload(contentType, null, content, uid, component);
     }
 
@@ -144,7 +144,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
 
     private async Task CheckRoomAsync(DavCall call, long length)
     {
-        var room = await FindRoomAsync(call).ConfigureAwait(false);
+        var room = await FindRoomAsync(call);
         if (length > room.Length)
             throw room.Refuse();
     }
@@ -162,16 +162,16 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         var http = call.Http;
         if (http.Request.ContentLength > _options.MaximumPhotoLength)
             throw HttpRefusal.TooLarge(_options.MaximumPhotoLength);
-        var room = http.Request.ContentLength <= PutItem.MaximumInlineLength ? null : await FindRoomAsync(call).ConfigureAwait(false);
+        var room = http.Request.ContentLength <= PutItem.MaximumInlineLength ? null : await FindRoomAsync(call);
         if (http.Request.ContentLength > room?.Length)
             throw room.Refuse();
         var type = PhotoType(http.Request.ContentType, call.Path.Item);
         var limited = room?.Length < _options.MaximumPhotoLength
             ? new LimitedStream(http.Request.Body, room.Length, room.Refuse)
             : new LimitedStream(http.Request.Body, _options.MaximumPhotoLength);
-        await using (limited.ConfigureAwait(false))
+        await using (limited)
         {
-            var photo = await PhotoBody.ReadAsync(call.Subscriber, limited, call.Cancellation).ConfigureAwait(false);
+            var photo = await PhotoBody.ReadAsync(call.Subscriber, limited, call.Cancellation);
             return new Upload(type, photo.Body, photo.Content, TakenAt: photo.TakenAt);
         }
     }

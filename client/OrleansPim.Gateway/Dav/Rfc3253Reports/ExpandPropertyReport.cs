@@ -16,11 +16,11 @@ internal sealed class ExpandPropertyReport(PropertyContextSource contexts) : IRe
     public async Task HandleAsync(DavCall call, DavElement body)
     {
         CheckNames(body);
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
-        var resource = await ReportTarget.ResourceAsync(call, info).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
+        var resource = await ReportTarget.ResourceAsync(call, info);
         var output = MultistatusWriter.Begin(call);
         output.WriteExpanded(writer => WriteResponse(writer, resource, body, contexts.New(call, info)));
-        await output.EndAsync().ConfigureAwait(false);
+        await output.EndAsync();
     }
 
     /// <summary>Before the answer begins, after which it could only be cut off.</summary>

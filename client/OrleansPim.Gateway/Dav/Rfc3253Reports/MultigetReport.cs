@@ -23,16 +23,16 @@ internal abstract class MultigetReport(CollectionKind kind, PropertyContextSourc
     {
         var collection = call.Path.Kind == DavPathKind.Item && call.Path.Collection.Kind == kind
             ? call.Path.Collection
-            : await ReportTarget.CollectionAsync(call, kind).ConfigureAwait(false);
+            : await ReportTarget.CollectionAsync(call, kind);
         var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? PropertySelection.Everything(call.PrefersMinimal);
-        var data = await ReadDataAsync(call, body, selection).ConfigureAwait(false);
+        var data = await ReadDataAsync(call, body, selection);
         var hrefs = body.FindAll(Href).Select(element => element.Text.Trim()).ToList();
         if (hrefs.Count is 0)
             throw HttpRefusal.BadRequest("A multiget names addresses.");
         if (hrefs.Count > MaximumHrefs)
             throw HttpRefusal.Refused(Preconditions.NumberOfMatches, $"A multiget is limited to {MaximumHrefs} addresses.");
         var context = contexts.New(call, info: null);
-        await new MultigetAnswer(call, collection, selection, context, data).WriteAsync(hrefs).ConfigureAwait(false);
+        await new MultigetAnswer(call, collection, selection, context, data).WriteAsync(hrefs);
     }
 
     /// <summary>Reads which parts of the bodies are wanted.</summary>
@@ -62,9 +62,9 @@ internal sealed class MultigetAnswer(
             // A resource is answered once, however often and in whatever spelling: a portrait named 10,000 times would be 10 GB.
             var batch = part.Select(href => (Href: href, Name: NameOf(href))).Where(one => one.Name is not { } name || _answered.Add(name)).ToArray();
             for (var index = 0; index < batch.Length;)
-                index += await WritePageAsync(batch[index..]).ConfigureAwait(false);
+                index += await WritePageAsync(batch[index..]);
         }
-        await _output!.EndAsync().ConfigureAwait(false);
+        await _output!.EndAsync();
     }
 
     /// <summary>Writes as many of a batch as one answer of the grain holds, so that no more bodies than those are in memory.</summary>
@@ -72,20 +72,20 @@ internal sealed class MultigetAnswer(
     private async Task<int> WritePageAsync((string Href, ItemName? Name)[] batch)
     {
         List<ItemName> names = [.. batch.Select(one => one.Name).OfType<ItemName>()];
-        var items = names.Count == 0 ? [] : await call.Subscriber.GetItemsAsync(collection, names, call.Cancellation).ConfigureAwait(false);
+        var items = names.Count == 0 ? [] : await call.Subscriber.GetItemsAsync(collection, names, call.Cancellation);
         if (names.Count > 0 && items.Count == 0)
             throw new UnavailableException("The grain answered none of the items asked for.");
 
         // Begun once the first items are here, so that trouble can still be answered as such.
         if (_output is null)
         {
-            await ReadEarlyAsync(items.OfType<Item>()).ConfigureAwait(false);
+            await ReadEarlyAsync(items.OfType<Item>());
             _output = MultistatusWriter.Begin(call, selection);
         }
 
         var index = 0;
         for (var found = 0; index < batch.Length && (batch[index].Name is null || found < items.Count); index++)
-            await WriteAsync(batch[index].Href, batch[index].Name is null ? null : items[found++]).ConfigureAwait(false);
+            await WriteAsync(batch[index].Href, batch[index].Name is null ? null : items[found++]);
         return index;
     }
 
@@ -93,28 +93,28 @@ internal sealed class MultigetAnswer(
     {
         if (item is null)
         {
-            await _output!.WriteStatusAsync(href, StatusCodes.Status404NotFound).ConfigureAwait(false);
+            await _output!.WriteStatusAsync(href, StatusCodes.Status404NotFound);
             return;
         }
         var resource = DavResource.OfItem(_href, item.Info);
         if (data is not null)
         {
             if (!_early.Remove(item.Info.Name, out var read))
-                read = await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false);
+                read = await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation);
             if (read is not { } body)
             {
-                await RefuseAsync(href, new BodyRefusal(StatusCodes.Status503ServiceUnavailable, null)).ConfigureAwait(false);
+                await RefuseAsync(href, new BodyRefusal(StatusCodes.Status503ServiceUnavailable, null));
                 return;
             }
             var wanted = data.Apply(body);
             if (BodyRefusal.Of(wanted) is { } refusal)
             {
-                await RefuseAsync(href, refusal).ConfigureAwait(false);
+                await RefuseAsync(href, refusal);
                 return;
             }
             resource = resource with { Body = wanted };
         }
-        await _output!.WriteAsync(resource, selection, context).ConfigureAwait(false);
+        await _output!.WriteAsync(resource, selection, context);
     }
 
     private ValueTask RefuseAsync(string href, BodyRefusal refusal) => _isSilent ? ValueTask.CompletedTask : _output!.WriteStatusAsync(href, refusal.Status, refusal.Precondition);
@@ -133,7 +133,7 @@ internal sealed class MultigetAnswer(
             bytes += item.Info.Length;
             if (bytes > MaximumEarlyBytes)
                 return;
-            _early[item.Info.Name] = await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false);
+            _early[item.Info.Name] = await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation);
         }
     }
 

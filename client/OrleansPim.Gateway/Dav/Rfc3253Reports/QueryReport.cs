@@ -18,14 +18,14 @@ internal abstract class QueryReport(CollectionKind kind, PropertyContextSource c
 
     public async Task HandleAsync(DavCall call, DavElement body)
     {
-        var filter = await ReadFilterAsync(call, body).ConfigureAwait(false);
+        var filter = await ReadFilterAsync(call, body);
         var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? PropertySelection.Everything(call.PrefersMinimal);
         var context = contexts.New(call, info: null);
-        var answer = new QueryAnswer(call, filter, selection, context, await ReadDataAsync(call, body, selection).ConfigureAwait(false)) { Limit = ReadLimit(body) };
+        var answer = new QueryAnswer(call, filter, selection, context, await ReadDataAsync(call, body, selection)) { Limit = ReadLimit(body) };
         if (call.Path.Kind == DavPathKind.Item && call.Path.Collection.Kind == kind)
-            await answer.WriteItemAsync().ConfigureAwait(false);
+            await answer.WriteItemAsync();
         else
-            await answer.WriteCollectionAsync(await ReportTarget.CollectionAsync(call, kind).ConfigureAwait(false)).ConfigureAwait(false);
+            await answer.WriteCollectionAsync(await ReportTarget.CollectionAsync(call, kind));
     }
 
     /// <summary>Reads which items are wanted.</summary>
@@ -76,12 +76,12 @@ internal sealed class QueryAnswer(
     public async Task WriteItemAsync()
     {
         var path = call.Path;
-        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false)
+        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation)
             ?? throw HttpRefusal.NotFound();
         var output = MultistatusWriter.Begin(call, selection);
-        if (await MatchAsync(item).ConfigureAwait(false) is (true, var body))
-            await WriteAsync(output, Hrefs.Collection(path.Owner, path.Collection), item, body).ConfigureAwait(false);
-        await output.EndAsync().ConfigureAwait(false);
+        if (await MatchAsync(item) is (true, var body))
+            await WriteAsync(output, Hrefs.Collection(path.Owner, path.Collection), item, body);
+        await output.EndAsync();
     }
 
     /// <summary>Looks at all items of a collection.</summary>
@@ -89,26 +89,26 @@ internal sealed class QueryAnswer(
     {
         var href = Hrefs.Collection(call.Subscriber.Id, collection);
         var listing = new ItemListing(call, collection, _needsBody);
-        var page = await listing.FirstAsync().ConfigureAwait(false);
+        var page = await listing.FirstAsync();
         var output = MultistatusWriter.Begin(call, selection);
-        for (ItemPage? next = page; next is not null; next = await listing.NextAsync(next).ConfigureAwait(false))
+        for (ItemPage? next = page; next is not null; next = await listing.NextAsync(next))
         {
             foreach (var item in next.Items)
             {
-                var (isMatch, body) = await MatchAsync(item).ConfigureAwait(false);
+                var (isMatch, body) = await MatchAsync(item);
                 if (!isMatch)
                     continue;
                 if (_matches < Limit)
                 {
-                    await WriteAsync(output, href, item, body).ConfigureAwait(false);
+                    await WriteAsync(output, href, item, body);
                     continue;
                 }
-                await output.WriteStatusAsync(href, StatusCodes.Status507InsufficientStorage, Preconditions.NumberOfMatches).ConfigureAwait(false);
-                await output.EndAsync().ConfigureAwait(false);
+                await output.WriteStatusAsync(href, StatusCodes.Status507InsufficientStorage, Preconditions.NumberOfMatches);
+                await output.EndAsync();
                 return;
             }
         }
-        await output.EndAsync().ConfigureAwait(false);
+        await output.EndAsync();
     }
 
     /// <returns>Whether it matches, as one does that cannot be read, and its body; <see langword="null"/> if it cannot be read now.</returns>
@@ -120,7 +120,7 @@ internal sealed class QueryAnswer(
             return (true, ReadOnlyMemory<byte>.Empty);
 
         // Not as one expression: a null beside a memory is taken for an empty array, and a body that is lost would be served as an empty one.
-        if (await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false) is not { } body)
+        if (await ItemBody.TryReadAsync(call.Subscriber, item, call.Cancellation) is not { } body)
             return (true, null);
         return (!filter.NeedsBody || Matches(body), body);
     }
@@ -129,18 +129,18 @@ internal sealed class QueryAnswer(
     {
         if (read is not { } body)
         {
-            await output.WriteStatusAsync(href + HrefCodec.Encode(item.Info.Name.Value), StatusCodes.Status503ServiceUnavailable).ConfigureAwait(false);
+            await output.WriteStatusAsync(href + HrefCodec.Encode(item.Info.Name.Value), StatusCodes.Status503ServiceUnavailable);
             return;
         }
         _matches++;
         var resource = DavResource.OfItem(href, item.Info);
         var wanted = data is null ? body : data.Apply(body);
         if (data is null)
-            await output.WriteAsync(resource, selection, context).ConfigureAwait(false);
+            await output.WriteAsync(resource, selection, context);
         else if (BodyRefusal.Of(wanted) is { } refusal)
-            await output.WriteStatusAsync(href + HrefCodec.Encode(item.Info.Name.Value), refusal.Status, refusal.Precondition).ConfigureAwait(false);
+            await output.WriteStatusAsync(href + HrefCodec.Encode(item.Info.Name.Value), refusal.Status, refusal.Precondition);
         else
-            await output.WriteAsync(resource with { Body = wanted }, selection, context).ConfigureAwait(false);
+            await output.WriteAsync(resource with { Body = wanted }, selection, context);
     }
 
     /// <summary>A body that cannot be understood is served rather than hidden: a client takes absence for deletion.</summary>

@@ -14,10 +14,10 @@ internal sealed class ReportMethod(IEnumerable<IReport> reports) : IDavMethod
 
     public async Task HandleAsync(DavCall call)
     {
-        var body = await call.ReadXmlAsync().ConfigureAwait(false) ?? throw HttpRefusal.BadRequest("A REPORT has a body.");
+        var body = await call.ReadXmlAsync() ?? throw HttpRefusal.BadRequest("A REPORT has a body.");
         if (!_reports.TryGetValue(body.Name, out var report))
             throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is not served.");
-        await report.HandleAsync(call, body).ConfigureAwait(false);
+        await report.HandleAsync(call, body);
     }
 }
 

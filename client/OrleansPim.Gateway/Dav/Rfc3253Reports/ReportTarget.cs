@@ -13,14 +13,14 @@ internal static class ReportTarget
     public static async ValueTask<CollectionId> CollectionAsync(DavCall call) => call.Path.Kind switch
     {
         DavPathKind.Collection => call.Path.Collection,
-        DavPathKind.Item when call.Path.Collection.Kind == CollectionKind.Photos => await CollectionLookup.RequireFolderAsync(call).ConfigureAwait(false),
+        DavPathKind.Item when call.Path.Collection.Kind == CollectionKind.Photos => await CollectionLookup.RequireFolderAsync(call),
         _ => throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is asked of a collection."),
     };
 
     /// <summary>The collection, if it is of the kind that the report is about.</summary>
     public static async ValueTask<CollectionId> CollectionAsync(DavCall call, CollectionKind kind)
     {
-        var collection = await CollectionAsync(call).ConfigureAwait(false);
+        var collection = await CollectionAsync(call);
         return collection.Kind == kind
             ? collection
             : throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is not served here.");
@@ -38,11 +38,11 @@ internal static class ReportTarget
         if (path.Kind == DavPathKind.Home)
             return DavResource.OfHome(info, path.Collection.Kind);
         var item = path.Kind == DavPathKind.Item
-            ? await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false)
+            ? await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation)
             : null;
         if (item is not null)
             return DavResource.OfItem(Hrefs.Collection(path.Owner, path.Collection), item.Info);
-        var id = path.Kind == DavPathKind.Collection ? path.Collection : await CollectionLookup.RequireFolderAsync(call).ConfigureAwait(false);
+        var id = path.Kind == DavPathKind.Collection ? path.Collection : await CollectionLookup.RequireFolderAsync(call);
         return DavResource.OfCollection(path.Owner, CollectionLookup.Find(info, id) ?? throw HttpRefusal.NotFound());
     }
 

@@ -16,11 +16,11 @@ internal sealed class AclPrincipalsReport(PropertyContextSource contexts) : IRep
     {
         ReportTarget.CheckDepth(call);
         var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? new PropertySelection(PropertySelectionKind.Named, [], call.PrefersMinimal);
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
-        var resource = await ReportTarget.ResourceAsync(call, info).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
+        var resource = await ReportTarget.ResourceAsync(call, info);
         var output = MultistatusWriter.Begin(call, selection);
         if (resource.Kind != DavPathKind.Root)
-            await output.WriteAsync(DavResource.OfPrincipal(call.Subscriber.Id), selection, contexts.New(call, info)).ConfigureAwait(false);
-        await output.EndAsync().ConfigureAwait(false);
+            await output.WriteAsync(DavResource.OfPrincipal(call.Subscriber.Id), selection, contexts.New(call, info));
+        await output.EndAsync();
     }
 }

@@ -21,24 +21,24 @@ internal sealed class PrincipalMatchReport(PropertyContextSource contexts) : IRe
         if (property is null && body.Find(PropertyName.Dav("self")) is null)
             throw HttpRefusal.BadRequest("A principal-match asks for self or names a principal-property.");
         var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? new PropertySelection(PropertySelectionKind.Named, [], call.PrefersMinimal);
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var context = contexts.New(call, info);
-        var target = await ReportTarget.ResourceAsync(call, info).ConfigureAwait(false);
+        var target = await ReportTarget.ResourceAsync(call, info);
         var output = MultistatusWriter.Begin(call, selection);
         if (property is null)
         {
             if (PrincipalScope.Holds(call.Path))
-                await output.WriteAsync(DavResource.OfPrincipal(call.Subscriber.Id), selection, context).ConfigureAwait(false);
+                await output.WriteAsync(DavResource.OfPrincipal(call.Subscriber.Id), selection, context);
         }
         else if (property.Elements.FirstOrDefault() is { } named && Naming.Contains(named.Name))
         {
             var live = LiveProperties.All[named.Name];
-            await foreach (var member in new MemberTree(call, info).BelowAsync(target).ConfigureAwait(false))
+            await foreach (var member in new MemberTree(call, info).BelowAsync(target))
             {
                 if (live.Has(member, context))
-                    await output.WriteAsync(member, selection, context).ConfigureAwait(false);
+                    await output.WriteAsync(member, selection, context);
             }
         }
-        await output.EndAsync().ConfigureAwait(false);
+        await output.EndAsync();
     }
 }

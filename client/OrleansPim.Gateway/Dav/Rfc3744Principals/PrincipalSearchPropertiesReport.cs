@@ -22,6 +22,6 @@ internal sealed class PrincipalSearchPropertiesReport : IReport
             "><d:principal-search-property><d:prop><d:displayname/></d:prop><d:description xml:lang=\"en\">Name</d:description></d:principal-search-property>"u8 +
             "<d:principal-search-property><d:prop><c:calendar-user-address-set/></d:prop>"u8 +
             "<d:description xml:lang=\"en\">Address</d:description></d:principal-search-property></d:principal-search-property-set>\n"u8);
-        await output.FlushAsync(call.Cancellation).ConfigureAwait(false);
+        await output.FlushAsync(call.Cancellation);
     }
 }

@@ -28,11 +28,11 @@ internal sealed class PrincipalSearchReport(PropertyContextSource contexts) : IR
         var isFound = isInScope && (body.Attribute("test") == "anyof"
             ? searches.Any(search => IsFound(call, search))
             : searches.All(search => IsFound(call, search)));
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var output = MultistatusWriter.Begin(call, selection);
         if (isFound)
-            await output.WriteAsync(DavResource.OfPrincipal(call.Subscriber.Id), selection, contexts.New(call, info)).ConfigureAwait(false);
-        await output.EndAsync().ConfigureAwait(false);
+            await output.WriteAsync(DavResource.OfPrincipal(call.Subscriber.Id), selection, contexts.New(call, info));
+        await output.EndAsync();
     }
 
     /// <summary>Whether all properties of one search hold its text, in whatever case.</summary>

@@ -27,7 +27,7 @@ internal static class CalendarData
             return null;
         if (element.Attribute("content-type") is not (null or CalendarObject.MediaType) || element.Attribute("version") is not (null or "2.0"))
             throw HttpRefusal.Refused(Preconditions.SupportedData(CollectionKind.Calendar), "Calendar objects are served as they were stored.");
-        var form = await ReadFormAsync(call, body, element).ConfigureAwait(false);
+        var form = await ReadFormAsync(call, body, element);
         return element.Find(Comp) is { } comp ? new PartialCalendar(comp, form) : form;
     }
 
@@ -38,7 +38,7 @@ internal static class CalendarData
             return WholeBody.Instance;
         var range = ReadRange(wanted);
         var budget = new StepBudget(StepBudget.ForRequest);
-        var floating = await FloatingClock.ReadAsync(call, body, budget).ConfigureAwait(false);
+        var floating = await FloatingClock.ReadAsync(call, body, budget);
         return expand is not null ? new ExpandedCalendar(range, floating, budget) : new LimitedCalendar(range, floating, budget);
     }
 

@@ -17,7 +17,7 @@ internal sealed class CalendarQueryReport(PropertyContextSource contexts)
     protected override async ValueTask<IItemFilter> ReadFilterAsync(DavCall call, DavElement body)
     {
         var budget = new StepBudget(StepBudget.ForRequest);
-        return new CalendarFilter(body.Find(Filter), await FloatingClock.ReadAsync(call, body, budget).ConfigureAwait(false), budget);
+        return new CalendarFilter(body.Find(Filter), await FloatingClock.ReadAsync(call, body, budget), budget);
     }
 
     protected override ValueTask<IBodySelection?> ReadDataAsync(DavCall call, DavElement body, PropertySelection selection) =>

@@ -25,7 +25,7 @@ internal static class FloatingClock
             return DatabaseClock.Find(id.Text.Trim())
                 ?? throw HttpRefusal.Refused(new Precondition(PropertyName.CalDav("valid-timezone")), "This time zone is not known.");
         }
-        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         var calendar = collections.FirstOrDefault(collection => collection.Id == call.Path.Collection);
         return calendar is not null && calendar.Properties.TryGetValue(CalendarTimeZone, out var value)
             ? ClockSet.ReadFloating(DeadPropertyCodec.TextOf(value).Trim(), budget)

@@ -17,17 +17,17 @@ internal sealed class FreeBusyQueryReport(TimeProvider time) : IReport
 
     public async Task HandleAsync(DavCall call, DavElement body)
     {
-        var collection = await ReportTarget.CollectionAsync(call, CollectionKind.Calendar).ConfigureAwait(false);
+        var collection = await ReportTarget.CollectionAsync(call, CollectionKind.Calendar);
         var range = TimeRange.Read(body.Find(Range) ?? throw HttpRefusal.BadRequest("A free-busy-query has a time-range."));
         if (range.Start == DateTime.MinValue || range.End == DateTime.MaxValue)
             throw HttpRefusal.BadRequest("A free-busy-query has a start and an end.");
         var budget = new StepBudget(StepBudget.ForRequest);
-        var busy = new BusyTime(range, await FloatingClock.ReadAsync(call, body, budget).ConfigureAwait(false), budget);
+        var busy = new BusyTime(range, await FloatingClock.ReadAsync(call, body, budget), budget);
         var listing = new ItemListing(call, collection, withBodies: true);
-        for (ItemPage? page = await listing.FirstAsync().ConfigureAwait(false); page is not null; page = await listing.NextAsync(page).ConfigureAwait(false))
+        for (ItemPage? page = await listing.FirstAsync(); page is not null; page = await listing.NextAsync(page))
         {
             foreach (var item in page.Items.Where(item => item.Info.Component == "VEVENT" && !busy.IsOver))
-                Add(busy, await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false));
+                Add(busy, await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation));
         }
 
         // Whoever is told of a part of it takes the rest for free time.
@@ -36,7 +36,7 @@ internal sealed class FreeBusyQueryReport(TimeProvider time) : IReport
         var answer = Encoding.UTF8.GetBytes(busy.ToFreeBusy(time.GetUtcNow().UtcDateTime));
         call.Http.Response.ContentType = "text/calendar; charset=utf-8";
         call.Http.Response.ContentLength = answer.Length;
-        await call.Http.Response.Body.WriteAsync(answer, call.Cancellation).ConfigureAwait(false);
+        await call.Http.Response.Body.WriteAsync(answer, call.Cancellation);
     }
 
     private static void Add(BusyTime busy, ReadOnlyMemory<byte> body)

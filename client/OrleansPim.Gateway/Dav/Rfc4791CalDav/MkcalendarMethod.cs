@@ -20,7 +20,7 @@ internal sealed class MkcalendarMethod : IDavMethod
             throw HttpRefusal.Refused(Preconditions.ResourceMustBeNull, "There is something at this address already.");
         if (call.Path is not { Kind: DavPathKind.Collection, Collection.Kind: CollectionKind.Calendar })
             throw HttpRefusal.Refused(Preconditions.LocationOk(CollectionKind.Calendar), "Calendars are made in the calendar home.");
-        var body = await call.ReadXmlAsync().ConfigureAwait(false);
+        var body = await call.ReadXmlAsync();
         if (body is not null && body.Name != Mkcalendar)
             throw HttpRefusal.BadRequest("The body of a MKCALENDAR is a mkcalendar element.");
         PropertyUpdate? update = null;
@@ -31,13 +31,13 @@ internal sealed class MkcalendarMethod : IDavMethod
             components = CollectionCreation.ReadComponents(body, update, CollectionKind.Calendar);
             if (update.IsRefused)
             {
-                await CreationAnswer.WriteRefusalAsync(call, "mkcalendar-response", XmlNamespaces.CalDav, update).ConfigureAwait(false);
+                await CreationAnswer.WriteRefusalAsync(call, "mkcalendar-response", XmlNamespaces.CalDav, update);
                 return;
             }
         }
         try
         {
-            await CollectionCreation.CommitAsync(call, call.Path.Collection, update, components).ConfigureAwait(false);
+            await CollectionCreation.CommitAsync(call, call.Path.Collection, update, components);
         }
         catch (HttpRefusal exception) when (exception.Status == StatusCodes.Status405MethodNotAllowed)
         {

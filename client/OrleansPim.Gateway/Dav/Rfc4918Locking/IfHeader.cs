@@ -110,7 +110,7 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
             var path = list.Resource is null ? call.Path : PathOf(list.Resource);
             var holds = true;
             foreach (var condition in list.Conditions)
-                holds = holds && condition.IsNegated != await HoldsAsync(path, condition).ConfigureAwait(false);
+                holds = holds && condition.IsNegated != await HoldsAsync(path, condition);
             if (!holds)
                 continue;
             BindTo(path, list);
@@ -136,10 +136,10 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
         if (condition.Token is { } token)
         {
             return locks.Any(held => held.Token == token && held.Covers(path.Href))
-                || (path.Kind == DavPathKind.Collection && await IsStateAsync(path.Collection, token).ConfigureAwait(false));
+                || (path.Kind == DavPathKind.Collection && await IsStateAsync(path.Collection, token));
         }
         return path.Kind == DavPathKind.Item && path.Owner == call.Subscriber.Id
-            && await TagOfAsync(path).ConfigureAwait(false) is { } tag && condition.ETag == tag;
+            && await TagOfAsync(path) is { } tag && condition.ETag == tag;
     }
 
     /// <returns><see langword="null"/> if there is no such item.</returns>
@@ -147,7 +147,7 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
     {
         if (_tags.TryGetValue((path.Collection, path.Item), out var known))
             return known;
-        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false);
+        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation);
         var tag = item is null ? null : $"\"{item.Info.ETag.Value}\"";
         _tags.Add((path.Collection, path.Item), tag);
         return tag;
@@ -158,7 +158,7 @@ internal sealed class IfJudgement(DavCall call, IReadOnlyList<ActiveLock> locks,
     {
         if (syncTokens.Read(call.Subscriber.Id, id, text) is not { } token)
             return false;
-        _info ??= await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+        _info ??= await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         return CollectionLookup.Find(_info, id) is { } collection && token == SyncToken.Of(_info, collection);
     }
 

@@ -15,14 +15,14 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
     {
         var header = IfHeader.Read(call.Http.Request);
         var locks = table.Of(call.Subscriber.Id);
-        if (header is not null && !await new IfJudgement(call, locks, syncTokens).HoldsAsync(header).ConfigureAwait(false))
+        if (header is not null && !await new IfJudgement(call, locks, syncTokens).HoldsAsync(header))
             throw HttpRefusal.PreconditionFailed();
         if (locks.Count == 0)
             return;
         var tokens = header?.Tokens.ToHashSet() ?? [];
         foreach (var held in locks.Where(held => !tokens.Contains(held.Token)))
         {
-            if (await IsInTheWayAsync(call, held).ConfigureAwait(false) && !IsSharedWith(held, tokens, locks))
+            if (await IsInTheWayAsync(call, held) && !IsSharedWith(held, tokens, locks))
                 throw new HttpRefusal(StatusCodes.Status423Locked, "A lock is in the way.", Preconditions.LockTokenSubmitted(held.Root));
         }
     }
@@ -71,18 +71,18 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
         switch (call.Http.Request.Method)
         {
             case "PUT" or "MKCOL" or "MKCALENDAR":
-                return held.Covers(href) || await AddsMemberAsync(call, call.Path, held).ConfigureAwait(false);
+                return held.Covers(href) || await AddsMemberAsync(call, call.Path, held);
             case "PROPPATCH":
                 return held.Covers(href);
             case "LOCK":
-                return await MakesItemAsync(call, held).ConfigureAwait(false);
+                return await MakesItemAsync(call, held);
             case "DELETE":
                 return IsTouchedByRemoval(held, href);
             case "COPY" or "MOVE":
                 var destination = Destination.Read(call).Path;
                 return (call.Http.Request.Method == "MOVE" && IsTouchedByRemoval(held, href))
                     || held.Covers(destination.Href) || ActiveLock.IsBelow(held.Root, destination.Href)
-                    || await AddsMemberAsync(call, destination, held).ConfigureAwait(false);
+                    || await AddsMemberAsync(call, destination, held);
             default:
                 return false;
         }
@@ -94,8 +94,8 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
     /// <summary>A LOCK at a free address makes an empty item there (RFC 4918 section 7.4); an address without its slash may be a folder's.</summary>
     private static async ValueTask<bool> MakesItemAsync(DavCall call, ActiveLock held) =>
         call.Path.Kind == DavPathKind.Item && call.Path.Collection.Kind == CollectionKind.Photos
-        && await AddsMemberAsync(call, call.Path, held).ConfigureAwait(false)
-        && !await CollectionLookup.ExistsAsync(call, call.Path.AsFolder).ConfigureAwait(false);
+        && await AddsMemberAsync(call, call.Path, held)
+        && !await CollectionLookup.ExistsAsync(call, call.Path.AsFolder);
 
     /// <summary>A lock on a collection, even one of depth 0, keeps its list of members.</summary>
     private static async ValueTask<bool> AddsMemberAsync(DavCall call, DavPath path, ActiveLock held)
@@ -103,6 +103,6 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
         if (!ActiveLock.Same(held.Root, ActiveLock.ParentOf(path.Href)))
             return false;
         return path.Kind != DavPathKind.Item
-            || await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false) is null;
+            || await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation) is null;
     }
 }

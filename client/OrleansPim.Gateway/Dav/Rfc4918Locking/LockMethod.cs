@@ -16,19 +16,19 @@ internal sealed class LockMethod(LockTable table, TimeProvider time) : IDavMetho
     {
         if (call.Path.Kind is not (DavPathKind.Item or DavPathKind.Collection) || call.Subscriber.Source is not null)
             throw HttpRefusal.Forbidden("This cannot be locked.");
-        var body = await call.ReadXmlAsync().ConfigureAwait(false);
+        var body = await call.ReadXmlAsync();
         if (body is null)
         {
-            await AnswerAsync(call, Refresh(call), StatusCodes.Status200OK).ConfigureAwait(false);
+            await AnswerAsync(call, Refresh(call), StatusCodes.Status200OK);
             return;
         }
         if (table.TryTake(call.Subscriber.Id, LockRequest.Read(call, body), out var taken) is { } rival)
             throw new HttpRefusal(StatusCodes.Status423Locked, "Another lock is in the way.", Preconditions.NoConflictingLock(rival.Root));
         try
         {
-            var isCreated = await EnsureExistsAsync(call).ConfigureAwait(false);
+            var isCreated = await EnsureExistsAsync(call);
             call.Http.Response.Headers["Lock-Token"] = $"<{taken.Token}>";
-            await AnswerAsync(call, taken, isCreated ? StatusCodes.Status201Created : StatusCodes.Status200OK).ConfigureAwait(false);
+            await AnswerAsync(call, taken, isCreated ? StatusCodes.Status201Created : StatusCodes.Status200OK);
         }
         catch
         {
@@ -54,18 +54,18 @@ internal sealed class LockMethod(LockTable table, TimeProvider time) : IDavMetho
         var path = call.Path;
         if (path.Kind == DavPathKind.Collection)
         {
-            var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+            var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
             return collections.Any(collection => collection.Id == path.Collection) ? false : throw HttpRefusal.NotFound();
         }
-        if (await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false) is not null)
+        if (await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation) is not null)
             return false;
         if (path.Collection.Kind != CollectionKind.Photos)
             throw HttpRefusal.Forbidden("Only photos can be locked before they exist.");
-        var folders = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+        var folders = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         if (folders.Any(folder => folder.Id == path.AsFolder))
             return false;
         var empty = new PutItem { Collection = path.Collection, Name = path.Item, Body = [], ContentType = "application/octet-stream", MustNotExist = true };
-        var result = await call.Subscriber.ChangeAsync(call.Device, [empty], call.Cancellation).ConfigureAwait(false);
+        var result = await call.Subscriber.ChangeAsync(call.Device, [empty], call.Cancellation);
         return result.Refusal is { } refusal ? throw Refusals.Translate(refusal, path.Owner, path.Collection) : true;
     }
 
@@ -82,7 +82,7 @@ internal sealed class LockMethod(LockTable table, TimeProvider time) : IDavMetho
         foreach (var other in table.Of(call.Subscriber.Id).Where(other => other.Token != held.Token && other.Covers(call.Path.Href)))
             LockDiscovery.Write(other, time.GetUtcNow(), output);
         output.Raw("</d:lockdiscovery></d:prop>\n"u8);
-        await output.FlushAsync(call.Cancellation).ConfigureAwait(false);
+        await output.FlushAsync(call.Cancellation);
     }
 }
 

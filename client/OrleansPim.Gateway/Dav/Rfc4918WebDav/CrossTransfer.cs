@@ -13,31 +13,32 @@ internal sealed class CrossTransfer(PimClient client, CollectionDirectory direct
     public async ValueTask<bool?> TryAsync(DavCall call, Destination destination, bool isCopy)
     {
         var (source, target) = (call.Path, destination.Path);
-        var receiver = await directory.OpenAsync(client.Subscriber(source.Owner), target.Collection, call.Cancellation).ConfigureAwait(false);
+        var receiver = await directory.OpenAsync(client.Subscriber(source.Owner), target.Collection, call.Cancellation);
         if (call.Subscriber.Source is null && receiver.Source is null)
             return null;
         if (call.Subscriber.Source is not null && !isCopy)
             throw HttpRefusal.Refused(Preconditions.NeedPrivileges, "This is not yours to move away: copy it.");
         if (source.Kind != DavPathKind.Item || target.Kind != DavPathKind.Item || target.Collection.Kind != source.Collection.Kind || source.Href == target.Href)
             throw HttpRefusal.Forbidden("Only single items go to or come from such a collection, to another address in a collection of their kind.");
-        var item = await call.Subscriber.GetItemAsync(source.Collection, source.Item, call.Cancellation).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
-        if (await WriteCondition.ReadAsync(call).ConfigureAwait(false) is var condition && (condition.MustNotExist || (condition.IfMatch ?? item.Info.ETag) != item.Info.ETag))
+        var item = await call.Subscriber.GetItemAsync(source.Collection, source.Item, call.Cancellation) ?? throw HttpRefusal.NotFound();
+        if (await WriteCondition.ReadAsync(call) is var condition && (condition.MustNotExist || (condition.IfMatch ?? item.Info.ETag) != item.Info.ETag))
             throw HttpRefusal.PreconditionFailed();
-        var put = await NewPutAsync(call, receiver, item, destination).ConfigureAwait(false);
-        var result = await receiver.ChangeAsync(call.Device, [put], call.Cancellation).ConfigureAwait(false);
+        var put = await NewPutAsync(call, receiver, item, destination);
+        var result = await receiver.ChangeAsync(call.Device, [put], call.Cancellation);
         if (result.Refusal is { } refusal)
             throw Refusals.Translate(refusal, source.Owner, target.Collection);
         if (isCopy)
             return result.Outcomes[0].Created;
         var delete = new DeleteItem { Collection = source.Collection, Name = source.Item, IfMatch = item.Info.ETag };
-        return (await call.Subscriber.ChangeAsync(call.Device, [delete], call.Cancellation).ConfigureAwait(false)).Refusal is { Reason: RefusalReason.PreconditionFailed }
-            ? throw new HttpRefusal(StatusCodes.Status409Conflict, "The item was changed while it was moved: it is copied, and the changed one stays where it was.")
+        return (await call.Subscriber.ChangeAsync(call.Device, [delete], call.Cancellation)).Refusal is { Reason: RefusalReason.PreconditionFailed }
+            ? throw new HttpRefusal(
+                StatusCodes.Status409Conflict, "The item was changed while it was moved: it is copied, and the changed one stays where it was.")
             : result.Outcomes[0].Created;
     }
 
     private static async Task<PutItem> NewPutAsync(DavCall call, SubscriberClient receiver, Item item, Destination destination)
     {
-        var body = await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false);
+        var body = await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation);
         var isInline = body.Length <= PutItem.MaximumInlineLength || receiver.Source is not null;
         using var stream = BodyReader.Open(body);
         return new PutItem
@@ -45,7 +46,7 @@ internal sealed class CrossTransfer(PimClient client, CollectionDirectory direct
             Collection = destination.Path.Collection,
             Name = destination.Path.Item,
             Body = isInline ? body.ToArray() : null,
-            Content = isInline ? null : await receiver.WriteContentAsync(stream, call.Cancellation).ConfigureAwait(false),
+            Content = isInline ? null : await receiver.WriteContentAsync(stream, call.Cancellation),
             ContentType = item.Info.ContentType,
             Uid = item.Info.Uid,
             Component = item.Info.Component,

@@ -16,19 +16,19 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
     public async Task HandleAsync(DavCall call)
     {
         var depth = DepthHeader.Read(call.Http.Request, Depth.Infinity);
-        var selection = ReadSelection(await call.ReadXmlAsync().ConfigureAwait(false), call.PrefersMinimal) with
+        var selection = ReadSelection(await call.ReadXmlAsync(), call.PrefersMinimal) with
         {
             IsWithoutRoot = depth != Depth.Zero && PreferHeader.IsWithoutRoot(call.Http.Request),
         };
-        if (call.Path.Kind == DavPathKind.Item && !await TryAnswerItemAsync(call, selection).ConfigureAwait(false))
+        if (call.Path.Kind == DavPathKind.Item && !await TryAnswerItemAsync(call, selection))
         {
-            await AnswerCollectionAsync(call, await CollectionLookup.RequireFolderAsync(call).ConfigureAwait(false), selection, depth).ConfigureAwait(false);
+            await AnswerCollectionAsync(call, await CollectionLookup.RequireFolderAsync(call), selection, depth);
             return;
         }
         if (call.Path.Kind == DavPathKind.Collection)
-            await AnswerCollectionAsync(call, call.Path.Collection, selection, depth).ConfigureAwait(false);
+            await AnswerCollectionAsync(call, call.Path.Collection, selection, depth);
         else if (call.Path.Kind != DavPathKind.Item)
-            await AnswerEntranceAsync(call, selection, depth).ConfigureAwait(false);
+            await AnswerEntranceAsync(call, selection, depth);
     }
 
     private static PropertySelection ReadSelection(DavElement? body, bool isMinimal)
@@ -43,13 +43,13 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
     private async Task<bool> TryAnswerItemAsync(DavCall call, PropertySelection selection)
     {
         var path = call.Path;
-        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false);
+        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation);
         if (item is null)
             return false;
         var output = MultistatusWriter.Begin(call, selection);
         var resource = DavResource.OfItem(Hrefs.Collection(path.Owner, path.Collection), item.Info);
-        await output.WriteAsync(resource, selection, contexts.New(call, info: null)).ConfigureAwait(false);
-        await output.EndAsync().ConfigureAwait(false);
+        await output.WriteAsync(resource, selection, contexts.New(call, info: null));
+        await output.EndAsync();
         return true;
     }
 
@@ -58,19 +58,19 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
         var path = call.Path;
         if (depth == Depth.Infinity && path.Kind != DavPathKind.Principal)
             throw HttpRefusal.Refused(Preconditions.FiniteDepth, "Depth is 0 or 1 here.");
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         if (path.Kind == DavPathKind.Home && depth != Depth.Zero)
-            info = info with { Collections = await directory.ListAsync(call.Subscriber, info, call.Cancellation).ConfigureAwait(false) };
+            info = info with { Collections = await directory.ListAsync(call.Subscriber, info, call.Cancellation) };
         var context = contexts.New(call, info);
         var output = MultistatusWriter.Begin(call, selection);
         if (depth == Depth.Zero || !selection.IsWithoutRoot)
-            await output.WriteAsync(EntranceOf(path, info), selection, context).ConfigureAwait(false);
+            await output.WriteAsync(EntranceOf(path, info), selection, context);
         if (depth != Depth.Zero)
         {
             foreach (var member in MembersOf(path, info))
-                await output.WriteAsync(member, selection, context).ConfigureAwait(false);
+                await output.WriteAsync(member, selection, context);
         }
-        await output.EndAsync().ConfigureAwait(false);
+        await output.EndAsync();
     }
 
     private static DavResource EntranceOf(DavPath path, SubscriberInfo info) => path.Kind switch
@@ -114,28 +114,28 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
 
     private async Task AnswerCollectionAsync(DavCall call, CollectionId id, PropertySelection selection, Depth depth)
     {
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var collection = CollectionLookup.Find(info, id) ?? throw HttpRefusal.NotFound();
         var folders = FoldersIn(info, id).ToList();
         if (depth == Depth.Infinity && folders.Count > 0)
             throw HttpRefusal.Refused(Preconditions.FiniteDepth, "Depth is 0 or 1 here.");
         var context = contexts.New(call, info);
         var listing = new ItemListing(call, id, withBodies: false);
-        var page = depth == Depth.Zero ? null : await listing.FirstAsync().ConfigureAwait(false);
+        var page = depth == Depth.Zero ? null : await listing.FirstAsync();
         var resource = DavResource.OfCollection(call.Path.Owner, collection);
         if (call.Path.Kind == DavPathKind.Item || !call.Path.IsCollectionAddress)
             call.Http.Response.Headers.ContentLocation = resource.BaseHref;
         var output = MultistatusWriter.Begin(call, selection);
         if (depth == Depth.Zero || !selection.IsWithoutRoot)
-            await output.WriteAsync(resource, selection, context).ConfigureAwait(false);
+            await output.WriteAsync(resource, selection, context);
         foreach (var folder in depth == Depth.Zero ? [] : folders)
-            await output.WriteAsync(DavResource.OfCollection(call.Path.Owner, folder), selection, context).ConfigureAwait(false);
-        for (; page is not null; page = await listing.NextAsync(page).ConfigureAwait(false))
+            await output.WriteAsync(DavResource.OfCollection(call.Path.Owner, folder), selection, context);
+        for (; page is not null; page = await listing.NextAsync(page))
         {
             foreach (var item in page.Items)
-                await output.WriteAsync(DavResource.OfItem(resource.BaseHref, item.Info), selection, context).ConfigureAwait(false);
+                await output.WriteAsync(DavResource.OfItem(resource.BaseHref, item.Info), selection, context);
         }
-        await output.EndAsync().ConfigureAwait(false);
+        await output.EndAsync();
     }
 
     private static IEnumerable<CollectionInfo> FoldersIn(SubscriberInfo info, CollectionId parent) => info.Collections.Where(

@@ -16,7 +16,7 @@ internal sealed class ProppatchMethod : IDavMethod
 
     public async Task HandleAsync(DavCall call)
     {
-        var body = await call.ReadXmlAsync().ConfigureAwait(false);
+        var body = await call.ReadXmlAsync();
         if (body is null || body.Name != RootName)
             throw HttpRefusal.BadRequest("A PROPPATCH has a propertyupdate.");
         if (call.Path.Kind is not (DavPathKind.Collection or DavPathKind.Item or DavPathKind.Home))
@@ -30,7 +30,7 @@ internal sealed class ProppatchMethod : IDavMethod
                 update.Refuse(PropertyName.FromExpanded(name), StatusCodes.Status403Forbidden, Preconditions.NeedPrivileges);
         }
 
-        var href = await ApplyAsync(call, update).ConfigureAwait(false);
+        var href = await ApplyAsync(call, update);
         if (call.PrefersMinimal && !update.IsRefused)
         {
             PreferHeader.Confirm(call.Http.Response, isMinimal: true, isWithoutRoot: false);
@@ -39,7 +39,7 @@ internal sealed class ProppatchMethod : IDavMethod
         }
         var output = MultistatusWriter.Begin(call);
         output.WriteOutcomes(href, update.Outcomes);
-        await output.EndAsync().ConfigureAwait(false);
+        await output.EndAsync();
     }
 
     /// <summary>Commits the update unless it is refused already.</summary>
@@ -52,19 +52,19 @@ internal sealed class ProppatchMethod : IDavMethod
             foreach (var name in update.Values.Keys.Where(name => name.Length > HomeProperties.MaximumNameLength).ToList())
                 update.Refuse(PropertyName.FromExpanded(name), StatusCodes.Status507InsufficientStorage, null);
             var kept = new PutCollectionProperties { Collection = HomeProperties.KeeperOf(path.Collection.Kind), Properties = HomeProperties.Keep(update.Values) };
-            return update.IsRefused || await TryCommitAsync(call, kept, update).ConfigureAwait(false) ? path.Href : throw HttpRefusal.NotFound();
+            return update.IsRefused || await TryCommitAsync(call, kept, update) ? path.Href : throw HttpRefusal.NotFound();
         }
         if (path.Kind == DavPathKind.Item)
         {
             var change = new PutItemProperties { Collection = path.Collection, Name = path.Item, Properties = update.Values };
-            if (update.IsRefused || await TryCommitAsync(call, change, update).ConfigureAwait(false))
+            if (update.IsRefused || await TryCommitAsync(call, change, update))
                 return path.Href;
         }
         var collection = path.Kind == DavPathKind.Collection
             ? path.Collection
-            : await CollectionLookup.RequireFolderAsync(call).ConfigureAwait(false);
+            : await CollectionLookup.RequireFolderAsync(call);
         var properties = new PutCollectionProperties { Collection = collection, Properties = update.Values };
-        return update.IsRefused || await TryCommitAsync(call, properties, update).ConfigureAwait(false)
+        return update.IsRefused || await TryCommitAsync(call, properties, update)
             ? Hrefs.Collection(path.Owner, collection)
             : throw HttpRefusal.NotFound();
     }
@@ -72,7 +72,7 @@ internal sealed class ProppatchMethod : IDavMethod
     /// <returns><see langword="false"/> if there is no such item or collection.</returns>
     private static async Task<bool> TryCommitAsync(DavCall call, Change change, PropertyUpdate update)
     {
-        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation).ConfigureAwait(false);
+        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
         switch (result.Refusal)
         {
             case null:

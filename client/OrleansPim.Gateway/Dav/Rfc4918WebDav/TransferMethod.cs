@@ -19,10 +19,10 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
         var destination = Destination.Read(call);
         if (call.Path.Kind is not (DavPathKind.Item or DavPathKind.Collection))
             throw HttpRefusal.Forbidden("This cannot be copied or moved.");
-        var isCreated = await crossing.TryAsync(call, destination, isCopy).ConfigureAwait(false);
-        isCreated ??= call.Path.Kind == DavPathKind.Item && !await IsFolderAsync(call).ConfigureAwait(false)
-            ? await TransferItemAsync(call, destination).ConfigureAwait(false)
-            : await TransferCollectionAsync(call, destination).ConfigureAwait(false);
+        var isCreated = await crossing.TryAsync(call, destination, isCopy);
+        isCreated ??= call.Path.Kind == DavPathKind.Item && !await IsFolderAsync(call)
+            ? await TransferItemAsync(call, destination)
+            : await TransferCollectionAsync(call, destination);
         call.Answer(isCreated.Value ? StatusCodes.Status201Created : StatusCodes.Status204NoContent);
     }
 
@@ -31,8 +31,8 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
     {
         if (call.Path.Collection.Kind != CollectionKind.Photos)
             return false;
-        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation).ConfigureAwait(false);
-        return item is null && await CollectionLookup.RequireFolderAsync(call).ConfigureAwait(false) is not { Name.Length: 0 };
+        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation);
+        return item is null && await CollectionLookup.RequireFolderAsync(call) is not { Name.Length: 0 };
     }
 
     private async Task<bool> TransferItemAsync(DavCall call, Destination destination)
@@ -42,11 +42,11 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
             throw HttpRefusal.Forbidden("An item goes to an address of its own in a collection of its kind.");
         if (target.Collection == source.Collection && target.Item == source.Item)
             throw HttpRefusal.Forbidden("Source and destination are the same.");
-        var condition = await WriteCondition.ReadAsync(call).ConfigureAwait(false);
+        var condition = await WriteCondition.ReadAsync(call);
         if (condition.MustNotExist)
             throw HttpRefusal.PreconditionFailed();
         var changes = new List<Change>();
-        if (source.Collection.Kind == CollectionKind.Photos && await FindFolderAsync(call, target.AsFolder).ConfigureAwait(false))
+        if (source.Collection.Kind == CollectionKind.Photos && await FindFolderAsync(call, target.AsFolder))
         {
             if (!destination.MayOverwrite)
                 throw HttpRefusal.PreconditionFailed();
@@ -62,8 +62,8 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
             Copy = isCopy,
             IfMatch = condition.IfMatch,
         });
-        var result = await call.Subscriber.ChangeAsync(call.Device, changes, call.Cancellation).ConfigureAwait(false);
-        if (result.Refusal is { Reason: RefusalReason.CollectionMissing } && !await FindFolderAsync(call, source.Collection).ConfigureAwait(false))
+        var result = await call.Subscriber.ChangeAsync(call.Device, changes, call.Cancellation);
+        if (result.Refusal is { Reason: RefusalReason.CollectionMissing } && !await FindFolderAsync(call, source.Collection))
             throw HttpRefusal.NotFound();
         if (result.Refusal is { } refusal)
             throw Refusals.Translate(refusal, source.Owner, target.Collection);
@@ -85,8 +85,8 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
             Copy = isCopy,
             WithoutItems = depth == Depth.Zero,
         };
-        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation).ConfigureAwait(false);
-        if (result.Refusal is { Reason: RefusalReason.CollectionMissing } && !await FindFolderAsync(call, source).ConfigureAwait(false))
+        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
+        if (result.Refusal is { Reason: RefusalReason.CollectionMissing } && !await FindFolderAsync(call, source))
             throw HttpRefusal.NotFound();
         if (result.Refusal is { Reason: RefusalReason.NotAllowed })
             throw HttpRefusal.Forbidden("Source and destination are the same, or within each other, or the destination is too deep.");
@@ -95,7 +95,7 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
 
     private static async Task<bool> FindFolderAsync(DavCall call, CollectionId folder)
     {
-        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         return collections.Any(collection => collection.Id == folder);
     }
 }
@@ -141,7 +141,9 @@ internal readonly record struct Destination(DavPath Path, bool MayOverwrite)
 
     /// <summary>The collection that this address would be.</summary>
     /// <param name="kind">The kind of what is to come there.</param>
-    /// <exception cref="HttpRefusal">There can be none of that kind (RFC 4791 section 5.3.2.1, RFC 6352 section 5.2 allow no collections within each other).</exception>
+    /// <exception cref="HttpRefusal">
+    /// There can be none of that kind (RFC 4791 section 5.3.2.1, RFC 6352 section 5.2 allow no collections within each other).
+    /// </exception>
     public CollectionId CollectionOf(CollectionKind kind)
     {
         if (kind != CollectionKind.Photos)

@@ -63,7 +63,7 @@ internal static class CollectionCreation
             Components = components,
             Properties = update?.Values.Where(pair => pair.Value is not null).ToDictionary(pair => pair.Key, pair => pair.Value!) ?? [],
         };
-        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation).ConfigureAwait(false);
+        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
         if (result.Refusal is { } refusal)
             throw Refusals.Translate(refusal, call.Path.Owner, target);
     }

@@ -17,10 +17,10 @@ internal sealed class MkcolMethod : IDavMethod
     public async Task HandleAsync(DavCall call)
     {
         var target = CollectionCreation.TargetOf(call.Path);
-        var body = await ReadBodyAsync(call).ConfigureAwait(false);
+        var body = await ReadBodyAsync(call);
         if (body is null)
         {
-            await CollectionCreation.CommitAsync(call, target, null, []).ConfigureAwait(false);
+            await CollectionCreation.CommitAsync(call, target, null, []);
             call.Answer(StatusCodes.Status201Created);
             return;
         }
@@ -28,16 +28,16 @@ internal sealed class MkcolMethod : IDavMethod
         var components = CollectionCreation.ReadComponents(body, update, target.Kind);
         if (update.IsRefused)
         {
-            await CreationAnswer.WriteRefusalAsync(call, "mkcol-response", XmlNamespaces.Dav, update).ConfigureAwait(false);
+            await CreationAnswer.WriteRefusalAsync(call, "mkcol-response", XmlNamespaces.Dav, update);
             return;
         }
-        await CollectionCreation.CommitAsync(call, target, update, components).ConfigureAwait(false);
+        await CollectionCreation.CommitAsync(call, target, update, components);
         call.Answer(StatusCodes.Status201Created);
     }
 
     private static async Task<DavElement?> ReadBodyAsync(DavCall call)
     {
-        var bytes = await BodyReader.ReadAsync(call.Http, XmlRequestReader.MaximumLength).ConfigureAwait(false);
+        var bytes = await BodyReader.ReadAsync(call.Http, XmlRequestReader.MaximumLength);
         if (bytes.IsEmpty)
             return null;
         var type = call.Http.Request.ContentType ?? string.Empty;

@@ -75,7 +75,8 @@ internal sealed class VCardPropertyFilter
         _isAllOf = AddressBookFilter.IsAllOf(element);
         _texts = [.. element.FindAll(PropertyName.CardDav("text-match")).Select(text => TextMatch.Read(text, CollectionKind.AddressBook))];
         if (_texts.Count > AddressBookFilter.MaximumParts)
-            throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.AddressBook), $"A prop-filter has up to {AddressBookFilter.MaximumParts} texts.");
+            throw HttpRefusal.Refused(
+                Preconditions.SupportedFilter(CollectionKind.AddressBook), $"A prop-filter has up to {AddressBookFilter.MaximumParts} texts.");
         _parameters =
         [
             .. element.FindAll(PropertyName.CardDav("param-filter"))

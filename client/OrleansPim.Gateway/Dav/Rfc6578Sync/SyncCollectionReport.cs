@@ -27,23 +27,24 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
 
     public async Task HandleAsync(DavCall call, DavElement body)
     {
-        var collection = await ReportTarget.CollectionAsync(call).ConfigureAwait(false);
+        var collection = await ReportTarget.CollectionAsync(call);
         CheckLevel(call, body);
         var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? PropertySelection.Everything(call.PrefersMinimal);
         var limit = ReadLimit(body);
         var since = ReadToken(call, collection, body);
-        var page = await ReadPageAsync(call, collection, since, limit).ConfigureAwait(false);
+        var page = await ReadPageAsync(call, collection, since, limit);
         var info = collection.Kind == CollectionKind.Photos
-            ? await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false)
+            ? await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation)
             : null;
         var writer = new SyncAnswer(call, collection, selection, contexts.New(call, info));
-        await writer.WriteAsync(page, limit, next => ReadPageAsync(call, collection, next.Token, next.Limit)).ConfigureAwait(false);
+        await writer.WriteAsync(page, limit, next => ReadPageAsync(call, collection, next.Token, next.Limit));
     }
 
     private static async Task<SyncPage> ReadPageAsync(DavCall call, CollectionId collection, SyncToken? since, int limit)
     {
         var page = await call.Subscriber.SyncAsync(
-            Rfc6578Sync.SyncToken.ToRequest(collection, since, call.Device, Math.Min(limit, SyncRequest.MaximumLimit)), call.Cancellation).ConfigureAwait(false) ?? throw HttpRefusal.NotFound();
+            Rfc6578Sync.SyncToken.ToRequest(collection, since, call.Device, Math.Min(limit, SyncRequest.MaximumLimit)), call.Cancellation)
+            ?? throw HttpRefusal.NotFound();
         return page.Token switch
         {
             SyncTokenState.Valid => page,
@@ -106,17 +107,17 @@ internal sealed class SyncAnswer(DavCall call, CollectionId collection, Property
         while (true)
         {
             foreach (var change in page.Changes)
-                await WriteAsync(output, change).ConfigureAwait(false);
+                await WriteAsync(output, change);
             foreach (var folder in page.Folders ?? [])
-                await WriteAsync(output, folder).ConfigureAwait(false);
+                await WriteAsync(output, folder);
             left -= page.Changes.Count + (page.Folders?.Count ?? 0);
             if (!page.HasMore || left <= 0)
                 break;
-            page = await next((TokenOf(page), left)).ConfigureAwait(false);
+            page = await next((TokenOf(page), left));
         }
         if (page.HasMore)
-            await output.WriteStatusAsync(_href, StatusCodes.Status507InsufficientStorage, Preconditions.NumberOfMatches).ConfigureAwait(false);
-        await output.EndAsync(context.Tokens.Write(call.Subscriber.Id, collection, TokenOf(page))).ConfigureAwait(false);
+            await output.WriteStatusAsync(_href, StatusCodes.Status507InsufficientStorage, Preconditions.NumberOfMatches);
+        await output.EndAsync(context.Tokens.Write(call.Subscriber.Id, collection, TokenOf(page)));
     }
 
     private ValueTask WriteAsync(MultistatusWriter output, ItemChange change) => change.Info is null

@@ -77,10 +77,10 @@ internal sealed class MultipartRanges(Item item, IReadOnlyList<ByteRange> parts)
         response.ContentLength = parts.Sum(part => part.Length) + heads.Sum(head => head.Length) + end.Length;
         foreach (var (part, head) in parts.Zip(heads))
         {
-            await response.BodyWriter.WriteAsync(head, http.RequestAborted).ConfigureAwait(false);
-            await ItemBody.CopyAsync(response.BodyWriter, subscriber, item, part.Start, part.Length, http.RequestAborted).ConfigureAwait(false);
+            await response.BodyWriter.WriteAsync(head, http.RequestAborted);
+            await ItemBody.CopyAsync(response.BodyWriter, subscriber, item, part.Start, part.Length, http.RequestAborted);
         }
-        await response.BodyWriter.WriteAsync(end, http.RequestAborted).ConfigureAwait(false);
+        await response.BodyWriter.WriteAsync(end, http.RequestAborted);
     }
 
     private byte[] HeadOf(ByteRange part) => Encoding.ASCII.GetBytes(

@@ -19,11 +19,11 @@ internal sealed class DeleteMethod(RecentDeletions deletions) : IDavMethod
             throw HttpRefusal.BadRequest("A collection is deleted with all that is in it: Depth is infinity.");
         Change change = path.Kind switch
         {
-            DavPathKind.Item => await NewItemChangeAsync(call).ConfigureAwait(false),
+            DavPathKind.Item => await NewItemChangeAsync(call),
             DavPathKind.Collection => new DeleteCollection { Collection = path.Collection },
             _ => throw HttpRefusal.Forbidden("This is not yours to delete."),
         };
-        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation).ConfigureAwait(false);
+        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
         if (result.Refusal is { Reason: RefusalReason.ItemMissing or RefusalReason.CollectionMissing })
             throw HttpRefusal.NotFound();
         if (result.Refusal is { } refusal)
@@ -35,16 +35,16 @@ internal sealed class DeleteMethod(RecentDeletions deletions) : IDavMethod
     private static async Task<Change> NewItemChangeAsync(DavCall call)
     {
         var path = call.Path;
-        var condition = await WriteCondition.ReadAsync(call).ConfigureAwait(false);
+        var condition = await WriteCondition.ReadAsync(call);
         if (condition.MustNotExist)
             throw HttpRefusal.PreconditionFailed();
         if (path.Collection.Kind == CollectionKind.Photos)
         {
-            var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false);
+            var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation);
             if (item is null && condition.IfMatch is not null)
                 throw HttpRefusal.PreconditionFailed();
             if (item is null)
-                return new DeleteCollection { Collection = await CollectionLookup.RequireFolderAsync(call).ConfigureAwait(false) };
+                return new DeleteCollection { Collection = await CollectionLookup.RequireFolderAsync(call) };
         }
         return new DeleteItem { Collection = path.Collection, Name = path.Item, IfMatch = condition.IfMatch };
     }

@@ -16,25 +16,25 @@ internal class GetMethod(ItemAnswer items) : IDavMethod
         if (call.Path.Kind != DavPathKind.Item)
         {
             if (call.Path.Kind == DavPathKind.Collection)
-                await CollectionLookup.RequireAsync(call, call.Path.Collection).ConfigureAwait(false);
-            await WelcomeAsync(call).ConfigureAwait(false);
+                await CollectionLookup.RequireAsync(call, call.Path.Collection);
+            await WelcomeAsync(call);
             return;
         }
-        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation).ConfigureAwait(false);
+        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation);
         if (item is null)
         {
-            await CollectionLookup.RequireFolderAsync(call).ConfigureAwait(false);
-            await WelcomeAsync(call).ConfigureAwait(false);
+            await CollectionLookup.RequireFolderAsync(call);
+            await WelcomeAsync(call);
             return;
         }
-        if (FormFor(call) is { } form && await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation).ConfigureAwait(false) is var body
+        if (FormFor(call) is { } form && await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation) is var body
             && form.Apply(body) is { } wanted && !wanted.Equals(body))
         {
-            await ItemAnswer.WriteFormAsync(call.Http, item.Info, wanted).ConfigureAwait(false);
+            await ItemAnswer.WriteFormAsync(call.Http, item.Info, wanted);
             return;
         }
 
-        await items.WriteAsync(call.Http, call.Subscriber, item).ConfigureAwait(false);
+        await items.WriteAsync(call.Http, call.Subscriber, item);
     }
 
     /// <summary>The one version of contacts that the client reads: it says so, or is known for it.</summary>

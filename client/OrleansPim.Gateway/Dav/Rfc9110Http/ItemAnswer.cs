@@ -18,14 +18,14 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
     {
         if (ThumbnailAnswer.IsAsked(http.Request, item.Info.Collection))
         {
-            await thumbnails.WriteAsync(http, subscriber, item).ConfigureAwait(false);
+            await thumbnails.WriteAsync(http, subscriber, item);
             return;
         }
         WriteHeaders(http.Response, item.Info);
         if (ReadCondition.Judge(http.Request, item.Info) is { } status)
             http.Response.StatusCode = status;
         else
-            await WriteBodyAsync(http, subscriber, item).ConfigureAwait(false);
+            await WriteBodyAsync(http, subscriber, item);
     }
 
     /// <summary>Writes an item in another form than the stored one: whole, under the item's tag, by which the client will change it.</summary>
@@ -41,7 +41,7 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
 
         http.Response.ContentLength = body.Length;
         if (!HttpMethods.IsHead(http.Request.Method))
-            await http.Response.Body.WriteAsync(body, http.RequestAborted).ConfigureAwait(false);
+            await http.Response.Body.WriteAsync(body, http.RequestAborted);
     }
 
     private static async Task WriteBodyAsync(HttpContext http, SubscriberClient subscriber, Item item)
@@ -52,7 +52,7 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
         switch (HttpMethods.IsHead(http.Request.Method) ? null : ByteRange.Parse(http.Request, item.Info))
         {
             case null:
-                await SendAsync(http, subscriber, item, new ByteRange(0, item.Info.Length)).ConfigureAwait(false);
+                await SendAsync(http, subscriber, item, new ByteRange(0, item.Info.Length));
                 break;
             case []:
                 response.StatusCode = StatusCodes.Status416RangeNotSatisfiable;
@@ -61,11 +61,11 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
             case [var part]:
                 response.StatusCode = StatusCodes.Status206PartialContent;
                 response.Headers.ContentRange = part.ContentRange(item.Info.Length);
-                await SendAsync(http, subscriber, item, part).ConfigureAwait(false);
+                await SendAsync(http, subscriber, item, part);
                 break;
             case var parts:
                 response.StatusCode = StatusCodes.Status206PartialContent;
-                await new MultipartRanges(item, parts).WriteAsync(http, subscriber).ConfigureAwait(false);
+                await new MultipartRanges(item, parts).WriteAsync(http, subscriber);
                 break;
         }
     }

@@ -14,9 +14,10 @@ internal sealed class PutMethod(UploadReader uploads) : IDavMethod
     {
         try
         {
-            await StoreAsync(call).ConfigureAwait(false);
+            await StoreAsync(call);
         }
-        catch (HttpRefusal refusal) when (refusal is { Status: StatusCodes.Status403Forbidden, Precondition: { } rule } && KnownClients.IsDavx5(call.Http.Request))
+        catch (HttpRefusal refusal)
+            when (refusal is { Status: StatusCodes.Status403Forbidden, Precondition: { } rule } && KnownClients.IsDavx5(call.Http.Request))
         {
             // One item must not keep it from all others. Both statuses are right for a broken precondition (RFC 4918 section 16).
             throw new HttpRefusal(StatusCodes.Status409Conflict, refusal.Message, rule);
@@ -28,10 +29,10 @@ internal sealed class PutMethod(UploadReader uploads) : IDavMethod
         var path = call.Path;
         if (path.Kind != DavPathKind.Item)
             throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "A collection has no body to PUT.");
-        var condition = await WriteCondition.ReadAsync(call).ConfigureAwait(false);
-        await EarlyRefusal.CheckAsync(call, condition).ConfigureAwait(false);
-        var upload = await uploads.ReadAsync(call).ConfigureAwait(false);
-        var result = await call.Subscriber.ChangeAsync(call.Device, [NewChange(path, upload, condition)], call.Cancellation).ConfigureAwait(false);
+        var condition = await WriteCondition.ReadAsync(call);
+        await EarlyRefusal.CheckAsync(call, condition);
+        var upload = await uploads.ReadAsync(call);
+        var result = await call.Subscriber.ChangeAsync(call.Device, [NewChange(path, upload, condition)], call.Cancellation);
         if (result.Refusal is { } refusal)
             throw Refusals.Translate(refusal, path.Owner, path.Collection);
         var outcome = result.Outcomes[0];
@@ -70,22 +71,22 @@ internal static class EarlyRefusal
         var request = call.Http.Request;
         if (request.ContentLength <= PutItem.MaximumInlineLength && request.Headers.Expect.Count == 0)
             return;
-        if (await JudgeAsync(call, condition).ConfigureAwait(false) is null)
+        if (await JudgeAsync(call, condition) is null)
             return;
 
         // What is in memory may be some seconds old: nobody is refused for that.
-        await call.Subscriber.ConfirmAsync(call.Cancellation).ConfigureAwait(false);
-        if (await JudgeAsync(call, condition).ConfigureAwait(false) is { } refusal)
+        await call.Subscriber.ConfirmAsync(call.Cancellation);
+        if (await JudgeAsync(call, condition) is { } refusal)
             throw refusal;
     }
 
     private static async Task<HttpRefusal?> JudgeAsync(DavCall call, WriteCondition condition)
     {
         var path = call.Path;
-        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation).ConfigureAwait(false);
+        var item = await call.Subscriber.GetItemAsync(path.Collection, path.Item, call.Cancellation);
         if (!Holds(condition, item?.Info))
             return HttpRefusal.PreconditionFailed();
-        return item is null && !await CollectionLookup.ExistsAsync(call, path.Collection).ConfigureAwait(false)
+        return item is null && !await CollectionLookup.ExistsAsync(call, path.Collection)
             ? Refusals.Translate(new ChangeRefusal(0, RefusalReason.CollectionMissing), path.Owner, path.Collection)
             : null;
     }

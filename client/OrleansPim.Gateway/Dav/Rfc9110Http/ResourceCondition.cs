@@ -15,9 +15,9 @@ internal static class ResourceCondition
         if (headers.IfMatch.Count + headers.IfNoneMatch.Count + headers.IfUnmodifiedSince.Count == 0 || !IsJudgedHere(call))
             return;
         var item = call.Path.Kind == DavPathKind.Item
-            ? await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation).ConfigureAwait(false)
+            ? await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation)
             : null;
-        var exists = item is not null || await IsCollectionAsync(call).ConfigureAwait(false);
+        var exists = item is not null || await IsCollectionAsync(call);
         if (!Holds(call.Http.Request, item?.Info, exists))
             throw HttpRefusal.PreconditionFailed();
     }
@@ -45,7 +45,7 @@ internal static class ResourceCondition
         if (call.Path.Kind is not (DavPathKind.Collection or DavPathKind.Item))
             return true;
         var folder = call.Path.Kind == DavPathKind.Collection ? call.Path.Collection : call.Path.AsFolder;
-        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation).ConfigureAwait(false);
+        var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         return (call.Path.Kind == DavPathKind.Collection || call.Path.Collection.Kind == CollectionKind.Photos)
             && collections.Any(collection => collection.Id == folder);
     }
@@ -68,7 +68,7 @@ internal readonly record struct WriteCondition(ETag? IfMatch, bool MustNotExist,
         {
             return headers.IfUnmodifiedSince.Count == 0
                 ? new WriteCondition(call.JudgedTag, MustNotExist: false, MustExist: false)
-                : await ResolveDateAsync(call).ConfigureAwait(false);
+                : await ResolveDateAsync(call);
         }
         if (match is null && noneMatch!.IsAny)
             return new WriteCondition(null, MustNotExist: true, MustExist: false);
@@ -76,12 +76,12 @@ internal readonly record struct WriteCondition(ETag? IfMatch, bool MustNotExist,
             return new WriteCondition(null, MustNotExist: false, MustExist: true);
         if (noneMatch is null && match!.Tags is [{ IsWeak: false } only] && only.Tag.Length == ETag.Length + 2)
             return new WriteCondition(new ETag(only.Tag.AsSpan()[1..^1].ToString()), MustNotExist: false, MustExist: false);
-        return await ResolveAsync(call, match, noneMatch).ConfigureAwait(false);
+        return await ResolveAsync(call, match, noneMatch);
     }
 
     private static async Task<WriteCondition> ResolveDateAsync(DavCall call)
     {
-        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation).ConfigureAwait(false);
+        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation);
         if (item is null)
             return default;
         return ReadCondition.IsModifiedSince(call.Http.Request, item.Info)
@@ -92,7 +92,7 @@ internal readonly record struct WriteCondition(ETag? IfMatch, bool MustNotExist,
     /// <summary>Judges the item as it is now, and has the grain commit only if it is still that one.</summary>
     private static async Task<WriteCondition> ResolveAsync(DavCall call, EntityTags? match, EntityTags? noneMatch)
     {
-        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation).ConfigureAwait(false);
+        var item = await call.Subscriber.GetItemAsync(call.Path.Collection, call.Path.Item, call.Cancellation);
         if (item is null)
         {
             return match is null

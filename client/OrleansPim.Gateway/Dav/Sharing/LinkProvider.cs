@@ -14,7 +14,7 @@ internal sealed class LinkProvider(PimClient client) : ICollectionProvider
         if (info.Shares is not { Links: { Count: > 0 } links })
             return [];
         var accepted = links.Where(link => link.State == ShareState.Accepted);
-        var shares = await client.Shares(info.Id).ListAsync(accepted, info.Profile?.Language, cancellationToken).ConfigureAwait(false);
+        var shares = await client.Shares(info.Id).ListAsync(accepted, info.Profile?.Language, cancellationToken);
         return [.. shares.Select(share => share.Collection)];
     }
 }

@@ -20,14 +20,14 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
         if (!OptionsAnswer.TakesPost(call.Path) || call.Http.Request.ContentType?.Contains("/xml", StringComparison.OrdinalIgnoreCase) != true)
             throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "POST shares a calendar, answers an invitation or registers for push, in XML.");
         OtherSites.Refuse(call.Http.Request);
-        var body = await call.ReadXmlAsync().ConfigureAwait(false);
+        var body = await call.ReadXmlAsync();
         var shares = client.Shares(call.Subscriber.Id);
         if (body?.Name == PushRegistrations.Request)
-            await registrations.RegisterAsync(call, body).ConfigureAwait(false);
+            await registrations.RegisterAsync(call, body);
         else if (body?.Name == Named("share") && call.Path is { Kind: DavPathKind.Collection, Collection.Kind: CollectionKind.Calendar })
-            await ShareAsync(call, shares, body).ConfigureAwait(false);
+            await ShareAsync(call, shares, body);
         else if (body?.Name == Named("invite-reply") && call.Path.Kind == DavPathKind.Home)
-            await ReplyAsync(call, shares, body).ConfigureAwait(false);
+            await ReplyAsync(call, shares, body);
         else
             throw HttpRefusal.BadRequest("A collection takes a push-register, a calendar also a share, and the home of calendars an invite-reply.");
     }
@@ -42,8 +42,8 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
         foreach (var change in changes)
         {
             if (change is EndShare end)
-                await shares.EndAsync(requestIds.Next(), call.Device, end, call.Cancellation).ConfigureAwait(false);
-            else if (await shares.GiveAsync(requestIds.Next(), call.Device, (GiveShare)change, call.Cancellation).ConfigureAwait(false) is { } refusal)
+                await shares.EndAsync(requestIds.Next(), call.Device, end, call.Cancellation);
+            else if (await shares.GiveAsync(requestIds.Next(), call.Device, (GiveShare)change, call.Cancellation) is { } refusal)
                 throw ShareRefusals.Translate(refusal);
         }
 
@@ -56,7 +56,7 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
             : body.Find(Named("invite-declined")) is not null ? ShareState.Declined
             : throw HttpRefusal.BadRequest("An invitation is accepted or declined.");
         if (ShareId.Read(body.Find(Named("in-reply-to"))?.Text.Trim()) is not { } id
-            || !await shares.AnswerAsync(requestIds.Next(), call.Device, id, state, call.Cancellation).ConfigureAwait(false))
+            || !await shares.AnswerAsync(requestIds.Next(), call.Device, id, state, call.Cancellation))
         {
             throw HttpRefusal.Forbidden("There is no such invitation, or no more.");
         }
@@ -64,7 +64,7 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
         if (state == ShareState.Declined)
             call.Answer(StatusCodes.Status200OK);
         else
-            await ShareXml.SendAsync(call, ShareXml.SharedAs(Hrefs.Collection(call.Subscriber.Id, id.AddressIn(CollectionKind.Calendar)))).ConfigureAwait(false);
+            await ShareXml.SendAsync(call, ShareXml.SharedAs(Hrefs.Collection(call.Subscriber.Id, id.AddressIn(CollectionKind.Calendar))));
     }
 
     private static ShareChange Read(DavCall call, DavElement instruction)

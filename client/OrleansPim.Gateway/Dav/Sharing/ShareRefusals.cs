@@ -14,6 +14,7 @@ internal static class ShareRefusals
         FindPerson(typed) ?? throw HttpRefusal.BadRequest("Name the other person by the user name with which they sign in here.");
 
     public static HttpRefusal Translate(RefusalReason refusal) => refusal == RefusalReason.LimitReached
-        ? new HttpRefusal(StatusCodes.Status507InsufficientStorage, $"A subscriber has at most {SharingInfo.MaximumGrants} shares, fewer with very long names: end some first.")
+        ? new HttpRefusal(StatusCodes.Status507InsufficientStorage,
+            $"A subscriber has at most {SharingInfo.MaximumGrants} shares, fewer with very long names: end some first.")
         : HttpRefusal.NotFound();
 }

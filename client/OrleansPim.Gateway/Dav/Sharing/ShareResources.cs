@@ -18,20 +18,20 @@ internal sealed class ShareResources(PimClient client)
     /// <exception cref="HttpRefusal">They share nothing with who asks: the same words as for nobody.</exception>
     public static async Task AnswerOwnerAsync(DavCall call)
     {
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var link = info.Shares?.Links.LastOrDefault(one => one.Owner == call.Path.Owner) ?? throw HttpRefusal.Forbidden("This address is not yours.");
         await DescribeAsync(call, [new(call.Path.Href, new()
         {
             [WebDavProperties.ResourceType] = "<d:collection/><d:principal/>",
             [WebDavProperties.DisplayName] = ShareXml.Text(link.OwnerName),
             [PropertyName.Dav("principal-URL")] = ShareXml.Href(call.Path.Href),
-        })]).ConfigureAwait(false);
+        })]);
     }
 
     /// <summary>Answers any request for the collection of notifications, or for one of them.</summary>
     public async Task AnswerNotificationsAsync(DavCall call)
     {
-        var all = await ListAsync(call).ConfigureAwait(false);
+        var all = await ListAsync(call);
         var one = call.Path.Item.Value is { } name ? all.Find(notification => notification.Name == name) ?? throw HttpRefusal.NotFound() : null;
         switch (call.Http.Request.Method)
         {
@@ -40,17 +40,17 @@ internal sealed class ShareResources(PimClient client)
                 break;
             case "PROPFIND" when one is null:
                 var members = DepthHeader.Read(call.Http.Request, Depth.One) == Depth.Zero ? [] : all;
-                await DescribeAsync(call, [Describe(call, all), .. members.Select(member => Describe(call, member))]).ConfigureAwait(false);
+                await DescribeAsync(call, [Describe(call, all), .. members.Select(member => Describe(call, member))]);
                 break;
             case "PROPFIND":
-                await DescribeAsync(call, [Describe(call, one)]).ConfigureAwait(false);
+                await DescribeAsync(call, [Describe(call, one)]);
                 break;
             case "GET" or "HEAD" when one is not null:
                 call.Http.Response.Headers.ETag = TagOf(one.Document);
-                await ShareXml.SendAsync(call, one.Document).ConfigureAwait(false);
+                await ShareXml.SendAsync(call, one.Document);
                 break;
             case "DELETE" when one is not null:
-                await client.Shares(call.Subscriber.Id).DismissAsync(call.Device, one.Share, call.Cancellation).ConfigureAwait(false);
+                await client.Shares(call.Subscriber.Id).DismissAsync(call.Device, one.Share, call.Cancellation);
                 call.Answer(StatusCodes.Status204NoContent);
                 break;
             default:
@@ -60,10 +60,10 @@ internal sealed class ShareResources(PimClient client)
 
     private async Task<List<Notification>> ListAsync(DavCall call)
     {
-        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation).ConfigureAwait(false);
+        var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var (grants, links) = SubscriberShares.Of(info);
         var waiting = links.Where(link => link is { State: ShareState.Invited, IsDismissed: false, Collection.Kind: CollectionKind.Calendar });
-        var invitations = await client.Shares(info.Id).ListAsync(waiting, call.Cancellation).ConfigureAwait(false);
+        var invitations = await client.Shares(info.Id).ListAsync(waiting, call.Cancellation);
         return
         [
             .. invitations.Select(share => new Notification(share.Link.Id, IsInvitation: true, ShareXml.Invitation(info.Id, Named(share.Link)))),
@@ -92,12 +92,12 @@ internal sealed class ShareResources(PimClient client)
 
     private static async Task DescribeAsync(DavCall call, IReadOnlyList<Described> resources)
     {
-        var body = await call.ReadXmlAsync().ConfigureAwait(false);
+        var body = await call.ReadXmlAsync();
         var named = body?.Find(PropertySelection.Prop)?.Elements.Select(element => element.Name).ToList();
         var output = MultistatusWriter.Begin(call);
         foreach (var resource in resources)
             output.WriteExpanded(writer => Write(writer, resource, named ?? [.. resource.Properties.Keys]));
-        await output.EndAsync().ConfigureAwait(false);
+        await output.EndAsync();
     }
 
     private static void Write(Utf8XmlWriter output, Described resource, List<PropertyName> names)

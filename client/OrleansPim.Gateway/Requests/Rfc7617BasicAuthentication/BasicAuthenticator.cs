@@ -34,7 +34,7 @@ internal sealed partial class BasicAuthenticator(
             return known;
         if (!BasicCredentials.TryParse(header, out var credentials))
             return Deny(http, "a malformed credential");
-        return await ConfirmAsync(http, credentials, fingerprint).ConfigureAwait(false) ?? Challenge(http);
+        return await ConfirmAsync(http, credentials, fingerprint) ?? Challenge(http);
     }
 
     /// <summary>Checks what was typed into a form, under the same throttle; no challenge is made.</summary>
@@ -61,7 +61,7 @@ internal sealed partial class BasicAuthenticator(
 
         // Changes, and devices in the middle of a sync, are left to the silo.
         var isNewPoll = http.Request.Method is "PROPFIND" or "REPORT" or "GET" or "HEAD" or "OPTIONS" && !cache.IsActive(fingerprint);
-        var result = await AskAsync(subscriber, credentials.Password, isNewPoll, http.RequestAborted).ConfigureAwait(false);
+        var result = await AskAsync(subscriber, credentials.Password, isNewPoll, http.RequestAborted);
         if (result.Device is not { } device)
         {
             cache.Remove(fingerprint);
@@ -84,7 +84,7 @@ internal sealed partial class BasicAuthenticator(
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (isNewPoll)
             overload.Record(wasRefused: answer.Exception?.InnerException is { } failure && CallPolicy.RetryAfterOf(failure) is not null);
-        return await answer.ConfigureAwait(false);
+        return await answer;
     }
 
     private AuthenticatedDevice? Deny(HttpContext http, string reason) => Refuse(http, reason) ?? Challenge(http);

@@ -128,7 +128,7 @@ internal sealed class Utf8XmlWriter(PipeWriter output)
     {
         Commit();
         _unflushed = 0;
-        await output.FlushAsync(cancellationToken).ConfigureAwait(false);
+        await output.FlushAsync(cancellationToken);
     }
 
     private Span<byte> Reserve(int length)
