@@ -3,18 +3,10 @@ using OrleansPim.Pages;
 
 namespace OrleansPim.Tests.Tidy;
 
-/// <summary>Goal: pages stay apart from protocols, and no reader meets a missing word. Method: read sources and resource files.</summary>
+/// <summary>Goal: no page lacks a text in any language. Method: read sources and resource files.</summary>
 public sealed partial class PageRules
 {
-    private const string Gateway = "client/OrleansPim.Gateway/";
-
     private static readonly IReadOnlyList<string> EnglishFiles = Repository.Files(".en.restext");
-
-    [Fact]
-    public void No_protocol_knows_the_pages() => Assert.Empty(Repository.Sources.Where(KnowsPages).Select(file => file.Path));
-
-    [Theory, InlineData("using OrleansPim.Gateway.People.Frame;"), InlineData("using OrleansPim.Pages;")]
-    public void A_protocol_that_knows_the_pages_is_found(string text) => Assert.True(KnowsPages(new SourceFile(Gateway + "Dispatch/One.cs", text)));
 
     [Fact]
     public void Every_language_has_every_text_with_the_same_places()
@@ -46,9 +38,6 @@ public sealed partial class PageRules
     public void Only_drawings_of_our_own_are_written_as_markup() => Assert.Equal(
         ["Field.razor", "Icon.razor"],
         Repository.Files(".razor").Where(path => Repository.Read(path).Contains("MarkupString", StringComparison.Ordinal)).Select(Path.GetFileName).Where(name => name != "QrCode.razor"));
-
-    private static bool KnowsPages(SourceFile file) => file.Path.StartsWith(Gateway, StringComparison.Ordinal) && file.Path[Gateway.Length..].Split('/') is [not "People", _, ..]
-        && (file.Text.Contains("Gateway.People", StringComparison.Ordinal) || file.Text.Contains("OrleansPim.Pages", StringComparison.Ordinal));
 
     private static IEnumerable<string> Differences(string english, string other)
     {

@@ -21,11 +21,13 @@ public sealed class ProjectRules
         ["Client"] = ["Contracts", "Formats"],
         ["Client.Testing"] = ["Client", "Grains", "Replication"],
         ["Pages"] = [],
-        ["Gateway"] = ["Client", "Formats", "Pages"],
+        ["Outbound"] = ["Client"],
+        ["Gateway"] = ["Client", "Formats", "Outbound"],
+        ["Portal"] = ["Gateway", "Pages"],
         ["Drills"] = ["Client"],
         ["Cli"] = ["Client", "Clustering", "Drills", "Stores"],
         ["Stores"] = ["Replication"],
-        ["Silo"] = ["Grains", "Clustering", "Vault", "Stores", "Gateway"],
+        ["Silo"] = ["Grains", "Clustering", "Vault", "Stores", "Gateway", "Outbound", "Portal"],
     };
 
     // Replication is pure: it may serialize, hash and log, and that is all.
@@ -38,6 +40,7 @@ public sealed class ProjectRules
     [Theory]
     [InlineData("Replication", "Contracts"), InlineData("Contracts", "Replication"), InlineData("Gateway", "Grains")]
     [InlineData("Cli", "Silo"), InlineData("Stores", "Grains"), InlineData("Silo", "TestKit"), InlineData("Surprise", "Client")]
+    [InlineData("Gateway", "Pages"), InlineData("Gateway", "Portal"), InlineData("Outbound", "Gateway")]
     public void An_arrow_the_wrong_way_is_found(string from, string to)
     {
         var project = new Project($"silo/{Prefix}{from}/{Prefix}{from}.csproj",

@@ -1,4 +1,5 @@
 using OrleansPim.Gateway;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Tests.Gateway;
 

@@ -4,7 +4,7 @@ using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Gateway.People.Contacts;
+using OrleansPim.Portal.Contacts;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Sharing;
 using TestOrder;

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Monitoring.Metrics;

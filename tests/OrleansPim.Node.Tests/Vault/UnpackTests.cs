@@ -3,7 +3,7 @@ using System.Text;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Gateway.Archives;
+using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;

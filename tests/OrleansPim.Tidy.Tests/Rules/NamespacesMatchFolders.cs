@@ -11,6 +11,7 @@ internal sealed class NamespacesMatchFolders : ISourceRule
     // The same for these, which lie in the layer that needs them: each with the folder that gives it its name.
     private static readonly Dictionary<string, string> Moved = new()
     {
+        ["client/OrleansPim.Gateway/Requests/GatewayOptions.cs"] = "client/OrleansPim.Gateway/",
         ["grains/OrleansPim.Replication/Blobs/LedgerOptions.cs"] = "grains/OrleansPim.Replication/Ledger/",
         ["grains/OrleansPim.Replication/Regions/Quorum.cs"] = "grains/OrleansPim.Replication/Register/",
         ["grains/OrleansPim.Replication/Regions/ReplicationFigures.cs"] = "grains/OrleansPim.Replication/Figures/",

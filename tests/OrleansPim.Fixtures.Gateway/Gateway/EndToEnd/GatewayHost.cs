@@ -13,6 +13,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Grains.Hosting;
+using OrleansPim.Portal;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.TestKit.Metering;
@@ -68,7 +69,7 @@ public sealed class GatewayHost : IAsyncLifetime
             gateway.SyncTokenKey = Convert.ToBase64String(new byte[32]);
             gateway.MaximumItemLength = MaximumItemLength;
             gateway.SubscriberQuota = SubscriberQuota;
-        });
+        }).AddPimPortal();
         builder.Services.Configure<OutboundOptions>(outbound => outbound.AllowedHosts = "127.0.0.1");
         builder.Services.Configure<PimClientOptions>(client => client.RefusalBudget = client.RetryBudget = TimeSpan.Zero);
         builder.Host.UseOrleans(silo => silo.UseLocalhostClustering(_siloPort = FreePort.Take(), FreePort.Take(), First is null ? null : new IPEndPoint(IPAddress.Loopback, First._siloPort)).AddPimGrains()
@@ -77,6 +78,7 @@ public sealed class GatewayHost : IAsyncLifetime
         Configure?.Invoke(builder.Services);
         _application = builder.Build();
         _application.MapPimGateway();
+        _application.MapPimPortal();
         await _application.StartAsync();
     }
 

@@ -12,7 +12,9 @@ internal sealed class GatewayLog : ILoggerProvider
     public IReadOnlyList<string> Lines => [.. _lines];
 
     public ILogger CreateLogger(string categoryName) =>
-        categoryName.StartsWith("OrleansPim.Gateway", StringComparison.Ordinal) ? new Logger(_lines) : NullLogger.Instance;
+        categoryName.StartsWith("OrleansPim.Gateway", StringComparison.Ordinal) || categoryName.StartsWith("OrleansPim.Portal", StringComparison.Ordinal)
+            ? new Logger(_lines)
+            : NullLogger.Instance;
 
     public void Dispose()
     {

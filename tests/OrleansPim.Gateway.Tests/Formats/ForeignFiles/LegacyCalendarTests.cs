@@ -1,7 +1,7 @@
 using System.Text;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Formats.ForeignFiles;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Dav.Resources;
 
 namespace OrleansPim.Tests.Formats.ForeignFiles;
 

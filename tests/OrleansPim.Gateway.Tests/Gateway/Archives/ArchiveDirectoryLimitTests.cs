@@ -1,6 +1,6 @@
 using System.IO.Compression;
-using OrleansPim.Gateway.Archives;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.ImportExport;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Tests.Gateway.Archives;
 
@@ -15,7 +15,7 @@ public sealed class ArchiveDirectoryLimitTests
     {
         await using var limited = new ArchiveDirectoryLimit(Archive(nameLength: 200), DirectoryBytes);
 
-        await Assert.ThrowsAsync<DavException>(async () => Assert.Empty((await OpenAsync(limited)).Entries));
+        await Assert.ThrowsAsync<HttpRefusal>(async () => Assert.Empty((await OpenAsync(limited)).Entries));
     }
 
     [Fact]

@@ -1,6 +1,5 @@
-using OrleansPim.Gateway.Archives;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.JsonApi;
+using OrleansPim.Gateway.ImportExport;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Tests.Gateway.Archives;
 
@@ -12,9 +11,9 @@ public sealed class ImportAllowanceTests
     {
         var allowance = new ImportAllowance();
         for (var file = 0; file < 8; file++)
-            allowance.TakeBytes((int)(JsonApiLimits.UnpackedBytes / 8 - 1));
+            allowance.TakeBytes((int)(ImportLimits.UnpackedBytes / 8 - 1));
         allowance.TakeBytes(8);
 
-        Assert.Throws<DavException>(() => allowance.TakeBytes(1));
+        Assert.Throws<HttpRefusal>(() => allowance.TakeBytes(1));
     }
 }

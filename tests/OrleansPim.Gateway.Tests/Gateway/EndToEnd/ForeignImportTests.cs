@@ -4,7 +4,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
 using OrleansPim.Formats.ForeignFiles;
-using OrleansPim.Gateway.JsonApi;
+using OrleansPim.Gateway.ImportExport;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
@@ -196,9 +196,9 @@ public sealed class ForeignImportTests(GatewayHost host)
     {
         const int More = 1_000;
         var phone = await host.NewPhoneAsync();
-        var file = string.Concat(Enumerable.Repeat("BEGIN:VCARD\nEND:VCARD\n", JsonApiLimits.ForeignObjects + More));
+        var file = string.Concat(Enumerable.Repeat("BEGIN:VCARD\nEND:VCARD\n", ImportLimits.ForeignObjects + More));
 
-        Assert.Equal((0, 0, JsonApiLimits.ForeignObjects + 1), Tally(await ImportAsync(phone, file, "text/vcard")));
+        Assert.Equal((0, 0, ImportLimits.ForeignObjects + 1), Tally(await ImportAsync(phone, file, "text/vcard")));
     }
 
     private static async Task<List<string>> ContactsAsync(Phone phone)

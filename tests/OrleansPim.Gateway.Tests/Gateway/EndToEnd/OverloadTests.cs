@@ -2,7 +2,7 @@ using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Rfc6578Sync;
+using OrleansPim.Gateway.Dav.Rfc6578Sync;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

@@ -8,6 +8,7 @@ using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Outbound;
+using OrleansPim.Portal;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
@@ -45,7 +46,7 @@ internal static partial class FeedSteps
         if (log is not null)
             builder.Logging.AddProvider(log).AddFilter("Microsoft", LogLevel.Trace).AddFilter("System", LogLevel.Trace).AddFilter("OrleansPim", LogLevel.Trace);
         var own = builder.Services.Count;
-        builder.Services.AddPimGateway(gateway => gateway.SyncTokenKey = Convert.ToBase64String(new byte[32])).AddSingleton(host.Client);
+        builder.Services.AddPimGateway(gateway => gateway.SyncTokenKey = Convert.ToBase64String(new byte[32])).AddPimPortal().AddSingleton(host.Client);
 
         // What a gateway does in the background needs a cluster of its own.
         foreach (var service in builder.Services.Skip(own).Where(service => service.ServiceType == typeof(IHostedService)).ToList())
@@ -55,6 +56,7 @@ internal static partial class FeedSteps
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         var gateway = builder.Build();
         gateway.MapPimGateway();
+        gateway.MapPimPortal();
         await gateway.StartAsync();
         return gateway;
     }

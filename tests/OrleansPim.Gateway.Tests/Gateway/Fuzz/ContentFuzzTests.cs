@@ -1,9 +1,9 @@
 using System.Text;
 using OrleansPim.Formats;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Gateway.Rfc4791CalDav;
-using OrleansPim.Gateway.Rfc6352CardDav;
-using OrleansPim.Gateway.Xml;
+using OrleansPim.Gateway.Dav.Rfc4791CalDav;
+using OrleansPim.Gateway.Dav.Rfc6352CardDav;
+using OrleansPim.Gateway.Requests.Xml;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Fuzz;

@@ -3,8 +3,8 @@ using OrleansPim.Formats;
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;
-using OrleansPim.Gateway.Archives;
-using OrleansPim.Gateway.Rfc6352CardDav;
+using OrleansPim.Gateway.Dav.Rfc6352CardDav;
+using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Fuzz;

@@ -1,8 +1,7 @@
 using System.IO.Pipelines;
 using System.Text;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Rfc4918WebDav;
-using OrleansPim.Gateway.Xml;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Tests.Gateway.Fuzz;
 
@@ -36,7 +35,7 @@ public sealed class XmlFuzzTests
         {
             root = XmlRequestReader.Read(body);
         }
-        catch (DavException refusal)
+        catch (HttpRefusal refusal)
         {
             Assert.InRange(refusal.Status, 400, 499);
             return;

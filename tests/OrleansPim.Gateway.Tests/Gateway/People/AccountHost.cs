@@ -7,8 +7,8 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Mail;
-using OrleansPim.Gateway.People.Frame;
 using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Mail;
 

@@ -8,7 +8,7 @@ using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Mail;

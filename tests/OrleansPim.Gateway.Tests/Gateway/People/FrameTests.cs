@@ -1,5 +1,5 @@
 using System.Net.Http.Headers;
-using OrleansPim.Gateway.People.Frame;
+using OrleansPim.Portal.Frame;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;

@@ -2,7 +2,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Gateway.People.SignIn;
+using OrleansPim.Portal.SignIn;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.People.Items;

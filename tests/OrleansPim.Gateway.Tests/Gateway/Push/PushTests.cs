@@ -230,7 +230,7 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
 
         await PutAsync(laptop, laptop.Calendar);
         Assert.Equal(["/phone", "/phone", "/phone"], await PathsAsync());
-        host.Clock.Advance(PushOutlet.Patience);
+        host.Clock.Advance(PushOutlet.GiveUpAfter);
         await PutAsync(laptop, laptop.Calendar);
         Assert.Single(await HeardAsync());
         await PutAsync(laptop, laptop.Calendar);

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Tests.Gateway.Resources;
 
@@ -50,9 +50,9 @@ public sealed class DavPathTests
     [InlineData("/dav/addressbooks/-ann/", 403)]
     [InlineData("/dav/addressbooks/Ann/", 403)]
     public void Tricks_in_addresses_are_refused(string target, int status) =>
-        Assert.Equal(status, Assert.Throws<DavException>(() => DavPath.Parse(target)).Status);
+        Assert.Equal(status, Assert.Throws<HttpRefusal>(() => DavPath.Parse(target)).Status);
 
     [Fact]
     public void An_overlong_address_is_refused() =>
-        Assert.Equal(400, Assert.Throws<DavException>(() => DavPath.Parse("/dav/" + new string('a', 9_000))).Status);
+        Assert.Equal(400, Assert.Throws<HttpRefusal>(() => DavPath.Parse("/dav/" + new string('a', 9_000))).Status);
 }

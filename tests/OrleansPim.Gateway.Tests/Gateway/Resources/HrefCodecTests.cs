@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Resources;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Tests.Gateway.Resources;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using OrleansPim.Formats;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Gateway.Rfc4791CalDav;
+using OrleansPim.Gateway.Dav.Rfc4791CalDav;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Rfc4791CalDav;

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Tests.Gateway.Rfc4918Locking;
 
@@ -26,7 +26,7 @@ public sealed class IfHeaderTests
     [InlineData("(\"tag\")")]
     [InlineData("nonsense")]
     public void Malformed_headers_are_refused(string text) =>
-        Assert.Equal(400, Assert.Throws<DavException>(() => Read(text)).Status);
+        Assert.Equal(400, Assert.Throws<HttpRefusal>(() => Read(text)).Status);
 
     [Fact]
     public void Conditions_are_counted_in_all_lists()
@@ -34,7 +34,7 @@ public sealed class IfHeaderTests
         var most = string.Concat(Enumerable.Repeat("([\"a\"])", IfHeader.MaximumConditions));
 
         Assert.Equal(IfHeader.MaximumConditions, Read(most)!.Lists.Count);
-        Assert.Equal(400, Assert.Throws<DavException>(() => Read(most + "([\"a\"])")).Status);
+        Assert.Equal(400, Assert.Throws<HttpRefusal>(() => Read(most + "([\"a\"])")).Status);
     }
 
     [Fact]

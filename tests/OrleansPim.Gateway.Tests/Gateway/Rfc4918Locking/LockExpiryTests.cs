@@ -1,5 +1,5 @@
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Gateway.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Gateway.Rfc4918Locking;

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Gateway.Rfc4918Locking;
@@ -64,7 +64,7 @@ public sealed class LockTableTests
         for (var index = 0; index < LockTable.MaximumLocks; index++)
             table.TryTake(Ann, NewLock($"/dav/photos/ann/{index}", true), out _);
 
-        Assert.Equal(403, Assert.Throws<DavException>(() => table.TryTake(Ann, NewLock("/dav/photos/ann/x", true), out _)).Status);
+        Assert.Equal(403, Assert.Throws<HttpRefusal>(() => table.TryTake(Ann, NewLock("/dav/photos/ann/x", true), out _)).Status);
     }
 
     private static ActiveLock NewLock(string root, bool isExclusive) =>

@@ -1,6 +1,6 @@
 using System.Text;
-using OrleansPim.Gateway.Rfc3253Reports;
-using OrleansPim.Gateway.Rfc6352CardDav;
+using OrleansPim.Gateway.Dav.Rfc3253Reports;
+using OrleansPim.Gateway.Dav.Rfc6352CardDav;
 
 namespace OrleansPim.Tests.Gateway.Rfc6352CardDav;
 

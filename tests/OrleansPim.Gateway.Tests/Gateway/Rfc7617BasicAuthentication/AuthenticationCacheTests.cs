@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Rfc7617BasicAuthentication;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Gateway.Rfc7617BasicAuthentication;

@@ -1,5 +1,5 @@
 using System.Text;
-using OrleansPim.Gateway.Rfc7617BasicAuthentication;
+using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Tests.Gateway.Rfc7617BasicAuthentication;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
-using OrleansPim.Gateway.Rfc7617BasicAuthentication;
+using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Gateway.Rfc7617BasicAuthentication;

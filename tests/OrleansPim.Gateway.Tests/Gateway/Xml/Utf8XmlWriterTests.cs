@@ -1,6 +1,6 @@
 using System.IO.Pipelines;
 using System.Text;
-using OrleansPim.Gateway.Xml;
+using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Tests.Gateway.Xml;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using OrleansPim.Gateway.Dispatch;
-using OrleansPim.Gateway.Xml;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Tests.Gateway.Xml;
 
@@ -36,7 +36,7 @@ public sealed class XmlRequestReaderTests
     [InlineData("<a>&undefined;</a>")]
     [InlineData("<a>\u0001</a>")]
     public void Malformed_xml_is_refused(string text) =>
-        Assert.Equal(400, Assert.Throws<DavException>(() => Read(text)).Status);
+        Assert.Equal(400, Assert.Throws<HttpRefusal>(() => Read(text)).Status);
 
     [Theory]
     [InlineData("<!DOCTYPE a [<!ENTITY b 'c'>]><a>&b;</a>")]
@@ -44,7 +44,7 @@ public sealed class XmlRequestReaderTests
     [InlineData("<!DOCTYPE lolz [<!ENTITY l 'lol'><!ENTITY m '&l;&l;&l;&l;'>]><a>&m;</a>")]
     public void A_document_type_is_refused(string text)
     {
-        var refusal = Assert.Throws<DavException>(() => Read(text));
+        var refusal = Assert.Throws<HttpRefusal>(() => Read(text));
 
         Assert.Equal(403, refusal.Status);
         Assert.Equal("no-external-entities", refusal.Precondition!.Name.Local);
@@ -56,7 +56,7 @@ public sealed class XmlRequestReaderTests
         const int Depth = 200_000;
         var text = new StringBuilder(Depth * 3).Insert(0, "<a>", Depth).ToString();
 
-        Assert.Equal(400, Assert.Throws<DavException>(() => Read(text)).Status);
+        Assert.Equal(400, Assert.Throws<HttpRefusal>(() => Read(text)).Status);
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class XmlRequestReaderTests
     {
         var text = "<a>" + new StringBuilder().Insert(0, "<b/>", XmlRequestReader.MaximumElements) + "</a>";
 
-        Assert.Equal(400, Assert.Throws<DavException>(() => Read(text)).Status);
+        Assert.Equal(400, Assert.Throws<HttpRefusal>(() => Read(text)).Status);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class XmlRequestReaderTests
             {
                 XmlRequestReader.Read(bytes);
             }
-            catch (DavException exception)
+            catch (HttpRefusal exception)
             {
                 Assert.InRange(exception.Status, 400, 499);
             }

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Gateway.Dispatch;
+using OrleansPim.Gateway.Dav.Dispatch;
 
 namespace OrleansPim.Tests.Silo.Metrics;
 

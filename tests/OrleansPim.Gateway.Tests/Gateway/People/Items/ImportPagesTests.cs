@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using OrleansPim.Formats.ForeignFiles;
-using OrleansPim.Gateway.People.Import;
+using OrleansPim.Portal.Import;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Gateway.People.Frame;
+using OrleansPim.Portal.Frame;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Photos;
 using SkiaSharp;
