@@ -1,7 +1,7 @@
 using System.Text;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Gateway.People.Items;
+using OrleansPim.Tests.Portal.Items;
 using OrleansPim.Tests.Silo.Desk;
 
 namespace OrleansPim.Tests.Browser;

@@ -4,8 +4,8 @@ using Microsoft.Playwright;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Gateway.People.Items;
 using OrleansPim.Tests.Gateway.Photos;
+using OrleansPim.Tests.Portal.Items;
 using OrleansPim.Tests.Silo.Desk;
 
 namespace OrleansPim.Tests.Browser;

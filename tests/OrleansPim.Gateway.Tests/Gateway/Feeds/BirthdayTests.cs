@@ -4,7 +4,7 @@ using OrleansPim.Formats;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Gateway.People;
+using OrleansPim.Tests.Portal;
 
 namespace OrleansPim.Tests.Gateway.Feeds;
 

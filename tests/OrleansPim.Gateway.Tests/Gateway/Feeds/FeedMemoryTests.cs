@@ -3,7 +3,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Gateway.People;
+using OrleansPim.Tests.Portal;
 
 namespace OrleansPim.Tests.Gateway.Feeds;
 

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Gateway.People;
+using OrleansPim.Tests.Portal;
 
 namespace OrleansPim.Tests.Gateway.Feeds;
 

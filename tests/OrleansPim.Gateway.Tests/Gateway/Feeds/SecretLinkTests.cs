@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Gateway.People;
+using OrleansPim.Tests.Portal;
 
 namespace OrleansPim.Tests.Gateway.Feeds;
 

@@ -13,7 +13,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway.Push;
 using OrleansPim.TestKit.Network;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Gateway.People;
+using OrleansPim.Tests.Portal;
 
 namespace OrleansPim.Tests.Gateway.Push;
 

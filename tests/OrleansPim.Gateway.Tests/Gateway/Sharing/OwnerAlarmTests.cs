@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Tests.Gateway.EndToEnd;
-using OrleansPim.Tests.Gateway.People;
+using OrleansPim.Tests.Portal;
 
 namespace OrleansPim.Tests.Gateway.Sharing;
 

@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Browser;
-using OrleansPim.Tests.Gateway.People;
+using OrleansPim.Tests.Portal;
 
 namespace OrleansPim.Tests.Silo.Desk;
 

@@ -1,0 +1,41 @@
+using OrleansPim.Tests.Browser;
+using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.Feeds;
+
+namespace OrleansPim.Tests.Portal;
+
+/// <summary>Goal: anybody can use the page of links. Method: one walk by keyboard in Chromium, with axe-core, and a browser without eyes.</summary>
+[Collection(nameof(GatewayTests))]
+public sealed class FeedsPageTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
+{
+    [Fact]
+    public async Task Switch_that_is_pressed_again_after_Undo_and_the_back_button_switches_again()
+    {
+        using var browser = await host.SignInAsync(await host.NewPhoneAsync());
+        var form = await browser.GetAsync("/feeds");
+        await browser.PressAsync(await browser.PressAsync(form, "Turn on"), "Undo");
+
+        Assert.Contains("From your contacts · on", (await browser.PressAsync(form, "Turn on")).Text, StringComparison.Ordinal);
+    }
+
+    [Fact, Trait("Category", "Slow")]
+    public async Task Person_adds_a_calendar_turns_birthdays_on_and_makes_a_link_by_keyboard()
+    {
+        await using var site = await CalendarSite.StartAsync();
+        var phone = await host.NewPhoneAsync();
+        var person = await host.SignInAsync(phone, chromium);
+
+        await person.FollowAsync("Links");
+        await person.TypeAsync("Address of a calendar", site.Address.AbsoluteUri);
+        await person.FollowAsync("Add");
+        await person.FollowAsync("Turn on");
+        await person.TypeAsync("For whom", "Kitchen screen");
+        await person.FollowAsync("Make the link");
+
+        var text = await person.ReadAsync();
+        await person.InspectAsync("feeds");
+        Assert.Contains("School 4B", text, StringComparison.Ordinal);
+        Assert.Contains("From your contacts · on", text, StringComparison.Ordinal);
+        Assert.Equal(200, (await phone.With(null).GetAsync(FeedSteps.LinkIn(text))).Code);
+    }
+}

@@ -1,0 +1,164 @@
+using System.IO.Compression;
+using System.Text;
+using OrleansPim.Formats.ForeignFiles;
+using OrleansPim.Portal.Import;
+using OrleansPim.TestKit.Browser;
+using OrleansPim.Tests.Gateway.EndToEnd;
+
+namespace OrleansPim.Tests.Portal.Items;
+
+/// <summary>Goal: people see by name what a file would do, before it does it. Method: a browser and a phone at a whole gateway.</summary>
+[Collection(nameof(GatewayTests))]
+public sealed class ImportPagesTests(GatewayHost host)
+{
+    [Fact]
+    public async Task Preview_tells_by_name_who_is_new_here_already_completed_and_left_out_and_stores_nothing()
+    {
+        using var owner = await WithPeopleAsync();
+        var before = await owner.CountEntriesAsync();
+
+        var text = (await LookAsync(owner, Owner.MixedImport)).Text;
+
+        string[] parts =
+        [
+            "3 contacts found In “people.vcf”. Nothing has been changed yet.", "1 New Will be added Alva Nord Mobile: 070-1 · Birthday: 9 May", "1 Already here Nothing to do Amira Aziz",
+            "Erik Sand Phone: 070-174 06 12 E-mail: erik@sand.example", "2 Cannot be taken Will be left out Odd One It cannot be read.", "Cut Off The file cannot be read from here on", "Add 1, complete 1",
+        ];
+        Assert.All(parts, part => Assert.Contains(part, text, StringComparison.Ordinal));
+        Assert.Equal(before, await owner.CountEntriesAsync());
+    }
+
+    [Fact]
+    public async Task Import_does_what_its_preview_said_once_and_one_click_undoes_it()
+    {
+        using var owner = await WithPeopleAsync();
+        var before = await owner.ReadAllAsync(owner.Phone.Contacts);
+        var preview = await LookAsync(owner, Owner.MixedImport);
+
+        var pages = await Task.WhenAll(owner.Browser.PressAsync(preview, "Add 1"), owner.Browser.PressAsync(preview, "Add 1"));
+
+        Assert.All(pages, page => Assert.Equal("1 is added 1 that was here is completed. 1 was here already. Left out: Odd One and Cut Off. Undo", page.Notice));
+        Assert.Equal(3, (await owner.ReadAllAsync(owner.Phone.Contacts)).Count);
+        await owner.Browser.PressAsync(pages[1], "Undo");
+        Assert.Equal(before, await owner.ReadAllAsync(owner.Phone.Contacts));
+    }
+
+    [Fact]
+    public async Task Undo_of_an_import_leaves_what_the_same_browser_did_meanwhile()
+    {
+        using var owner = await Owner.NewAsync(host);
+        using var bytes = new MemoryStream();
+        using (var archive = new ZipArchive(bytes, ZipArchiveMode.Create, leaveOpen: true))
+        {
+            // Each folder is an entry of its own, so there is room between them.
+            for (var folder = 0; folder < 40; folder++)
+            {
+                using var entry = archive.CreateEntry($"Day {folder}/a.jpg").Open();
+                entry.WriteByte((byte)folder);
+            }
+        }
+
+        var (tab, added) = (await owner.Browser.GetAsync("/tasks"), 0);
+        var import = owner.SendFilesAsync(await owner.Browser.GetAsync("/import"), "Import at once", ("all.zip", bytes.ToArray()));
+        while (!import.IsCompleted)
+            await owner.Browser.PressAsync(tab, "Add", ("title", $"Task {++added}"));
+        var page = await import;
+        await owner.Browser.PressAsync(await owner.Browser.PressAsync(page, "Undo"), "Remove 40");
+
+        Assert.Equal(("40 are added Undo", added), (page.Notice, (await owner.ReadAllAsync(owner.Phone.Tasks)).Count));
+        Assert.Equal([owner.Phone.Photos], (await owner.Phone.PropfindAsync(owner.Phone.Photos, 1, "<getetag/>")).Hrefs);
+    }
+
+    [Fact]
+    public async Task People_are_kept_apart_or_go_into_another_address_book_if_that_is_chosen()
+    {
+        using var owner = await WithPeopleAsync();
+        var choir = $"/dav/addressbooks/{owner.Phone.Segment}/choir/";
+        await owner.Phone.SendAsync("MKCOL", choir);
+        var preview = await LookAsync(owner, Owner.MixedImport);
+
+        var apart = await owner.Browser.PressAsync(preview, "Look again", ("apart", "on"));
+        await owner.Browser.PressAsync(preview, "Add 1", ("book", "choir"));
+
+        Assert.Contains("3 New", apart.Text, StringComparison.Ordinal);
+        Assert.Equal((2, 3), ((await owner.ReadAllAsync(owner.Phone.Contacts)).Count, (await owner.ReadAllAsync(choir)).Count));
+    }
+
+    [Fact]
+    public async Task Events_are_told_by_day_and_zone_without_codes()
+    {
+        using var owner = await Owner.NewAsync(host);
+
+        var text = (await LookAsync(owner, Encoding.UTF8.GetBytes(Owner.Calendar("VEVENT", "a", "DTSTART:20210706T070000Z", "RRULE:FREQ=WEEKLY;BYDAY=TU,TH;INTERVAL=2", "SUMMARY:Swim")))).Text;
+
+        Assert.Contains("Times are as in Stockholm. Swim Starts: Tuesday, 6 July 2021, 09:00 · Repeats: Every 2 weeks, Tuesday and Thursday", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Letters_of_an_old_table_are_shown_as_they_were_read_and_others_can_be_chosen()
+    {
+        using var owner = await Owner.NewAsync(host);
+        var preview = await LookAsync(owner, CodePages.Find("windows-1257")!.GetBytes("Name;Phone;Shoe\r\nRūta;+370 600 12345;38\r\n"));
+
+        var western = await owner.Browser.PressAsync(preview, "Look again", ("charset", "windows-1252"));
+        var baltic = await owner.Browser.PressAsync(western, "Look again", ("charset", "windows-1257"));
+        await owner.Browser.PressAsync(baltic, "Add 1");
+
+        Assert.Contains("We read Rûta", western.Text, StringComparison.Ordinal);
+        Assert.Contains("We do not know these columns, and leave them out: Shoe", baltic.Text, StringComparison.Ordinal);
+        Assert.Contains("FN:Rūta", Assert.Single(await owner.ReadAllAsync(owner.Phone.Contacts)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Archive_that_is_too_long_to_be_kept_is_looked_at_and_chosen_again()
+    {
+        using var owner = await Owner.NewAsync(host);
+        using var bytes = new MemoryStream();
+        using (var archive = new ZipArchive(bytes, ZipArchiveMode.Create, leaveOpen: true))
+        {
+            foreach (var (name, body) in new[] { ("a.vcf", Encoding.UTF8.GetBytes(Samples.Card("a"))), ("Summer/a.jpg", [1]), ("index.html", new byte[KeptFile.MaximumLength]) })
+            {
+                using var entry = archive.CreateEntry(name, CompressionLevel.NoCompression).Open();
+                entry.Write(body);
+            }
+        }
+
+        var preview = await LookAsync(owner, bytes.ToArray());
+        var page = await owner.SendFilesAsync(preview, "Add 2", ("all.zip", bytes.ToArray()));
+
+        Assert.All(["1 photo and 1 contact found", "1 file in it is neither", "The same file once more"], part => Assert.Contains(part, preview.Text, StringComparison.Ordinal));
+        Assert.Equal("2 are added Undo", page.Notice);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("%PDF-1.7")]
+    [InlineData("PK and no archive")]
+    public async Task File_of_another_kind_is_refused_with_what_is_taken(string content)
+    {
+        using var owner = await Owner.NewAsync(host);
+
+        Assert.StartsWith("Nothing was imported This file is empty, damaged, or of another kind", (await LookAsync(owner, Encoding.UTF8.GetBytes(content))).Notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Preview_is_for_its_owner_alone()
+    {
+        using var owner = await Owner.NewAsync(host);
+        using var other = await Owner.NewAsync(host);
+
+        var page = await other.Browser.GetAsync((await LookAsync(owner, Owner.MixedImport)).Address);
+
+        Assert.EndsWith("Choose it again.", page.Notice, StringComparison.Ordinal);
+    }
+
+    private static async Task<WebPage> LookAsync(Owner owner, byte[] file) => await owner.SendFilesAsync(await owner.Browser.GetAsync("/import"), "Look at it first", ("people.vcf", file));
+
+    private async Task<Owner> WithPeopleAsync()
+    {
+        var owner = await Owner.NewAsync(host);
+        await owner.PutCardAsync("a", "FN:Amira Aziz", "TEL:+46701740609");
+        await owner.PutCardAsync("e", "FN:Erik Sand", "TEL:070-174 06 12");
+        return owner;
+    }
+}
