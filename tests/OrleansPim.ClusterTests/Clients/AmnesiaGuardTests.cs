@@ -111,7 +111,8 @@ public sealed class AmnesiaGuardTests(GuardedHousehold household) : IClassFixtur
             Assert.True(sync.ExitCode != 0, $"With {what} the sync went on as if nothing were amiss:\n{sync.Output}");
             Assert.All(await household.Tablet.SyncAsync(), status => Assert.True(status == 503 || (!isKnown && status == 401), $"With {what}: {status}"));
             Assert.True(
-                household.Node.Log.Count("is on hold") + household.Node.Log.Count("cannot be trusted") > holds, $"With {what} nobody is held:\n{household.Node.Log}");
+                household.Node.Log.Count("is on hold") + household.Node.Log.Count("cannot be trusted") > holds,
+                $"With {what} nobody is held:\n{household.Node.Log}");
             household.AssertKept(what);
         }
         finally
