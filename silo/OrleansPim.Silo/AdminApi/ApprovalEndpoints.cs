@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Approvals;
-using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.AdminApi;
@@ -13,7 +13,9 @@ internal static class ApprovalEndpoints
     {
         routes.MapGet("/approvals", ListAsync).Needs(OperatorRole.Viewer);
         routes.MapGet("/approvals/{approval}/subscribers", ListSubscribersAsync).Needs(OperatorRole.Operator);
-        routes.MapPost("/approvals/{approval}", ApproveAsync).Needs(OperatorRole.Owner, new OrderText("approve order {approval}") { IsApproval = true });
+
+        // The only action that a break-glass token may run.
+        routes.MapPost("/approvals/{approval}", ApproveAsync).Needs(OperatorRole.Owner);
     }
 
     private static async Task<Ok<IReadOnlyList<ApprovalFigures>>> ListAsync(ApprovalStore approvals, CancellationToken cancellationToken) =>
@@ -25,29 +27,33 @@ internal static class ApprovalEndpoints
             ? TypedResults.Ok(await subscribers.ReadAsync(request, cancellationToken))
             : Unknown(approval);
 
-    private static async Task<Results<Ok<ApprovalFigures>, ProblemHttpResult>> ApproveAsync(
-        string approval, HttpContext http, ApprovalStore approvals, ListedSubscribers subscribers, CancellationToken cancellationToken)
-    {
-        var caller = Caller.Of(http);
-        if (caller == Caller.WithNodeToken)
+    private static Task<IResult> ApproveAsync(
+        string approval, HttpContext http, ApprovalStore approvals, ListedSubscribers subscribers, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind($"approve order {approval}"), async () =>
         {
-            return TypedResults.Problem(
-                "An approval needs an owner with a name, and a token of their own: nobody knows who has the node's own token.", statusCode: StatusCodes.Status403Forbidden);
-        }
+            var caller = Caller.Of(http);
+            if (caller == Caller.WithNodeToken)
+            {
+                return TypedResults.Problem(
+                    "An approval needs an owner with a name, and a token of their own: nobody knows who has the node's own token.",
+                    statusCode: StatusCodes.Status403Forbidden);
+            }
 
-        if (await FindAsync(approvals, approval, cancellationToken) is not { } request)
-            return Unknown(approval);
-        if (await subscribers.ReadAsync(request, cancellationToken) is { Unnamed: > 0 } list)
-        {
-            return TypedResults.Problem(
-                $"Not everybody on its list was named yet ({list.Subscribers.Count} of {request.List?.Digest.Count}), so nobody can look at it. Have {request.By} give the command again, and let it run to its end.",
-                statusCode: StatusCodes.Status412PreconditionFailed);
-        }
+            if (await FindAsync(approvals, approval, cancellationToken) is not { } request)
+                return Unknown(approval);
+            if (await subscribers.ReadAsync(request, cancellationToken) is { Unnamed: > 0 } list)
+            {
+                return TypedResults.Problem(
+                    $"Not everybody on its list was named yet ({list.Subscribers.Count} of {request.List?.Digest.Count}), so nobody can look at it. "
+                    + $"Have {request.By} give the command again, and let it run to its end.",
+                    statusCode: StatusCodes.Status412PreconditionFailed);
+            }
 
-        return await approvals.ApproveAsync(approval, caller.Name, cancellationToken) is { } approved
-            ? TypedResults.Ok(Describe(approved))
-            : TypedResults.Problem("Nobody approves an order of their own: it needs the role owner and another person.", statusCode: StatusCodes.Status403Forbidden);
-    }
+            return await approvals.ApproveAsync(approval, caller.Name, cancellationToken) is { } approved
+                ? TypedResults.Ok(Describe(approved))
+                : TypedResults.Problem(
+                    "Nobody approves an order of their own: it needs the role owner and another person.", statusCode: StatusCodes.Status403Forbidden);
+        });
 
     private static async Task<ApprovalRequest?> FindAsync(ApprovalStore approvals, string id, CancellationToken cancellationToken) =>
         (await approvals.ListAsync(cancellationToken)).FirstOrDefault(one => one.Id == id);

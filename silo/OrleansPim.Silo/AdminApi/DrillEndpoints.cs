@@ -1,7 +1,6 @@
-using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Silo.Faults.Drills;
-using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.AdminApi;
@@ -12,14 +11,15 @@ internal static class DrillEndpoints
     public static void MapDrills(this IEndpointRouteBuilder routes)
     {
         routes.MapGet("/drills", (DrillRecord record) => TypedResults.Ok(record.Results.Select(ReportedDrill.Of))).Needs(OperatorRole.Viewer);
-        routes.MapPost("/drills", Add).Needs(OperatorRole.Operator, new OrderText("note down how a drill ended"));
+        routes.MapPost("/drills", AddAsync).NeedsToAct(OperatorRole.Operator);
     }
 
-    private static NoContent Add(ReportedDrill drill, DrillRecord record, TimeProvider time)
-    {
-        record.Add(drill.Check(time.GetUtcNow()));
-        return TypedResults.NoContent();
-    }
+    private static Task<IResult> AddAsync(ReportedDrill drill, DrillRecord record, TimeProvider time, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind("note down how a drill ended"), () =>
+        {
+            record.Add(drill.Check(time.GetUtcNow()));
+            return TypedResults.NoContent();
+        });
 
     /// <summary>A drill as it is told.</summary>
     private sealed record ReportedDrill(string? Name, string? Verdict, DateTimeOffset? EndedAt, string? Summary)

@@ -5,7 +5,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Faults.Drills;
-using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Stores.Faults;
 
@@ -22,91 +22,99 @@ internal static class FaultEndpoints
                 ClockOffsetSeconds = clock.Offset.TotalSeconds,
                 Drill = notice.Name,
             })).Needs(OperatorRole.Viewer);
-        routes.MapPost("/faults/{region}", InjectAsync).Needs(OperatorRole.Operator, new OrderText("break region {region} on purpose"));
-        routes.MapDelete("/faults/{region}", Heal).Needs(OperatorRole.Operator, new OrderText("heal region {region}"));
-        routes.MapPost("/faults/release/{id}", DamageAsync).Needs(OperatorRole.Operator, new OrderText("damage a drill's subscriber"));
-        routes.MapPut("/clock", ShiftClock).Needs(OperatorRole.Operator, new OrderText("set the clock wrong"));
-        routes.MapDelete("/clock", HealClock).Needs(OperatorRole.Operator, new OrderText("set the clock right"));
-        routes.MapPut("/drill", BeginDrill).Needs(OperatorRole.Operator, new OrderText("begin a drill"));
-        routes.MapDelete("/drill/{name}", EndDrill).Needs(OperatorRole.Operator, new OrderText("end the drill {name}"));
+        routes.MapPost("/faults/{region}", InjectAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapDelete("/faults/{region}", HealAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/faults/release/{id}", DamageAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPut("/clock", ShiftClockAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapDelete("/clock", HealClockAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPut("/drill", BeginDrillAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapDelete("/drill/{name}", EndDrillAsync).NeedsToAct(OperatorRole.Operator);
     }
 
-    private static async Task<Results<Ok<DamageReport>, ProblemHttpResult>> DamageAsync(
-        string id, string release, FaultInjector injector, IGrainFactory grains, CancellationToken cancellationToken) => injector.IsAllowed
-        ? TypedResults.Ok(new DamageReport(id, release, await grains.GetGrain<IBadReleaseGrain>(SubscriberId.Parse(id).Value).DamageAsync(release, cancellationToken)))
-        : NotAllowed();
+    private static Task<IResult> DamageAsync(
+        string id, string release, FaultInjector injector, IGrainFactory grains, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind("damage a drill's subscriber"), [id], async () => injector.IsAllowed
+            ? TypedResults.Ok(new DamageReport(
+                id, release, await grains.GetGrain<IBadReleaseGrain>(SubscriberId.Parse(id).Value).DamageAsync(release, cancellationToken)))
+            : NotAllowed());
 
-    private static Results<NoContent, ProblemHttpResult> ShiftClock(ClockRequest request, ClockFault clock)
-    {
-        if (!clock.IsAllowed)
-            return NotAllowed();
-        clock.Inject(Seconds(request.OffsetSeconds), TimeSpan.FromSeconds(request.DurationSeconds));
-        return TypedResults.NoContent();
-    }
-
-    private static Results<NoContent, ProblemHttpResult> HealClock(ClockFault clock)
-    {
-        if (!clock.IsAllowed)
-            return NotAllowed();
-        clock.Heal();
-        return TypedResults.NoContent();
-    }
-
-    private static Results<NoContent, ProblemHttpResult> BeginDrill(DrillAnnouncement drill, FaultInjector injector, DrillNotice notice)
-    {
-        if (!injector.IsAllowed)
-            return NotAllowed();
-        try
+    private static Task<IResult> ShiftClockAsync(ClockRequest request, ClockFault clock, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind("set the clock wrong"), () =>
         {
-            notice.Begin(drill.Name, TimeSpan.FromSeconds(drill.Seconds));
+            if (!clock.IsAllowed)
+                return NotAllowed();
+            clock.Inject(Seconds(request.OffsetSeconds), TimeSpan.FromSeconds(request.DurationSeconds));
             return TypedResults.NoContent();
-        }
-        catch (ConflictException exception)
-        {
-            return TypedResults.Problem(exception.Message, statusCode: StatusCodes.Status409Conflict);
-        }
-    }
+        });
 
-    private static Results<NoContent, ProblemHttpResult> EndDrill(string name, FaultInjector injector, DrillNotice notice)
-    {
-        if (!injector.IsAllowed)
-            return NotAllowed();
-        notice.End(name);
-        return TypedResults.NoContent();
-    }
+    private static Task<IResult> HealClockAsync(ClockFault clock, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind("set the clock right"), () =>
+        {
+            if (!clock.IsAllowed)
+                return NotAllowed();
+            clock.Heal();
+            return TypedResults.NoContent();
+        });
+
+    private static Task<IResult> BeginDrillAsync(DrillAnnouncement drill, FaultInjector injector, DrillNotice notice, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind("begin a drill"), () =>
+        {
+            if (!injector.IsAllowed)
+                return NotAllowed();
+            try
+            {
+                notice.Begin(drill.Name, TimeSpan.FromSeconds(drill.Seconds));
+                return TypedResults.NoContent();
+            }
+            catch (ConflictException exception)
+            {
+                return TypedResults.Problem(exception.Message, statusCode: StatusCodes.Status409Conflict);
+            }
+        });
+
+    private static Task<IResult> EndDrillAsync(string name, FaultInjector injector, DrillNotice notice, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind($"end the drill {name}"), () =>
+        {
+            if (!injector.IsAllowed)
+                return NotAllowed();
+            notice.End(name);
+            return TypedResults.NoContent();
+        });
 
     private static TimeSpan Seconds(double value) => Math.Abs(value) <= ClockFault.MaximumOffset.TotalSeconds
         ? TimeSpan.FromSeconds(value)
         : throw new InvalidException(InvalidReason.Limit, $"A clock is set wrong by at most {ClockFault.MaximumOffset.TotalSeconds:0} seconds.");
 
-    private static async Task<Results<Created<FaultReport>, ProblemHttpResult>> InjectAsync(
-        string region, FaultRequest request, FaultInjector injector, CancellationToken cancellationToken)
-    {
-        if (!injector.IsAllowed)
-            return NotAllowed();
-        if (Find(region, injector) is not { } name)
-            return UnknownRegion(region);
-        var fault = Read(request);
-        try
+    private static Task<IResult> InjectAsync(
+        string region, FaultRequest request, FaultInjector injector, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind($"break region {region} on purpose"), async () =>
         {
-            var injected = await injector.InjectAsync(name, fault, TimeSpan.FromSeconds(request.DurationSeconds), cancellationToken);
-            return TypedResults.Created("/admin/faults", Report(injector, injected));
-        }
-        catch (ConflictException exception)
-        {
-            return TypedResults.Problem(exception.Message, statusCode: StatusCodes.Status409Conflict);
-        }
-    }
+            if (!injector.IsAllowed)
+                return NotAllowed();
+            if (Find(region, injector) is not { } name)
+                return UnknownRegion(region);
+            var fault = Read(request);
+            try
+            {
+                var injected = await injector.InjectAsync(name, fault, TimeSpan.FromSeconds(request.DurationSeconds), cancellationToken);
+                return TypedResults.Created("/admin/faults", Report(injector, injected));
+            }
+            catch (ConflictException exception)
+            {
+                return TypedResults.Problem(exception.Message, statusCode: StatusCodes.Status409Conflict);
+            }
+        });
 
-    private static Results<NoContent, ProblemHttpResult> Heal(string region, FaultInjector injector)
-    {
-        if (!injector.IsAllowed)
-            return NotAllowed();
-        if (Find(region, injector) is not { } name)
-            return UnknownRegion(region);
-        injector.Heal(name);
-        return TypedResults.NoContent();
-    }
+    private static Task<IResult> HealAsync(string region, FaultInjector injector, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind($"heal region {region}"), () =>
+        {
+            if (!injector.IsAllowed)
+                return NotAllowed();
+            if (Find(region, injector) is not { } name)
+                return UnknownRegion(region);
+            injector.Heal(name);
+            return TypedResults.NoContent();
+        });
 
     private static Fault Read(FaultRequest request)
     {

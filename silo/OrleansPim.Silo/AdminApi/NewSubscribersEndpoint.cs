@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
@@ -8,6 +7,7 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers;
@@ -20,39 +20,43 @@ internal static class NewSubscribersEndpoint
 {
     private static readonly RoundPace Pace = new(SubscriberListEndpoints.MaximumParallel, SubscriberListEndpoints.Patience);
 
+    private static readonly ActionKind Reissue =
+        new("make a new link for the account, if it has never had a device", AuditRule.LogAndNotify, ApprovalRule.OverLimit);
+
     public static void MapNewSubscribers(this IEndpointRouteBuilder routes)
     {
-        routes.MapPost("/subscribers", AddAsync).Needs(OperatorRole.Operator, new OrderText("add the subscribers of the list {list}") { IsRoutine = true });
-        routes.MapPost("/reissue-links", ReissueAsync)
-            .Needs(OperatorRole.Operator, new OrderText("make a new link for the account, if it has never had a device") { IsTold = true, HurtsMany = true });
+        routes.MapPost("/subscribers", AddAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/reissue-links", ReissueAsync).NeedsToAct(OperatorRole.Operator);
     }
 
-    private static Task<Ok<SubscriberOutcome<FirstSecret>[]>> ReissueAsync(
-        [FromBody] string[] ids, int days, SubscriberRound round, PimClient client, CancellationToken cancellationToken)
-    {
-        if (days < 1 || days > LinkRequest.MaximumLifetime.Days)
-            throw new InvalidException(InvalidReason.Limit, $"A link works for 1 to {LinkRequest.MaximumLifetime.Days} days.");
-        return SubscriberListEndpoints.TreatAsync(ids, round, ReissueOneAsync, SubscriberListEndpoints.MaximumParallel, cancellationToken);
+    private static Task<IResult> ReissueAsync(
+        [FromBody] string[] ids, int days, SubscriberRound round, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(Reissue, ids, async () =>
+        {
+            if (days < 1 || days > LinkRequest.MaximumLifetime.Days)
+                throw new InvalidException(InvalidReason.Limit, $"A link works for 1 to {LinkRequest.MaximumLifetime.Days} days.");
+            return await SubscriberListEndpoints.TreatAsync(ids, round, ReissueOneAsync, SubscriberListEndpoints.MaximumParallel, cancellationToken);
 
-        async Task<FirstSecret?> ReissueOneAsync(string id, CancellationToken stop) =>
-            (await client.Subscriber(SubscriberId.Parse(id)).Access.ReissueLinkAsync(TimeSpan.FromDays(days), stop)).Link is { } link
-                ? new FirstSecret(Password: null, link.Path, link.Until)
-                : null;
-    }
+            async Task<FirstSecret?> ReissueOneAsync(string id, CancellationToken stop) =>
+                (await client.Subscriber(SubscriberId.Parse(id)).Access.ReissueLinkAsync(TimeSpan.FromDays(days), stop)).Link is { } link
+                    ? new FirstSecret(Password: null, link.Path, link.Until)
+                    : null;
+        });
 
-    private static async Task<Ok<SubscriberOutcome<FirstSecret>[]>> AddAsync(
-        string list, NewSubscribers part, SubscriberRound round, PimClient client, CancellationToken cancellationToken)
-    {
-        Check(list, part);
-        var device = SubscriberEndpoints.Device(part.Device ?? SubscriberEndpoints.DefaultDevice);
-        var profiles = part.Subscribers.ToDictionary(one => one.Id, one => one.Profile, StringComparer.Ordinal);
-        return TypedResults.Ok(await round.AskAsync(
-            [.. part.Subscribers.Select(one => one.Id)],
-            Pace,
-            (id, stop) => AddOneAsync(client, id, NewRequest(part, id, device, profiles[id]), stop),
-            static (id, failure) => new SubscriberOutcome<FirstSecret>(id, Report: null, failure),
-            cancellationToken));
-    }
+    private static Task<IResult> AddAsync(
+        string list, NewSubscribers part, SubscriberRound round, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind($"add the subscribers of the list {list}", AuditRule.LogHourly), async () =>
+        {
+            Check(list, part);
+            var device = SubscriberEndpoints.Device(part.Device ?? SubscriberEndpoints.DefaultDevice);
+            var profiles = part.Subscribers.ToDictionary(one => one.Id, one => one.Profile, StringComparer.Ordinal);
+            return TypedResults.Ok(await round.AskAsync(
+                [.. part.Subscribers.Select(one => one.Id)],
+                Pace,
+                (id, stop) => AddOneAsync(client, id, NewRequest(part, id, device, profiles[id]), stop),
+                static (id, failure) => new SubscriberOutcome<FirstSecret>(id, Report: null, failure),
+                cancellationToken));
+        });
 
     private static void Check(string list, NewSubscribers part)
     {

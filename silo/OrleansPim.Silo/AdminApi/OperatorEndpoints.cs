@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
-using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.AdminApi;
@@ -18,20 +18,20 @@ internal static class OperatorEndpoints
     public static void MapOperators(this IEndpointRouteBuilder routes)
     {
         routes.MapGet("/operators", ListAsync).Needs(OperatorRole.Viewer);
-        routes.MapPost("/operators/{name}", AddAsync).Needs(OperatorRole.Owner, new OrderText("give {name} a token with the role {role}") { IsGrave = NamesOwner });
-        routes.MapPost("/operators/{name}/spare", AddSpareAsync).Needs(OperatorRole.Owner, new OrderText("make the spare token {name}") { IsGrave = OrderText.Always });
-        routes.MapDelete("/operators/{name}", RevokeAsync).Needs(OperatorRole.Owner, new OrderText("revoke the token of {name}"));
-        routes.MapPost("/token", RenewToken).Needs(OperatorRole.Owner, new OrderText("change the node's own token"));
+        routes.MapPost("/operators/{name}", AddAsync).NeedsToAct(OperatorRole.Owner);
+        routes.MapPost("/operators/{name}/spare", AddSpareAsync).NeedsToAct(OperatorRole.Owner);
+        routes.MapDelete("/operators/{name}", RevokeAsync).NeedsToAct(OperatorRole.Owner);
+        routes.MapPost("/token", RenewTokenAsync).NeedsToAct(OperatorRole.Owner);
     }
 
     // The new one is not shown: it is for whoever may read the node's folder.
-    private static Results<NoContent, ProblemHttpResult> RenewToken(BearerToken token) => token.TryRenew()
-        ? TypedResults.NoContent()
-        : TypedResults.Problem(
-            "The settings say which token it is. Put a new one into Pim:Admin:Token of all silos and of the vault's process, and restart one after the other: the others serve meanwhile.",
-            statusCode: StatusCodes.Status412PreconditionFailed);
-
-    private static bool NamesOwner(HandlerArguments arguments) => NeededRole.Find(arguments.Find<string>("role")) == OperatorRole.Owner;
+    private static Task<IResult> RenewTokenAsync(BearerToken token, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind("change the node's own token"), () => token.TryRenew()
+            ? TypedResults.NoContent()
+            : TypedResults.Problem(
+                "The settings say which token it is. Put a new one into Pim:Admin:Token of all silos and of the vault's process, "
+                + "and restart one after the other: the others serve meanwhile.",
+                statusCode: StatusCodes.Status412PreconditionFailed));
 
     private static async Task<Ok<IReadOnlyList<OperatorFigures>>> ListAsync(OperatorStore operators, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -50,25 +50,34 @@ internal static class OperatorEndpoints
         ]);
     }
 
-    private static async Task<Results<Created<OperatorAdded>, ProblemHttpResult>> AddAsync(
-        string name, string role, int? days, HttpContext http, OperatorStore operators, CancellationToken cancellationToken)
+    private static Task<IResult> AddAsync(
+        string name, string role, int? days, HttpContext http, OperatorStore operators, AdminRequest admin, CancellationToken cancellationToken)
     {
-        Check(name);
-        if (NeededRole.Find(role) is not { } known)
-            throw new InvalidException(InvalidReason.Limit, $"There is no role '{role}'; there are {string.Join(", ", Enum.GetValues<OperatorRole>().Select(NeededRole.NameOf))}.");
-        var validity = days ?? DefaultDays;
-        if (validity is < 1 or > MaximumDays)
-            throw new InvalidException(InvalidReason.Limit, $"A token works for 1 to {MaximumDays} days.");
-        var token = await operators.AddAsync(name, known, Caller.Of(http).Name, TimeSpan.FromDays(validity), cancellationToken);
-        return Answer(name, role, token, validity);
+        var approval = NeededRole.Find(role) == OperatorRole.Owner ? ApprovalRule.Always : ApprovalRule.Never;
+        return admin.RunAsync(new ActionKind($"give {name} a token with the role {role}", Approval: approval), async () =>
+        {
+            Check(name);
+            if (NeededRole.Find(role) is not { } known)
+            {
+                var roles = string.Join(", ", Enum.GetValues<OperatorRole>().Select(NeededRole.NameOf));
+                throw new InvalidException(InvalidReason.Limit, $"There is no role '{role}'; there are {roles}.");
+            }
+
+            var validity = days ?? DefaultDays;
+            if (validity is < 1 or > MaximumDays)
+                throw new InvalidException(InvalidReason.Limit, $"A token works for 1 to {MaximumDays} days.");
+            var token = await operators.AddAsync(name, known, Caller.Of(http).Name, TimeSpan.FromDays(validity), cancellationToken);
+            return Answer(name, role, token, validity);
+        });
     }
 
-    private static async Task<Results<Created<OperatorAdded>, ProblemHttpResult>> AddSpareAsync(
-        string name, HttpContext http, OperatorStore operators, CancellationToken cancellationToken)
-    {
-        Check(name);
-        return Answer(name, OperatorFigures.Spare, await operators.AddSpareAsync(name, Caller.Of(http).Name, cancellationToken), days: 0);
-    }
+    private static Task<IResult> AddSpareAsync(
+        string name, HttpContext http, OperatorStore operators, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind($"make the spare token {name}", Approval: ApprovalRule.Always), async () =>
+        {
+            Check(name);
+            return Answer(name, OperatorFigures.Spare, await operators.AddSpareAsync(name, Caller.Of(http).Name, cancellationToken), days: 0);
+        });
 
     private static void Check(string name)
     {
@@ -80,8 +89,9 @@ internal static class OperatorEndpoints
         ? TypedResults.Problem($"{name} has a token already. Revoke it first, or choose another name.", statusCode: StatusCodes.Status409Conflict)
         : TypedResults.Created("/admin/operators", new OperatorAdded(name, role, token, days));
 
-    private static async Task<Results<NoContent, ProblemHttpResult>> RevokeAsync(string name, OperatorStore operators, CancellationToken cancellationToken) =>
-        await operators.RevokeAsync(name, cancellationToken)
-            ? TypedResults.NoContent()
-            : TypedResults.Problem($"Nobody is called {name}.", statusCode: StatusCodes.Status404NotFound);
+    private static Task<IResult> RevokeAsync(string name, OperatorStore operators, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind($"revoke the token of {name}"), async () =>
+            await operators.RevokeAsync(name, cancellationToken)
+                ? TypedResults.NoContent()
+                : TypedResults.Problem($"Nobody is called {name}.", statusCode: StatusCodes.Status404NotFound));
 }

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Monitoring;
-using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.StatusPage;
 
@@ -24,85 +24,91 @@ internal static class RegionEndpoints
     /// <summary>What repairs them, where ledgers are held.</summary>
     public static void MapRepair(this IEndpointRouteBuilder routes)
     {
-        routes.MapPost("/regions/{name}/quarantine", QuarantineAsync).Needs(OperatorRole.Operator, new OrderText("take the vote of region {name} away") { IsGrave = OrderText.Always });
-        routes.MapPost("/regions/{name}/rebuild", Rebuild).Needs(OperatorRole.Operator, new OrderText("rebuild region {name}"));
-        routes.MapPost("/regions/{name}/admit", Admit).Needs(OperatorRole.Operator, new OrderText("give region {name} its vote"));
-        routes.MapPost("/seals", SealAsync).Needs(OperatorRole.Operator, new OrderText("seal all records"));
-        routes.MapPost("/regions/{name}/replacement", ReplaceAsync).Needs(OperatorRole.Operator, new OrderText("replace region {name} by {by}") { IsGrave = OrderText.Always });
-        routes.MapDelete("/regions/{name}/replacement", GiveUpReplacementAsync).Needs(OperatorRole.Operator, new OrderText("give up the replacement of region {name} by {by}"));
+        routes.MapPost("/regions/{name}/quarantine", QuarantineAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/regions/{name}/rebuild", RebuildAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/regions/{name}/admit", AdmitAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/seals", SealAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/regions/{name}/replacement", ReplaceAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapDelete("/regions/{name}/replacement", GiveUpReplacementAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapGet("/scrub", (RegionScrubber scrubber, RegionReporter reporter) => TypedResults.Ok(Report(scrubber.Progress, reporter)))
             .Needs(OperatorRole.Viewer);
-        routes.MapPost("/scrub", Scrub).Needs(OperatorRole.Operator, new OrderText("compare all regions"));
+        routes.MapPost("/scrub", ScrubAsync).NeedsToAct(OperatorRole.Operator);
     }
 
-    private static async Task<Results<Ok<RegionsReport>, ProblemHttpResult>> QuarantineAsync(
-        string name, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, CancellationToken cancellationToken)
-    {
-        if (Find(regions, name) is not { } region)
-            return Unknown(name);
-        try
+    private static Task<IResult> QuarantineAsync(
+        string name, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind($"take the vote of region {name} away", Approval: ApprovalRule.Always), async () =>
         {
-            return Answer(await supervisor.QuarantineAsync(region.Name, cancellationToken), reporter);
-        }
-        catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
-        {
-            throw new UnavailableException(
-                $"Whether region {name} keeps its vote cannot be told now: give the order again. {exception.Message}");
-        }
-    }
+            if (Find(regions, name) is not { } region)
+                return Unknown(name);
+            try
+            {
+                return Answer(await supervisor.QuarantineAsync(region.Name, cancellationToken), reporter);
+            }
+            catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
+            {
+                throw new UnavailableException(
+                    $"Whether region {name} keeps its vote cannot be told now: give the order again. {exception.Message}");
+            }
+        });
 
-    private static Results<Ok<RegionsReport>, ProblemHttpResult> Rebuild(
-        string name, bool? admit, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter) => Find(regions, name) is { } region
+    private static Task<IResult> RebuildAsync(
+        string name, bool? admit, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind($"rebuild region {name}"), () => Find(regions, name) is { } region
             ? Answer(supervisor.OrderRebuild(region.Name, admit ?? true), reporter)
-            : Unknown(name);
+            : Unknown(name));
 
-    private static Results<Ok<RegionsReport>, ProblemHttpResult> Admit(
-        string name, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter) => Find(regions, name) is { } region
+    private static Task<IResult> AdmitAsync(string name, RegionSet regions, RegionSupervisor supervisor, RegionReporter reporter, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind($"give region {name} its vote"), () => Find(regions, name) is { } region
             ? Answer(supervisor.OrderAdmission(region.Name), reporter)
-            : Unknown(name);
+            : Unknown(name));
 
-    private static async Task<Results<Ok<RegionsReport>, ProblemHttpResult>> SealAsync(
-        RegionSealer sealer, OlderSilos olderSilos, RegionReporter reporter, CancellationToken cancellationToken)
-    {
-        try
+    private static Task<IResult> SealAsync(
+        RegionSealer sealer, OlderSilos olderSilos, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind("seal all records"), async () =>
         {
-            return Answer(sealer.Order(await olderSilos.FindAsync(cancellationToken)), reporter);
-        }
-        catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
-        {
-            throw new UnavailableException($"Nothing was begun, because it cannot be told whether silos of an older release live: {exception.Message}");
-        }
-    }
+            try
+            {
+                return Answer(sealer.Order(await olderSilos.FindAsync(cancellationToken)), reporter);
+            }
+            catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
+            {
+                throw new UnavailableException($"Nothing was begun, because it cannot be told whether silos of an older release live: {exception.Message}");
+            }
+        });
 
-    private static async Task<Results<Ok<RegionsReport>, ProblemHttpResult>> ReplaceAsync(
-        string name, string by, RegionReplacer replacer, RegionReporter reporter, CancellationToken cancellationToken) =>
-        ChangeOf(name, by) is { } change
-            ? Answer(await replacer.OrderAsync(change, cancellationToken), reporter)
-            : Unknown($"{name} or {by}");
+    private static Task<IResult> ReplaceAsync(
+        string name, string by, RegionReplacer replacer, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind($"replace region {name} by {by}", Approval: ApprovalRule.Always), async () =>
+            ChangeOf(name, by) is { } change
+                ? Answer(await replacer.OrderAsync(change, cancellationToken), reporter)
+                : Unknown($"{name} or {by}"));
 
-    private static async Task<Results<Ok<RegionsReport>, ProblemHttpResult>> GiveUpReplacementAsync(
-        string name, string by, RegionReplacer replacer, RegionReporter reporter, CancellationToken cancellationToken)
-    {
-        if (ChangeOf(name, by) is not { } change)
-            return Unknown($"{name} or {by}");
-        try
+    private static Task<IResult> GiveUpReplacementAsync(
+        string name, string by, RegionReplacer replacer, RegionReporter reporter, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind($"give up the replacement of region {name} by {by}"), async () =>
         {
-            return Answer(await replacer.GiveUpAsync(change, cancellationToken), reporter);
-        }
-        catch (ReplicationException exception)
-        {
-            throw new UnavailableException($"The replacement of region {name} by {by} was not given up: {exception.Message}");
-        }
-    }
+            if (ChangeOf(name, by) is not { } change)
+                return Unknown($"{name} or {by}");
+            try
+            {
+                return Answer(await replacer.GiveUpAsync(change, cancellationToken), reporter);
+            }
+            catch (ReplicationException exception)
+            {
+                throw new UnavailableException($"The replacement of region {name} by {by} was not given up: {exception.Message}");
+            }
+        });
 
     private static RegionChange? ChangeOf(string old, string by) =>
         RegionName.IsValid(old) && RegionName.IsValid(by) ? new RegionChange(new RegionName(old), new RegionName(by)) : null;
 
-    private static Ok<ScrubReport> Scrub(RegionScrubber scrubber, RegionReporter reporter)
-    {
-        scrubber.Request();
-        return TypedResults.Ok(Report(scrubber.Progress, reporter));
-    }
+    private static Task<IResult> ScrubAsync(RegionScrubber scrubber, RegionReporter reporter, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind("compare all regions"), () =>
+        {
+            scrubber.Request();
+            return TypedResults.Ok(Report(scrubber.Progress, reporter));
+        });
 
     private static Results<Ok<RegionsReport>, ProblemHttpResult> Answer(string? refusal, RegionReporter reporter) => refusal is null
         ? TypedResults.Ok(reporter.Report())

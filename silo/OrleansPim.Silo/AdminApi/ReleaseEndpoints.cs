@@ -5,6 +5,7 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers;
@@ -17,16 +18,14 @@ internal static class ReleaseEndpoints
     public static void MapReleases(this IEndpointRouteBuilder routes)
     {
         routes.MapGet("/releases", ListAsync).Needs(OperatorRole.Viewer);
-        var order = new OrderText("undo what release {release} changed") { Words = DescribeRevert, IsTold = true, HurtsMany = true, IsForLists = true };
-        routes.MapPost("/subscribers/{id}/revert", RevertAsync).Needs(OperatorRole.Operator, order);
-        routes.MapPost("/revert", RevertManyAsync).Needs(OperatorRole.Operator, order);
+        routes.MapPost("/subscribers/{id}/revert", RevertAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/revert", RevertManyAsync).NeedsToAct(OperatorRole.Operator);
     }
 
-    private static string DescribeRevert(HttpRequest request)
+    private static ActionKind Revert(string release, string? since, string? until)
     {
-        var since = request.Query["since"].ToString() is { Length: > 0 } from ? $" since {from}" : "";
-        var until = request.Query["until"].ToString() is { Length: > 0 } to ? $" until {to}" : "";
-        return $"undo what release {request.Query["release"]} changed{since}{until}";
+        var span = (string.IsNullOrEmpty(since) ? "" : $" since {since}") + (string.IsNullOrEmpty(until) ? "" : $" until {until}");
+        return AccountActions.Restore with { Description = $"undo what release {release} changed{span}" };
     }
 
     private static async Task<Ok<ReleasePage>> ListAsync(
@@ -54,17 +53,22 @@ internal static class ReleaseEndpoints
             Detail: null);
     }
 
-    private static async Task<Ok<RevertReport>> RevertAsync(
-        string id, string release, string? since, string? until, TimeProvider time, PimClient client, CancellationToken cancellationToken) =>
-        TypedResults.Ok(await RevertOneAsync(client, id, Read(release, since, until, time), cancellationToken));
+    private static Task<IResult> RevertAsync(
+        string id, string release, string? since, string? until, TimeProvider time, PimClient client, AdminRequest admin,
+        CancellationToken cancellationToken) =>
+        admin.RunAsync(Revert(release, since, until), [id], async () =>
+            TypedResults.Ok(await RevertOneAsync(client, id, Read(release, since, until, time), cancellationToken)));
 
-    private static Task<Ok<SubscriberOutcome<RevertReport>[]>> RevertManyAsync(
-        [FromBody] string[] ids, string release, string? since, string? until, SubscriberRound round, TimeProvider time, PimClient client, CancellationToken cancellationToken)
-    {
-        var request = Read(release, since, until, time);
-        return SubscriberListEndpoints.TreatAsync(
-            ids, round, async (id, stop) => (RevertReport?)await RevertOneAsync(client, id, request, stop), SubscriberListEndpoints.MaximumParallel, cancellationToken);
-    }
+    private static Task<IResult> RevertManyAsync(
+        [FromBody] string[] ids, string release, string? since, string? until, SubscriberRound round, TimeProvider time, PimClient client, AdminRequest admin,
+        CancellationToken cancellationToken) =>
+        admin.RunAsync(Revert(release, since, until), ids, async () =>
+        {
+            var request = Read(release, since, until, time);
+            return await SubscriberListEndpoints.TreatAsync(
+                ids, round, async (id, stop) => (RevertReport?)await RevertOneAsync(client, id, request, stop), SubscriberListEndpoints.MaximumParallel,
+                cancellationToken);
+        });
 
     private static RevertRequest Read(string release, string? since, string? until, TimeProvider time) =>
         new() { Release = release, Since = ReadTime(since, time), Until = ReadTime(until, time) };

@@ -5,6 +5,7 @@ using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Replication;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.AdminApi;
@@ -12,13 +13,17 @@ namespace OrleansPim.Silo.AdminApi;
 /// <summary>Brings back what subscribers had, for operators.</summary>
 internal static class RestoreEndpoints
 {
-    public static async Task<Ok<RestoreReport>> RestoreAsync(
-        string id, [AsParameters] RestoreQuery query, PimClient client, CancellationToken cancellationToken)
-    {
-        var subscriber = client.Subscriber(SubscriberId.Parse(id));
-        var request = await query.ReadAsync(subscriber, cancellationToken);
-        return TypedResults.Ok(ToReport(subscriber.Id.Value, request.Sequence, await subscriber.RestoreAsync(request, cancellationToken)));
-    }
+    private static readonly ActionKind Undelete =
+        new("bring back what a mass deletion took", AuditRule.LogAndNotify, ApprovalRule.OverLimitUnlessOwner) { Category = AccountOrderKinds.Restore };
+
+    public static Task<IResult> RestoreAsync(
+        string id, [AsParameters] RestoreQuery query, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(query.ToKind() with { Category = AccountOrderKinds.Restore }, [id], async () =>
+        {
+            var subscriber = client.Subscriber(SubscriberId.Parse(id));
+            var request = await query.ReadAsync(subscriber, cancellationToken);
+            return TypedResults.Ok(ToReport(subscriber.Id.Value, request.Sequence, await subscriber.RestoreAsync(request, cancellationToken)));
+        });
 
     /// <summary>Only tells what a restore would do, to whoever may order it.</summary>
     public static async Task<Ok<RestoreReport>> PreviewAsync(
@@ -29,20 +34,21 @@ internal static class RestoreEndpoints
         return TypedResults.Ok(ToReport(id, request.Sequence, await subscriber.PreviewRestoreAsync(request, cancellationToken)));
     }
 
-    public static async Task<Results<Ok<RestoreReport>, ProblemHttpResult>> UndeleteAsync(
-        string id, string? since, TimeProvider time, IIdSource ids, PimClient client, CancellationToken cancellationToken)
-    {
-        var subscriber = client.Subscriber(SubscriberId.Parse(id));
-        var earliest = since is null ? (DateTimeOffset?)null : OrderedMoment.ReadTime(since, time);
-        var info = await subscriber.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
-        var deletions = MassDeletion.ToUndo(info.MassDeletions, earliest);
-        if (deletions.Count == 0)
-            return TypedResults.Problem($"Subscriber {id} has no mass deletion to undo.", statusCode: StatusCodes.Status404NotFound);
-        var result = await subscriber.History.UndoMassDeletionAsync(deletions, new RequestId(ids.NextId()), DeviceId.Administration, cancellationToken);
-        var (before, last) = result.Span is { } span ? (span.First - 1, span.Last) : (info.Sequence, info.Sequence);
-        var restored = result.Counts.Where(count => count.Kind != ItemKind.Collection).Sum(count => count.Count);
-        return TypedResults.Ok(new RestoreReport(id, deletions.Min(deletion => deletion.Before), before, last, restored, Removed: 0));
-    }
+    public static Task<IResult> UndeleteAsync(
+        string id, string? since, TimeProvider time, IIdSource ids, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(Undelete, [id], async () =>
+        {
+            var subscriber = client.Subscriber(SubscriberId.Parse(id));
+            var earliest = since is null ? (DateTimeOffset?)null : OrderedMoment.ReadTime(since, time);
+            var info = await subscriber.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
+            var deletions = MassDeletion.ToUndo(info.MassDeletions, earliest);
+            if (deletions.Count == 0)
+                return TypedResults.Problem($"Subscriber {id} has no mass deletion to undo.", statusCode: StatusCodes.Status404NotFound);
+            var result = await subscriber.History.UndoMassDeletionAsync(deletions, new RequestId(ids.NextId()), DeviceId.Administration, cancellationToken);
+            var (before, last) = result.Span is { } span ? (span.First - 1, span.Last) : (info.Sequence, info.Sequence);
+            var restored = result.Counts.Where(count => count.Kind != ItemKind.Collection).Sum(count => count.Count);
+            return TypedResults.Ok(new RestoreReport(id, deletions.Min(deletion => deletion.Before), before, last, restored, Removed: 0));
+        });
 
     /// <summary>What a restore to an entry did.</summary>
     public static RestoreReport ToReport(string id, long to, RestoreResult result) =>

@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Replication;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 
 namespace OrleansPim.Silo.AdminApi;
@@ -45,14 +46,14 @@ internal sealed record RestoreQuery(string To, bool? OnlyMissing, bool? OnlyRest
         };
     }
 
-    /// <summary>What is ordered, in words.</summary>
-    public static string Describe(HttpRequest request)
+    /// <summary>The restore as a kind of admin action.</summary>
+    public ActionKind ToKind()
     {
-        var (query, place) = (request.Query, request.Query["collection"].ToString());
-        var what = query["item"].ToString() is { Length: > 0 } ? "one item" : place.Length > 0 ? place : "everything";
-        if (OrderText.IsSet(request, "onlyRestores"))
-            return $"undo what restores have done to {what} since {query["to"]}";
-        return OrderText.IsSet(request, "onlyMissing") ? $"bring back what is missing of {what} since {query["to"]}" : $"make {what} as it was at {query["to"]}";
+        var what = !string.IsNullOrEmpty(Item) ? "one item" : !string.IsNullOrEmpty(Collection) ? Collection : "everything";
+        var description = OnlyRestores == true ? $"undo what restores have done to {what} since {To}"
+            : OnlyMissing == true ? $"bring back what is missing of {what} since {To}"
+            : $"make {what} as it was at {To}";
+        return AccountActions.Restore with { Description = description };
     }
 
     /// <summary>Reads a collection that is named as kind and name.</summary>

@@ -9,6 +9,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers;
@@ -25,15 +26,15 @@ internal static class SubscriberEndpoints
     {
         routes.MapGet("/subscribers", ListAsync).Needs(OperatorRole.Support);
         routes.MapGet("/subscribers/{id}", GetAsync).Needs(OperatorRole.Support);
-        routes.MapPost("/subscribers/{id}", AddAsync).Needs(OperatorRole.Operator, new OrderText("add the subscriber"));
-        routes.MapPut("/subscribers/{id}/profile", SetProfileAsync).Needs(OperatorRole.Support, AccountOrders.Profile);
-        routes.MapPost("/subscribers/{id}/restore", RestoreEndpoints.RestoreAsync).Needs(OperatorRole.Support, AccountOrders.Restore);
+        routes.MapPost("/subscribers/{id}", AddAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPut("/subscribers/{id}/profile", SetProfileAsync).NeedsToAct(OperatorRole.Support);
+        routes.MapPost("/subscribers/{id}/restore", RestoreEndpoints.RestoreAsync).NeedsToAct(OperatorRole.Support);
         routes.MapGet("/subscribers/{id}/restore", RestoreEndpoints.PreviewAsync).Needs(OperatorRole.Support);
-        routes.MapPost("/subscribers/{id}/undelete", RestoreEndpoints.UndeleteAsync).Needs(OperatorRole.Support, AccountOrders.Undelete);
-        routes.MapPost("/subscribers/{id}/accept-loss", AcceptLossAsync).Needs(OperatorRole.Operator, new OrderText("accept the loss of what is missing") { IsTold = true, IsGrave = OrderText.Always });
-        routes.MapPost("/subscribers/{id}/devices/{device}", AddDeviceAsync).Needs(OperatorRole.Support, AccountOrders.AddDevice);
-        routes.MapDelete("/subscribers/{id}/devices/{device}", RevokeDeviceAsync).Needs(OperatorRole.Support, AccountOrders.RevokeDevice);
-        routes.MapPost("/subscribers/{id}/devices/{device}/return", ReturnDeviceAsync).Needs(OperatorRole.Support, AccountOrders.ReturnDevice);
+        routes.MapPost("/subscribers/{id}/undelete", RestoreEndpoints.UndeleteAsync).NeedsToAct(OperatorRole.Support);
+        routes.MapPost("/subscribers/{id}/accept-loss", AcceptLossAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/subscribers/{id}/devices/{device}", AddDeviceAsync).NeedsToAct(OperatorRole.Support);
+        routes.MapDelete("/subscribers/{id}/devices/{device}", RevokeDeviceAsync).NeedsToAct(OperatorRole.Support);
+        routes.MapPost("/subscribers/{id}/devices/{device}/return", ReturnDeviceAsync).NeedsToAct(OperatorRole.Support);
     }
 
     private static async Task<Ok<SubscriberList>> ListAsync(
@@ -52,78 +53,83 @@ internal static class SubscriberEndpoints
         return TypedResults.Ok(Figures(info));
     }
 
-    private static async Task<Results<Created<SubscriberAdded>, ProblemHttpResult>> AddAsync(
-        string id, string? device, PimClient client, CancellationToken cancellationToken)
-    {
-        var subscriber = SubscriberId.Parse(id);
-        var result = await client.Subscriber(subscriber).ProvisionAsync(Device(device ?? DefaultDevice), cancellationToken);
-        return result is { Created: true, Credential: { } credential }
-            ? Added(subscriber, credential)
-            : TypedResults.Problem($"Subscriber {subscriber} exists already; it was left as it is.", statusCode: StatusCodes.Status409Conflict);
-    }
+    private static Task<IResult> AddAsync(string id, string? device, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind("add the subscriber"), [id], async () =>
+        {
+            var subscriber = SubscriberId.Parse(id);
+            var result = await client.Subscriber(subscriber).ProvisionAsync(Device(device ?? DefaultDevice), cancellationToken);
+            return result is { Created: true, Credential: { } credential }
+                ? Added(subscriber, credential)
+                : TypedResults.Problem($"Subscriber {subscriber} exists already; it was left as it is.", statusCode: StatusCodes.Status409Conflict);
+        });
 
-    private static async Task<NoContent> SetProfileAsync(string id, SubscriberProfile profile, PimClient client, IIdSource ids, CancellationToken cancellationToken)
-    {
-        await client.Subscriber(SubscriberId.Parse(id)).SetProfileAsync(new RequestId(ids.NextId()), DeviceId.Administration, profile, cancellationToken);
-        return TypedResults.NoContent();
-    }
+    private static Task<IResult> SetProfileAsync(
+        string id, SubscriberProfile profile, PimClient client, IIdSource ids, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(AccountActions.Profile, [id], async () =>
+        {
+            await client.Subscriber(SubscriberId.Parse(id)).SetProfileAsync(new RequestId(ids.NextId()), DeviceId.Administration, profile, cancellationToken);
+            return TypedResults.NoContent();
+        });
 
-    private static async Task<Ok<AcceptedLoss>> AcceptLossAsync(string id, string? history, PimClient client, CancellationToken cancellationToken)
-    {
-        var subscriber = client.Subscriber(SubscriberId.Parse(id));
-        var hold = history is null ? await subscriber.AcceptLossAsync(cancellationToken) : await subscriber.AcceptLossAsync(history, cancellationToken);
-        return TypedResults.Ok(ToReport(id, hold));
-    }
+    private static Task<IResult> AcceptLossAsync(string id, string? history, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(AccountActions.AcceptLoss, [id], async () =>
+        {
+            var subscriber = client.Subscriber(SubscriberId.Parse(id));
+            var hold = history is null ? await subscriber.AcceptLossAsync(cancellationToken) : await subscriber.AcceptLossAsync(history, cancellationToken);
+            return TypedResults.Ok(ToReport(id, hold));
+        });
 
     /// <summary>What was given up with a hold that has ended.</summary>
     public static AcceptedLoss ToReport(string id, SubscriberHold hold) => new(id, hold.Sequence, hold.Witnessed, hold.MayBeMissing) { Detail = hold.Detail };
 
-    private static async Task<Results<Created<SubscriberAdded>, ProblemHttpResult>> AddDeviceAsync(
-        string id, string device, PimClient client, CancellationToken cancellationToken)
-    {
-        var subscriber = SubscriberId.Parse(id);
-        var label = Device(device);
-        DeviceOrigin.SetStaff();
-        var result = await client.Subscriber(subscriber).AddDeviceAsync(label, cancellationToken);
-        return result.Credential is { } credential
-            ? Added(subscriber, credential)
-            : TypedResults.Problem(Refusal(subscriber, label, result.Refusal), statusCode: StatusCodes.Status409Conflict);
-    }
-
-    private static async Task<Results<NoContent, ProblemHttpResult>> RevokeDeviceAsync(
-        string id, string device, HttpContext http, PimClient client, LastUseNote lastUse, CancellationToken cancellationToken)
-    {
-        var subscriber = SubscriberId.Parse(id);
-        var label = Device(device);
-        var info = await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
-        if (!await client.Subscriber(subscriber).RevokeDeviceAsync(label, cancellationToken))
-            return TypedResults.Problem($"Subscriber {subscriber} has no device {label}.", statusCode: StatusCodes.Status404NotFound);
-        if (info.Devices.FirstOrDefault(one => one.Id == label) is { LastUsedAt: { } at })
-            await lastUse.AddAsync(http, subscriber, label, at);
-        return TypedResults.NoContent();
-    }
-
-    private static async Task<Results<NoContent, ProblemHttpResult>> ReturnDeviceAsync(
-        string id, string device, PimClient client, CancellationToken cancellationToken)
-    {
-        var subscriber = SubscriberId.Parse(id);
-        var label = Device(device);
-        var refusal = await client.Subscriber(subscriber).ReturnDeviceAsync(label, cancellationToken);
-        var isReplaced = refusal == Contracts.Changes.RefusalReason.NotAllowed
-            && await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken) is { DeletedAt: null };
-        return refusal switch
+    private static Task<IResult> AddDeviceAsync(string id, string device, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(AccountActions.AddDevice(device), [id], async () =>
         {
-            null => TypedResults.NoContent(),
-            _ when isReplaced => TypedResults.Problem(
-                $"Device {label} was the own password of subscriber {subscriber}, and was replaced or revoked too long ago. Send a link for a new one.",
-                statusCode: StatusCodes.Status409Conflict),
-            Contracts.Changes.RefusalReason.ItemMissing => TypedResults.Problem(
-                $"No device {label} of subscriber {subscriber} was revoked, as far as the history reaches. Add it anew.", statusCode: StatusCodes.Status404NotFound),
-            Contracts.Changes.RefusalReason.PreconditionFailed => TypedResults.Problem(
-                $"Device {label} of subscriber {subscriber} is let in already.", statusCode: StatusCodes.Status409Conflict),
-            var reason => TypedResults.Problem(Refusal(subscriber, label, reason), statusCode: StatusCodes.Status409Conflict),
-        };
-    }
+            var subscriber = SubscriberId.Parse(id);
+            var label = Device(device);
+            DeviceOrigin.SetStaff();
+            var result = await client.Subscriber(subscriber).AddDeviceAsync(label, cancellationToken);
+            return result.Credential is { } credential
+                ? Added(subscriber, credential)
+                : TypedResults.Problem(Refusal(subscriber, label, result.Refusal), statusCode: StatusCodes.Status409Conflict);
+        });
+
+    private static Task<IResult> RevokeDeviceAsync(
+        string id, string device, HttpContext http, PimClient client, LastUseNote lastUse, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(AccountActions.RevokeDevice(device), [id], async () =>
+        {
+            var subscriber = SubscriberId.Parse(id);
+            var label = Device(device);
+            var info = await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+            if (!await client.Subscriber(subscriber).RevokeDeviceAsync(label, cancellationToken))
+                return TypedResults.Problem($"Subscriber {subscriber} has no device {label}.", statusCode: StatusCodes.Status404NotFound);
+            if (info.Devices.FirstOrDefault(one => one.Id == label) is { LastUsedAt: { } at })
+                await lastUse.AddAsync(http, subscriber, label, at);
+            return TypedResults.NoContent();
+        });
+
+    private static Task<IResult> ReturnDeviceAsync(string id, string device, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(AccountActions.ReturnDevice(device), [id], async () =>
+        {
+            var subscriber = SubscriberId.Parse(id);
+            var label = Device(device);
+            var refusal = await client.Subscriber(subscriber).ReturnDeviceAsync(label, cancellationToken);
+            var isReplaced = refusal == Contracts.Changes.RefusalReason.NotAllowed
+                && await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken) is { DeletedAt: null };
+            return refusal switch
+            {
+                null => TypedResults.NoContent(),
+                _ when isReplaced => TypedResults.Problem(
+                    $"Device {label} was the own password of subscriber {subscriber}, and was replaced or revoked too long ago. Send a link for a new one.",
+                    statusCode: StatusCodes.Status409Conflict),
+                Contracts.Changes.RefusalReason.ItemMissing => TypedResults.Problem(
+                    $"No device {label} of subscriber {subscriber} was revoked, as far as the history reaches. Add it anew.",
+                    statusCode: StatusCodes.Status404NotFound),
+                Contracts.Changes.RefusalReason.PreconditionFailed => TypedResults.Problem(
+                    $"Device {label} of subscriber {subscriber} is let in already.", statusCode: StatusCodes.Status409Conflict),
+                var reason => TypedResults.Problem(Refusal(subscriber, label, reason), statusCode: StatusCodes.Status409Conflict),
+            };
+        });
 
     private static Created<SubscriberAdded> Added(SubscriberId subscriber, DeviceCredential credential) => TypedResults.Created(
         $"/admin/subscribers/{Uri.EscapeDataString(subscriber.Value)}",

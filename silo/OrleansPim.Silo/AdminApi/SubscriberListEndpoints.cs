@@ -4,7 +4,6 @@ using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers;
 
@@ -25,30 +24,33 @@ internal static class SubscriberListEndpoints
 
     public static void MapSubscriberLists(this IEndpointRouteBuilder routes)
     {
-        routes.MapPost("/accept-loss", AcceptLossAsync).Needs(OperatorRole.Operator, new OrderText("accept the loss of what is missing") { IsTold = true, CanRehearse = true, IsGrave = OrderText.Always });
-        routes.MapPost("/restore", RestoreAsync).Needs(OperatorRole.Operator, new OrderText("make everything as it was at {to}") { Words = RestoreQuery.Describe, IsTold = true, HurtsMany = true, IsForLists = true, CanRehearse = true });
+        routes.MapPost("/accept-loss", AcceptLossAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/restore", RestoreAsync).NeedsToAct(OperatorRole.Operator);
     }
 
-    private static Task<Ok<SubscriberOutcome<AcceptedLoss>[]>> AcceptLossAsync(
-        [FromBody] string[] ids, bool? dryRun, SubscriberRound round, PimClient client, CancellationToken cancellationToken) =>
-        TreatAsync(ids, round, async (id, stop) =>
-        {
-            var subscriber = client.Subscriber(SubscriberId.Parse(id));
-            if (await subscriber.GetStandingAsync(stop) is { Exists: true, Hold: null })
-                return null;
-            var hold = dryRun == true ? await subscriber.PreviewLossAsync(stop) : await subscriber.AcceptLossAsync(stop);
-            return SubscriberEndpoints.ToReport(id, hold);
-        }, MaximumParallel, cancellationToken);
+    private static Task<IResult> AcceptLossAsync(
+        [FromBody] string[] ids, bool? dryRun, SubscriberRound round, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(AccountActions.AcceptLoss, ids, isDryRun: dryRun == true, async () =>
+            await TreatAsync(ids, round, async (id, stop) =>
+            {
+                var subscriber = client.Subscriber(SubscriberId.Parse(id));
+                if (await subscriber.GetStandingAsync(stop) is { Exists: true, Hold: null })
+                    return null;
+                var hold = dryRun == true ? await subscriber.PreviewLossAsync(stop) : await subscriber.AcceptLossAsync(stop);
+                return SubscriberEndpoints.ToReport(id, hold);
+            }, MaximumParallel, cancellationToken));
 
-    private static Task<Ok<SubscriberOutcome<RestoreReport>[]>> RestoreAsync(
-        [FromBody] string[] ids, [AsParameters] RestoreQuery query, bool? dryRun, SubscriberRound round, PimClient client, CancellationToken cancellationToken) =>
-        TreatAsync(ids, round, async (id, stop) =>
-        {
-            var subscriber = client.Subscriber(SubscriberId.Parse(id));
-            var request = await query.ReadAsync(subscriber, stop) with { OnlyOnce = true };
-            var result = dryRun == true ? await subscriber.PreviewRestoreAsync(request, stop) : await subscriber.RestoreAsync(request, stop);
-            return result.Sequence == result.Before ? null : RestoreEndpoints.ToReport(id, request.Sequence, result);
-        }, MaximumParallel, cancellationToken);
+    private static Task<IResult> RestoreAsync(
+        [FromBody] string[] ids, [AsParameters] RestoreQuery query, bool? dryRun, SubscriberRound round, PimClient client, AdminRequest admin,
+        CancellationToken cancellationToken) =>
+        admin.RunAsync(query.ToKind(), ids, isDryRun: dryRun == true, async () =>
+            await TreatAsync(ids, round, async (id, stop) =>
+            {
+                var subscriber = client.Subscriber(SubscriberId.Parse(id));
+                var request = await query.ReadAsync(subscriber, stop) with { OnlyOnce = true };
+                var result = dryRun == true ? await subscriber.PreviewRestoreAsync(request, stop) : await subscriber.RestoreAsync(request, stop);
+                return result.Sequence == result.Before ? null : RestoreEndpoints.ToReport(id, request.Sequence, result);
+            }, MaximumParallel, cancellationToken));
 
     /// <summary>Treats all of them.</summary>
     /// <param name="ids">For whom.</param>

@@ -1,10 +1,8 @@
-using Microsoft.AspNetCore.Http.HttpResults;
-using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Cluster;
-using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.AdminApi;
@@ -13,18 +11,21 @@ namespace OrleansPim.Silo.AdminApi;
 internal static class UpgradeEndpoint
 {
     public static void MapUpgrade(this IEndpointRouteBuilder routes) =>
-        routes.MapPost("/upgrade/finalization", FinalizeAsync).Needs(OperatorRole.Operator, new OrderText("finalize the upgrade"));
+        routes.MapPost("/upgrade/finalization", FinalizeAsync).NeedsToAct(OperatorRole.Operator);
 
-    private static async Task<Results<Ok<UpgradeReport>, ProblemHttpResult>> FinalizeAsync(UpgradeWatch upgrade, CancellationToken cancellationToken)
-    {
-        try
+    private static Task<IResult> FinalizeAsync(UpgradeWatch upgrade, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind("finalize the upgrade"), async () =>
         {
-            var report = await upgrade.FinalizeAsync(cancellationToken);
-            return report.Finalized ? TypedResults.Ok(report) : TypedResults.Problem(report.Describe(), statusCode: StatusCodes.Status412PreconditionFailed);
-        }
-        catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
-        {
-            throw new UnavailableException($"The upgrade may or may not be finalized: run the command again. {exception.Message}");
-        }
-    }
+            try
+            {
+                var report = await upgrade.FinalizeAsync(cancellationToken);
+                return report.Finalized
+                    ? TypedResults.Ok(report)
+                    : TypedResults.Problem(report.Describe(), statusCode: StatusCodes.Status412PreconditionFailed);
+            }
+            catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
+            {
+                throw new UnavailableException($"The upgrade may or may not be finalized: run the command again. {exception.Message}");
+            }
+        });
 }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Mvc;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers;
@@ -20,8 +21,6 @@ internal static class VaultEndpoints
 {
     private const int MaximumReasonLength = 1_000;
 
-    private static readonly OrderText AcceptingForks = new("let the vault go on from what the regions have: {reason}") { CanRehearse = true, IsGrave = OrderText.Always };
-
     /// <summary>A whole history is in memory for each.</summary>
     private const int ParallelRestores = 8;
 
@@ -29,31 +28,27 @@ internal static class VaultEndpoints
     public static IEndpointRouteBuilder MapVault(this IEndpointRouteBuilder routes)
     {
         routes.MapGet("/vault", static (VaultKeeper keeper) => TypedResults.Ok(VaultReporter.Describe(keeper, keeper.State))).Needs(OperatorRole.Viewer);
-        var locking = new OrderText("lock the keys and secrets in the vault with another recovery key")
-        {
-            // Where it is refused anyway, nobody is asked.
-            IsGrave = static arguments => arguments.Http.RequestServices.GetRequiredService<VaultLock>().CanChange,
-        };
-        routes.MapGet("/vault/recovery-key", ProposeKey).Needs(OperatorRole.Owner).WithMetadata(new OrderAhead(locking));
-        routes.MapPut("/vault/recovery-key", LockAsync).Needs(OperatorRole.Owner, locking);
-        routes.MapPost("/vault/runs", RunAsync).Needs(OperatorRole.Operator, new OrderText("bring the vault up to date") { Words = DescribeRun });
+        routes.MapGet("/vault/recovery-key", ProposeKeyAsync).Needs(OperatorRole.Owner);
+        routes.MapPut("/vault/recovery-key", LockAsync).NeedsToAct(OperatorRole.Owner);
+        routes.MapPost("/vault/runs", RunAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapGet("/vault/forks/{id}", InspectAsync).Needs(OperatorRole.Viewer);
-        routes.MapPost("/vault/forks", AcceptAsync).Needs(OperatorRole.Operator, AcceptingForks);
+        routes.MapPost("/vault/forks", AcceptAsync).NeedsToAct(OperatorRole.Operator);
         return routes;
     }
 
     /// <summary>What comes back from it into the process that serves everybody.</summary>
     public static void MapVaultRestores(this IEndpointRouteBuilder routes)
     {
-        routes.MapPost("/vault/restores/{id}", RestoreAsync).Needs(OperatorRole.Support, new OrderText("make everything as the vault had it at {to}") { Words = DescribeRestore, IsTold = true, HurtsMany = true, IsForLists = true, CanRehearse = true });
-        routes.MapPost("/vault/restores", RestoreManyAsync).Needs(OperatorRole.Operator, new OrderText("make everything as the vault had it at {to}") { Words = DescribeRestore, IsTold = true, HurtsMany = true, IsForLists = true, CanRehearse = true });
+        routes.MapPost("/vault/restores/{id}", RestoreAsync).NeedsToAct(OperatorRole.Support);
+        routes.MapPost("/vault/restores", RestoreManyAsync).NeedsToAct(OperatorRole.Operator);
     }
 
     /// <summary>Says why there is none, where there is none.</summary>
     public static void MapNoVault(this IEndpointRouteBuilder routes)
     {
         // The vault's own process does it, but cannot note it down or have it approved.
-        routes.MapPost("/vault/forks", static ([FromBody] string[] ids, string reason, bool? dryRun) => NoVault()).Needs(OperatorRole.Operator, AcceptingForks);
+        routes.MapPost("/vault/forks", static ([FromBody] string[] ids, string reason, bool? dryRun, AdminRequest admin) =>
+            admin.RunAsync(AcceptForks(reason), ids, isDryRun: dryRun == true, () => Task.FromResult<IResult>(NoVault()))).NeedsToAct(OperatorRole.Operator);
         routes.MapGet("/vault/recovery-key", static Results<Ok<RecoveryKeyReport>, ProblemHttpResult> (bool? orForSettings, HttpContext http) =>
             orForSettings == true ? NewKey(http, isForSettings: true) : NoVault()).Needs(OperatorRole.Owner);
         routes.Map("/vault/{**path}", NoVault).Needs(OperatorRole.Viewer);
@@ -75,12 +70,13 @@ internal static class VaultEndpoints
         statusCode: StatusCodes.Status412PreconditionFailed);
 
     // Nothing of it is kept before somebody says that it was noted down.
-    private static Ok<RecoveryKeyReport> ProposeKey(bool? orForSettings, HttpContext http, VaultLock vault)
-    {
-        if (orForSettings != true)
-            vault.Check();
-        return NewKey(http, isForSettings: !vault.CanChange);
-    }
+    private static Task<IResult> ProposeKeyAsync(bool? orForSettings, HttpContext http, VaultLock vault, AdminRequest admin) =>
+        admin.RunAsync(Lock(vault, AuditRule.LogApprovalOnly), () =>
+        {
+            if (orForSettings != true)
+                vault.Check();
+            return NewKey(http, isForSettings: !vault.CanChange);
+        });
 
     private static Ok<RecoveryKeyReport> NewKey(HttpContext http, bool isForSettings)
     {
@@ -89,48 +85,59 @@ internal static class VaultEndpoints
         return TypedResults.Ok(new RecoveryKeyReport(key.Id, key.Text) { ForSettings = isForSettings });
     }
 
-    private static async Task<Ok<VaultReport>> LockAsync([FromBody] RecoveryKeyReport key, VaultKeeper keeper, VaultLock vault, CancellationToken cancellationToken)
-    {
-        var parsed = RecoveryKey.TryParse(key.Text) ?? throw new InvalidException(InvalidReason.Limit, "A recovery key has eight groups of five digits and letters.");
-        return TypedResults.Ok(VaultReporter.Describe(keeper, await vault.ChangeAsync(parsed).WaitAsync(cancellationToken)));
-    }
+    private static Task<IResult> LockAsync(
+        [FromBody] RecoveryKeyReport key, VaultKeeper keeper, VaultLock vault, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(Lock(vault, AuditRule.Log), async () =>
+        {
+            var parsed = RecoveryKey.TryParse(key.Text)
+                ?? throw new InvalidException(InvalidReason.Limit, "A recovery key has eight groups of five digits and letters.");
+            return TypedResults.Ok(VaultReporter.Describe(keeper, await vault.ChangeAsync(parsed).WaitAsync(cancellationToken)));
+        });
 
     // What is under way goes on if the operator does not wait for it.
-    private static async Task<Ok<VaultReport>> RunAsync(bool? begin, VaultKeeper keeper, CancellationToken cancellationToken) =>
-        TypedResults.Ok(VaultReporter.Describe(keeper, await keeper.RunAsync(begin == true).WaitAsync(cancellationToken)));
+    private static Task<IResult> RunAsync(bool? begin, VaultKeeper keeper, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(new ActionKind($"bring the vault up to date{(begin == true ? ", and begin a new one if it is gone" : "")}"), async () =>
+            TypedResults.Ok(VaultReporter.Describe(keeper, await keeper.RunAsync(begin == true).WaitAsync(cancellationToken))));
 
-    private static string DescribeRun(HttpRequest request) =>
-        OrderText.IsSet(request, "begin") ? "bring the vault up to date, and begin a new one if it is gone" : "bring the vault up to date";
+    // A change of the key that will be refused anyway needs no approval.
+    private static ActionKind Lock(VaultLock vault, AuditRule audit) =>
+        new("lock the keys and secrets in the vault with another recovery key", audit, vault.CanChange ? ApprovalRule.Always : ApprovalRule.Never);
 
-    private static string DescribeRestore(HttpRequest request) =>
-        OrderedMoment.DescribeVaultRestore(request.Query["to"], OrderText.IsSet(request, "onlyMissing"));
+    private static ActionKind Restore(string? to, bool? onlyMissing) =>
+        AccountActions.Restore with { Description = OrderedMoment.DescribeVaultRestore(to, onlyMissing == true) };
 
-    private static async Task<Ok<RestoreReport>> RestoreAsync(
-        string id, string? to, bool? onlyMissing, bool? dryRun, TimeProvider time, IGrainFactory grains, CancellationToken cancellationToken) =>
-        TypedResults.Ok(await RestoreOneAsync(grains, id, OrderedMoment.Read(to, time), onlyMissing == true, dryRun == true, cancellationToken));
+    private static ActionKind AcceptForks(string reason) => new($"let the vault go on from what the regions have: {reason}", Approval: ApprovalRule.Always);
 
-    private static async Task<Ok<SubscriberOutcome<RestoreReport>[]>> RestoreManyAsync(
-        [FromBody] string[] ids, string? to, bool? onlyMissing, bool? dryRun, SubscriberRound round, TimeProvider time, IGrainFactory grains, VaultCatalog vault, CancellationToken cancellationToken)
-    {
-        var moment = OrderedMoment.Read(to, time);
-        try
+    private static Task<IResult> RestoreAsync(
+        string id, string? to, bool? onlyMissing, bool? dryRun, TimeProvider time, IGrainFactory grains, AdminRequest admin,
+        CancellationToken cancellationToken) =>
+        admin.RunAsync(Restore(to, onlyMissing), [id], isDryRun: dryRun == true, async () =>
+            TypedResults.Ok(await RestoreOneAsync(grains, id, OrderedMoment.Read(to, time), onlyMissing == true, dryRun == true, cancellationToken)));
+
+    private static Task<IResult> RestoreManyAsync(
+        [FromBody] string[] ids, string? to, bool? onlyMissing, bool? dryRun, SubscriberRound round, TimeProvider time, IGrainFactory grains,
+        VaultCatalog vault, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(Restore(to, onlyMissing), ids, isDryRun: dryRun == true, async () =>
         {
-            await vault.PrepareAsync(ids, cancellationToken);
-            return await SubscriberListEndpoints.TreatAsync(ids, round, async (id, stop) =>
+            var moment = OrderedMoment.Read(to, time);
+            try
             {
-                var report = await RestoreOneAsync(grains, id, moment, onlyMissing == true, dryRun == true, stop);
-                return report.Restored + report.Removed == 0 ? null : report;
-            }, ParallelRestores, cancellationToken);
-        }
-        catch (Exception exception) when (exception is VaultRefusedException or VaultUnavailableException)
-        {
-            throw new UnavailableException(exception.Message);
-        }
-        finally
-        {
-            vault.Forget();
-        }
-    }
+                await vault.PrepareAsync(ids, cancellationToken);
+                return await SubscriberListEndpoints.TreatAsync(ids, round, async (id, stop) =>
+                {
+                    var report = await RestoreOneAsync(grains, id, moment, onlyMissing == true, dryRun == true, stop);
+                    return report.Restored + report.Removed == 0 ? null : report;
+                }, ParallelRestores, cancellationToken);
+            }
+            catch (Exception exception) when (exception is VaultRefusedException or VaultUnavailableException)
+            {
+                throw new UnavailableException(exception.Message);
+            }
+            finally
+            {
+                vault.Forget();
+            }
+        });
 
     private static async Task<RestoreReport> RestoreOneAsync(
         IGrainFactory grains, string id, HistoryMoment moment, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken)
@@ -145,20 +152,22 @@ internal static class VaultEndpoints
             ? TypedResults.Ok(report)
             : TypedResults.Problem($"What the regions have of {id} continues what the vault has: there is no fork.", statusCode: StatusCodes.Status404NotFound);
 
-    private static Task<Ok<SubscriberOutcome<VaultForkReport>[]>> AcceptAsync(
-        [FromBody] string[] ids, string reason, bool? dryRun, HttpContext http, SubscriberRound round, VaultKeeper keeper, CancellationToken cancellationToken)
-    {
-        if (string.IsNullOrWhiteSpace(reason) || reason.Length > MaximumReasonLength)
-            throw new InvalidException(InvalidReason.Limit, $"A reason has 1 to {MaximumReasonLength} characters.");
-        return SubscriberListEndpoints.TreatAsync(ids, round, async (id, stop) =>
+    private static Task<IResult> AcceptAsync(
+        [FromBody] string[] ids, string reason, bool? dryRun, HttpContext http, SubscriberRound round, VaultKeeper keeper, AdminRequest admin,
+        CancellationToken cancellationToken) =>
+        admin.RunAsync(AcceptForks(reason), ids, isDryRun: dryRun == true, async () =>
         {
-            var subscriber = SubscriberId.Parse(id);
-            var report = await FindAsync(keeper, subscriber, stop);
-            if (report is not null && dryRun != true)
-                await keeper.AcceptForkAsync(subscriber, $"{reason} ({Caller.Of(http).Name})", stop);
-            return report;
-        }, parallel: 1, cancellationToken);
-    }
+            if (string.IsNullOrWhiteSpace(reason) || reason.Length > MaximumReasonLength)
+                throw new InvalidException(InvalidReason.Limit, $"A reason has 1 to {MaximumReasonLength} characters.");
+            return await SubscriberListEndpoints.TreatAsync(ids, round, async (id, stop) =>
+            {
+                var subscriber = SubscriberId.Parse(id);
+                var report = await FindAsync(keeper, subscriber, stop);
+                if (report is not null && dryRun != true)
+                    await keeper.AcceptForkAsync(subscriber, $"{reason} ({Caller.Of(http).Name})", stop);
+                return report;
+            }, parallel: 1, cancellationToken);
+        });
 
     private static async Task<VaultForkReport?> FindAsync(VaultKeeper keeper, SubscriberId id, CancellationToken cancellationToken) =>
         await keeper.InspectForkAsync(id, cancellationToken) is { } fork

@@ -7,7 +7,7 @@ using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
-using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.AdminApi;
@@ -19,36 +19,37 @@ internal static class VerificationEndpoint
     {
         routes.MapGet("/subscribers/{id}/verification", VerifyAsync).Needs(OperatorRole.Support);
         routes.MapGet("/subscribers/{id}/garbage", FindGarbageAsync).Needs(OperatorRole.Operator);
-        routes.MapPost("/subscribers/{id}/garbage", CollectGarbageAsync)
-            .Needs(OperatorRole.Operator, new OrderText("collect garbage {grace}") { IsRoutine = true, IsGrave = HasShortGrace });
+        routes.MapPost("/subscribers/{id}/garbage", CollectGarbageAsync).NeedsToAct(OperatorRole.Operator);
     }
 
-    // Whoever makes something worthless and collects it at once leaves no way back.
-    private static bool HasShortGrace(HandlerArguments arguments) => arguments.Find<double?>("grace") < SubscriberGarbage.DefaultGrace.TotalSeconds;
-
-    private static async Task<Ok<CollectionReport>> CollectGarbageAsync(
-        string id, double? grace, SubscriberGarbage garbage, PimClient client, CancellationToken cancellationToken)
+    private static Task<IResult> CollectGarbageAsync(
+        string id, double? grace, SubscriberGarbage garbage, PimClient client, HttpContext http, AdminRequest admin, CancellationToken cancellationToken)
     {
-        var subscriber = SubscriberId.Parse(id);
-        if (grace is not (null or (>= 0 and <= CollectionReport.MaximumGrace)))
-            throw new InvalidException(InvalidReason.Limit, $"The grace is 0 to {CollectionReport.MaximumGrace} seconds.");
+        // With a short grace period, data that an operator has just made unreachable is deleted for good. The log shows the period as it was typed.
+        var approval = grace < SubscriberGarbage.DefaultGrace.TotalSeconds ? ApprovalRule.Always : ApprovalRule.Never;
+        return admin.RunAsync(new ActionKind($"collect garbage {http.Request.Query["grace"]}", AuditRule.LogHourly, approval), [id], async () =>
+        {
+            var subscriber = SubscriberId.Parse(id);
+            if (grace is not (null or (>= 0 and <= CollectionReport.MaximumGrace)))
+                throw new InvalidException(InvalidReason.Limit, $"The grace is 0 to {CollectionReport.MaximumGrace} seconds.");
 
-        // What only the lost changes name looks like garbage, and is all that could bring them back with their head.
-        var standing = await client.Subscriber(subscriber).GetStandingAsync(cancellationToken);
-        if (standing.Hold is { } hold)
-            throw new UnavailableException($"The subscriber is held ({hold.Reason}), and nothing is deleted that may bring back what is missing.");
-        if (standing.IsLeaving)
-            await client.Subscriber(subscriber).DeleteAccountAsync(cancellationToken);
-        RegionTraffic.AttributeTo(TrafficCause.Gc);
-        var collected = await garbage.CollectAsync(
-            subscriber, standing.Sequence ?? 0, grace is { } seconds ? TimeSpan.FromSeconds(seconds) : SubscriberGarbage.DefaultGrace, cancellationToken);
-        return TypedResults.Ok(new CollectionReport(
-            subscriber.Value,
-            collected.Condemned,
-            collected.Deleted.Copies,
-            collected.Deleted.Bytes,
-            collected.Waiting,
-            [.. collected.Failures.Select(failure => $"{failure.Key}: {failure.Value}")]));
+            // What only the lost changes name looks like garbage, and is all that could bring them back with their head.
+            var standing = await client.Subscriber(subscriber).GetStandingAsync(cancellationToken);
+            if (standing.Hold is { } hold)
+                throw new UnavailableException($"The subscriber is held ({hold.Reason}), and nothing is deleted that may bring back what is missing.");
+            if (standing.IsLeaving)
+                await client.Subscriber(subscriber).DeleteAccountAsync(cancellationToken);
+            RegionTraffic.AttributeTo(TrafficCause.Gc);
+            var collected = await garbage.CollectAsync(
+                subscriber, standing.Sequence ?? 0, grace is { } seconds ? TimeSpan.FromSeconds(seconds) : SubscriberGarbage.DefaultGrace, cancellationToken);
+            return TypedResults.Ok(new CollectionReport(
+                subscriber.Value,
+                collected.Condemned,
+                collected.Deleted.Copies,
+                collected.Deleted.Bytes,
+                collected.Waiting,
+                [.. collected.Failures.Select(failure => $"{failure.Key}: {failure.Value}")]));
+        });
     }
 
     private static async Task<Ok<GarbageReport>> FindGarbageAsync(string id, SubscriberGarbage garbage, CancellationToken cancellationToken)

@@ -7,12 +7,11 @@ using OrleansPim.Silo.Desk.Findings;
 using OrleansPim.Silo.Desk.Frame;
 using OrleansPim.Silo.Desk.Orders;
 using OrleansPim.Silo.Runtime;
-using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Desk;
 
-/// <summary>The support desk: pages of the administration, behind its gate and its filter of orders.</summary>
+/// <summary>The support desk: pages of the administration, behind its gate; its forms run admin actions.</summary>
 internal static class DeskEndpoints
 {
     public const string Home = "/desk";
@@ -28,6 +27,7 @@ internal static class DeskEndpoints
         services.AddSingleton(new Vocabulary(typeof(DeskEndpoints).Assembly));
         services.AddSingleton<DeskCookie>();
         services.AddSingleton<LastPresses>();
+        services.AddSingleton<DeskActions>();
 
         // Before the one that writes JSON.
         services.Insert(0, ServiceDescriptor.Singleton<IProblemDetailsWriter, TroubleWriter>());
@@ -40,8 +40,7 @@ internal static class DeskEndpoints
         application.MapGet(Style, Stylesheet.SendAsync).AllowAnonymous();
         application.MapPost(SignOut, DeskDoor.SignOut).AllowAnonymous();
 
-        var desk = application.MapGroup(Home).Needs(OperatorRole.Support)
-            .AddEndpointFilter<ProblemFilter>().AddEndpointFilter<DeskFilter>().AddEndpointFilter<OrderFilter>();
+        var desk = application.MapGroup(Home).Needs(OperatorRole.Support).AddEndpointFilter<ProblemFilter>().AddEndpointFilter<HoldFilter>();
         desk.MapPost("", DeskDoor.SignIn);
         desk.MapGet("", CustomerSearch.ShowAsync);
         desk.MapGet("/{id}", CustomerOverview.ShowAsync);

@@ -13,8 +13,6 @@ using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security;
-using OrleansPim.Silo.Security.Approvals;
-using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Security.SignIn;
 using OrleansPim.Silo.Settings;
@@ -143,9 +141,9 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         MapMetrics(application);
         var administration = application.MapGroup("/admin").AddEndpointFilter<ProblemFilter>();
         if (Role == NodeRole.Vault)
-            MapVaultAlone(administration.AddEndpointFilter<ApprovedElsewhereFilter>());
+            MapVaultAlone(administration);
         else
-            MapAdministration(administration.AddEndpointFilter<OrderFilter>());
+            MapAdministration(administration);
         if (Role != NodeRole.Vault)
             application.MapDesk(gate);
         return application;

@@ -1,5 +1,6 @@
 using OrleansPim.Clustering.Hosting;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Approvals;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
@@ -29,6 +30,7 @@ internal static class SecurityServiceCollectionExtensions
         services.AddSingleton<AccountLimit>();
         services.AddSingleton<AuditMeter>();
         services.AddSingleton<AuditWriter>();
+        services.AddSingleton<AdminActions>();
         services.AddSingleton<RefusedAttempts>();
         services.AddSingleton<LastUseNote>();
         services.AddHostedService(provider => provider.GetRequiredService<AuditWriter>());
@@ -41,5 +43,5 @@ internal static class SecurityServiceCollectionExtensions
     /// <summary>Passes on the services that the admin API needs.</summary>
     public static void ShareSecurity(this SharedServices shared) => shared
         .Share<BearerToken>().Share<OperatorStore>().Share<ApprovalStore>().Share<ListedSubscribers>()
-        .Share<AuditLog>().Share<AuditWriter>().Share<AuditMeter>().Share<LastUseNote>().Share<AccountLimit>();
+        .Share<AuditLog>().Share<AdminActions>().Share<LastUseNote>().Share<AccountLimit>();
 }

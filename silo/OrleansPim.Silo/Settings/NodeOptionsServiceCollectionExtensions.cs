@@ -4,7 +4,6 @@ using OrleansPim.Gateway;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Push;
-using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Settings;
 

@@ -6,7 +6,6 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Vault.Forks;

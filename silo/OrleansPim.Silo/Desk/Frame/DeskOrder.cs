@@ -1,13 +1,14 @@
-using Microsoft.AspNetCore.Http.Features;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Pages;
-using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Actions;
+using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Silo.Desk.Frame;
 
 /// <summary>How a form becomes an order; declared beside the route.</summary>
+/// <param name="Describe">Names the action; called once <paramref name="Prepare"/> has accepted the form.</param>
 /// <param name="Prepare">Looks whether it can be done, and changes nothing: what is refused here is not noted down, and no customer is told of it.</param>
-internal sealed record DeskOrder(Func<Press, Task<Plan>> Prepare);
+internal sealed record DeskOrder(Func<DeskVisit, ActionKind> Describe, Func<Press, Task<Plan>> Prepare);
 
 /// <summary>A form that was sent.</summary>
 /// <param name="Visit">The request.</param>
@@ -30,11 +31,13 @@ internal sealed record Plan(Func<Task<IResult>>? Run, IResult? Refusal = null);
 internal static class DeskOrderRoutes
 {
     /// <summary>Maps an order whose reason the customer reads.</summary>
-    public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, OrderText text, Func<Press, Task<Plan>> prepare) => desk
-        .MapPost(pattern, static (DeskVisit visit) => visit.Http.Features.GetRequiredFeature<Plan>().Run!())
-        .WithMetadata(text with { IsReasonTold = true }, new DeskOrder(prepare));
+    public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, Func<DeskVisit, ActionKind> describe, Func<Press, Task<Plan>> prepare)
+    {
+        var order = new DeskOrder(describe, prepare);
+        desk.MapPost(pattern, (DeskVisit visit, DeskActions actions) => actions.RunAsync(visit, order)).WithMetadata(ActionRoute.Mark, order);
+    }
 
     /// <summary>The same where all that has to be looked at is known of the customer.</summary>
-    public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, OrderText text, Func<Press, Plan> prepare) =>
-        desk.MapOrder(pattern, text, press => Task.FromResult(prepare(press)));
+    public static void MapOrder(this IEndpointRouteBuilder desk, string pattern, Func<DeskVisit, ActionKind> describe, Func<Press, Plan> prepare) =>
+        desk.MapOrder(pattern, describe, press => Task.FromResult(prepare(press)));
 }

@@ -14,7 +14,8 @@ internal sealed class DeskVisit(HttpContext http)
 {
     public HttpContext Http => http;
 
-    public CancellationToken Stop => http.RequestAborted;
+    /// <summary>Cancels the work; by default when the request is aborted.</summary>
+    public CancellationToken Stop { get; init; } = http.RequestAborted;
 
     /// <summary>Its path and query.</summary>
     public string Here => $"{http.Request.Path}{http.Request.QueryString}";
@@ -34,6 +35,8 @@ internal sealed class DeskVisit(HttpContext http)
     public static ValueTask<DeskVisit?> BindAsync(HttpContext http) => new(new DeskVisit(http));
 
     public string Field(string name) => Form[name].ToString().Trim();
+
+    public string Route(string name) => $"{http.Request.RouteValues[name]}";
 
     public string Query(string name) => http.Request.Query[name].ToString().Trim();
 

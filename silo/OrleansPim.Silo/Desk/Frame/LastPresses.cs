@@ -17,7 +17,7 @@ internal sealed class LastPresses(TimeProvider time)
     /// <param name="whose">Names the person and the customer.</param>
     /// <param name="id">Names the form.</param>
     /// <param name="order">Gives it; answers with <see cref="SeeOther"/> once it is done.</param>
-    public Task<object?> RunOnceAsync(string whose, RequestId id, Func<Task<object?>> order)
+    public Task<IResult> RunOnceAsync(string whose, RequestId id, Func<Task<IResult>> order)
     {
         Last last;
         lock (_gate)
@@ -37,15 +37,15 @@ internal sealed class LastPresses(TimeProvider time)
         private volatile bool _hasEnded;
         private bool _isDone;
 
-        public Last(RequestId id, TimeProvider time, Func<Task<object?>> order) => (Id, Answer) = (id, new Lazy<Task<object?>>(() => RunAsync(time, order)));
+        public Last(RequestId id, TimeProvider time, Func<Task<IResult>> order) => (Id, Answer) = (id, new Lazy<Task<IResult>>(() => RunAsync(time, order)));
 
         public RequestId Id { get; }
 
-        public Lazy<Task<object?>> Answer { get; }
+        public Lazy<Task<IResult>> Answer { get; }
 
         public bool IsOver(TimeProvider time) => _hasEnded && (!_isDone || time.GetElapsedTime(_doneAt) > Memory);
 
-        private async Task<object?> RunAsync(TimeProvider time, Func<Task<object?>> order)
+        private async Task<IResult> RunAsync(TimeProvider time, Func<Task<IResult>> order)
         {
             try
             {

@@ -1,4 +1,4 @@
-using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Actions;
 
 namespace OrleansPim.Silo.Desk.Frame;
 
@@ -49,7 +49,8 @@ internal sealed class TroubleWriter : IProblemDetailsWriter
             StatusCodes.Status401Unauthorized => new Trouble(ExplainStranger(visit), status) { AsksForToken = true },
             StatusCodes.Status403Forbidden => new Trouble("role", status) { AsksForToken = true, Detail = problem.Detail },
             StatusCodes.Status404NotFound => new Trouble("nobody", status),
-            _ when problem.Extensions.TryGetValue(OrderFilter.ApprovalMember, out var approval) => new Trouble("second-person", status) { MayPass = true, Value = approval },
+            _ when problem.Extensions.TryGetValue(AdminActions.ApprovalMember, out var approval) =>
+                new Trouble("second-person", status) { MayPass = true, Value = approval },
             StatusCodes.Status503ServiceUnavailable => new Trouble("not-now", status) { MayPass = true, Detail = problem.Detail },
             >= StatusCodes.Status500InternalServerError => new Trouble("fault", status) { Detail = problem.Detail },
             _ => new Trouble("refused", status) { Detail = problem.Detail },

@@ -19,22 +19,21 @@ internal static class AccessOrders
     /// <summary>How long a link for a forgotten password works.</summary>
     public static readonly TimeSpan AccountLifetime = TimeSpan.FromDays(1);
 
-    private static readonly OrderText Withdraw = new("end all open links") { Kind = AccountOrderKinds.WithdrawLink, IsTold = true, HurtsMany = true };
-
     public static void MapAccessOrders(this IEndpointRouteBuilder desk)
     {
-        desk.MapOrder("/{id}/devices/{device}/sign-out", AccountOrders.RevokeDevice, PrepareSignOut);
-        desk.MapOrder("/{id}/devices/{device}/return", AccountOrders.ReturnDevice, PrepareReturn);
-        desk.MapOrder("/{id}/links/withdraw", Withdraw, PrepareWithdrawal);
+        desk.MapOrder("/{id}/devices/{device}/sign-out", visit => AccountActions.RevokeDevice(visit.Route("device")), PrepareSignOut);
+        desk.MapOrder("/{id}/devices/{device}/return", visit => AccountActions.ReturnDevice(visit.Route("device")), PrepareReturn);
+        desk.MapOrder("/{id}/links/withdraw", _ => AccountActions.Access("end all open links", AccountOrderKinds.WithdrawLink), PrepareWithdrawal);
         MapLink(LinkPurpose.Phone, "a further phone");
         MapLink(LinkPurpose.Account, "a forgotten password");
 
         // A link is a password that nobody has fetched yet, and has its limits.
         void MapLink(LinkPurpose purpose, string what)
         {
-            var (path, text) = ($"/{{id}}/links/{Counts.NameOf(purpose)}", AccountOrders.AddDevice with { Kind = AccountOrderKinds.SendLink });
-            desk.MapOrder($"{path}/show", text with { Template = $"show a link for {what}" }, press => PrepareLink(press, purpose, to: null));
-            desk.MapOrder($"{path}/mail", text with { Template = $"mail a link for {what}" }, press =>
+            var path = $"/{{id}}/links/{Counts.NameOf(purpose)}";
+            desk.MapOrder($"{path}/show", _ => AccountActions.Access($"show a link for {what}", AccountOrderKinds.SendLink), press =>
+                PrepareLink(press, purpose, to: null));
+            desk.MapOrder($"{path}/mail", _ => AccountActions.Access($"mail a link for {what}", AccountOrderKinds.SendLink), press =>
                 FindAddress(press.Visit, press.Customer) is { } to ? PrepareLink(press, purpose, to) : press.Refuse(Trouble.Conflict("no-mail")));
         }
     }
@@ -44,7 +43,7 @@ internal static class AccessOrders
 
     private static Uri? FindPages(DeskVisit visit) => visit.Get<Microsoft.Extensions.Options.IOptions<MailOptions>>().Value.PagesUrl;
 
-    private static bool IsNamed(Press press, DeviceInfo device) => device.Id.Value == press.Visit.Http.Request.RouteValues["device"] as string;
+    private static bool IsNamed(Press press, DeviceInfo device) => device.Id.Value == press.Visit.Route("device");
 
     private static Plan PrepareSignOut(Press press)
     {

@@ -24,12 +24,16 @@ internal static class GoingBack
         Map("/{id}/undo", AccountOrderKinds.Undo, onlyRemovals: false);
         desk.MapOrder(
             "/{id}/undelete",
-            AccountOrders.Restore with { Words = request => $"bring back what the mass deletions after {string.Join(", ", ReadDeletions(request))} took" },
+            visit => AccountActions.Restore with
+            {
+                Description = $"bring back what the mass deletions after {string.Join(", ", ReadDeletions(visit.Http.Request))} took",
+                Category = AccountOrderKinds.Restore,
+            },
             PrepareUndeleteAsync);
 
-        void Map(string pattern, string kind, bool onlyRemovals) => desk.MapOrder(
+        void Map(string pattern, string category, bool onlyRemovals) => desk.MapOrder(
             pattern,
-            AccountOrders.Restore with { Kind = kind, Words = request => Reversal.Read(request, onlyRemovals).Describe() },
+            visit => AccountActions.Restore with { Description = Reversal.Read(visit.Http.Request, onlyRemovals).Describe(), Category = category },
             press => PrepareAsync(press, Reversal.Read(press.Visit.Http.Request, onlyRemovals)));
     }
 

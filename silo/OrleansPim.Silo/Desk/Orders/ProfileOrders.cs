@@ -17,7 +17,7 @@ internal static class ProfileOrders
     public static void MapProfileOrders(this IEndpointRouteBuilder desk)
     {
         desk.MapGet("/{id}/profile", ShowAsync);
-        desk.MapOrder("/{id}/profile", AccountOrders.Profile, Prepare);
+        desk.MapOrder("/{id}/profile", _ => AccountActions.Profile, Prepare);
     }
 
     /// <summary>The fields of the form, by their names.</summary>

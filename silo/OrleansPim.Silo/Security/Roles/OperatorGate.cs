@@ -63,7 +63,7 @@ internal sealed partial class OperatorGate(
             return;
         }
 
-        if (finding.IsSpare && context.GetEndpoint()?.Metadata.GetMetadata<OrderText>() is { IsApproval: false })
+        if (finding.IsSpare && context.GetEndpoint()?.Metadata.GetMetadata<ActionRoute>() is not null)
         {
             await attempts.AddAsync(name, has, "a spare token gives no orders", context);
             await RefuseAsync(

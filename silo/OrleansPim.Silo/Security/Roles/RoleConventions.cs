@@ -1,5 +1,3 @@
-using OrleansPim.Silo.Security.Audit;
-
 namespace OrleansPim.Silo.Security.Roles;
 
 /// <summary>Declares who may use a route.</summary>
@@ -9,10 +7,13 @@ internal static class RoleConventions
     public static TBuilder Needs<TBuilder>(this TBuilder route, OperatorRole role)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new NeededRole(role));
 
-    /// <summary>The same for a route that changes something.</summary>
-    /// <param name="route">The route.</param>
-    /// <param name="role">The least role that may use it.</param>
-    /// <param name="order">What whoever uses it orders: it is noted down before it is done.</param>
-    public static TBuilder Needs<TBuilder>(this TBuilder route, OperatorRole role, OrderText order)
-        where TBuilder : IEndpointConventionBuilder => route.Needs(role).WithMetadata(order);
+    /// <summary>The same for a route that runs an admin action. A break-glass token cannot use it: that token only approves the actions of others.</summary>
+    public static TBuilder NeedsToAct<TBuilder>(this TBuilder route, OperatorRole role)
+        where TBuilder : IEndpointConventionBuilder => route.Needs(role).WithMetadata(ActionRoute.Mark);
+}
+
+/// <summary>Marks a route that runs an admin action other than an approval.</summary>
+internal sealed class ActionRoute
+{
+    public static ActionRoute Mark { get; } = new();
 }

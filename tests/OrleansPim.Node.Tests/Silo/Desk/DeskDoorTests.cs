@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using OrleansPim.Silo.Desk.Frame;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit;
@@ -24,7 +25,14 @@ public sealed class DeskDoorTests(DeskNode desk) : IClassFixture<DeskNode>
         var forms = routes.Where(route => route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods is not (null or ["GET"]));
 
         Assert.Equal(["/desk/_pages.css", "/desk/_sign-out"], NamesOf(routes.Where(route => route.Metadata.GetMetadata<NeededRole>()?.Role != OperatorRole.Support)));
-        Assert.Equal(["/desk/", "/desk/_sign-out"], NamesOf(forms.Where(route => route.Metadata.GetMetadata<OrderText>() is not { IsTold: true, IsReasonTold: true, HurtsMany: true })));
+        Assert.Equal(["/desk/", "/desk/_sign-out"], NamesOf(forms.Where(route => !IsCounted(route))));
+
+        static bool IsCounted(RouteEndpoint route)
+        {
+            var visit = new DeskVisit(new DefaultHttpContext { Request = { QueryString = new QueryString("?first=1&last=2&deletions=1") } });
+            return route.Metadata.GetMetadata<ActionRoute>() is not null
+                && route.Metadata.GetMetadata<DeskOrder>()?.Describe(visit) is { Audit: AuditRule.LogAndNotify, HurtsMany: true };
+        }
 
         static IEnumerable<string> NamesOf(IEnumerable<RouteEndpoint> some) => some.Select(route => route.RoutePattern.RawText!).Order(StringComparer.Ordinal);
     }

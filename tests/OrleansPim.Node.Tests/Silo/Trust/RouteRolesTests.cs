@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Silo.Hosting;
-using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 
 namespace OrleansPim.Tests.Silo.Trust;
@@ -100,9 +99,9 @@ public sealed class RouteRolesTests(RunningNode node)
             .Order(StringComparer.Ordinal));
 
     [Fact]
-    public void Each_route_that_changes_something_says_in_words_what_is_ordered() => Assert.Equal(
-        Routes.Where(route => !NameOf(route).StartsWith("GET ", StringComparison.Ordinal)).Select(NameOf),
-        Routes.Where(route => route.Metadata.GetMetadata<OrderText>() is not null).Select(NameOf));
+    public void Each_route_that_changes_state_is_closed_to_the_break_glass_token_except_the_approval() => Assert.Equal(
+        Routes.Where(route => !NameOf(route).StartsWith("GET ", StringComparison.Ordinal)).Select(NameOf).Except(["POST /admin/approvals/{approval}"]),
+        Routes.Where(route => route.Metadata.GetMetadata<ActionRoute>() is not null).Select(NameOf));
 
     [Fact]
     public async Task Each_role_opens_what_it_may_and_is_told_what_else_needs()

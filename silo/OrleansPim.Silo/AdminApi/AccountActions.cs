@@ -1,0 +1,28 @@
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Security.Actions;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>The actions on accounts that several routes, or the admin API and the support desk, have in common.</summary>
+internal static class AccountActions
+{
+    /// <summary>The rules for every kind of restore. Each route replaces the description with its own.</summary>
+    public static ActionKind Restore { get; } = new("restore the account", AuditRule.LogAndNotify, ApprovalRule.OverLimitPerList);
+
+    public static ActionKind AcceptLoss { get; } = new("accept the loss of what is missing", AuditRule.LogAndNotify, ApprovalRule.Always);
+
+    // An operator who can change the e-mail address can have a link sent to it.
+    public static ActionKind Profile { get; } = Access("change the profile", AccountOrderKinds.Profile);
+
+    public static ActionKind AddDevice(string device) =>
+        Access($"make a password for the device {device}", AccountOrderKinds.AddDevice) with { Device = device };
+
+    public static ActionKind RevokeDevice(string device) => Access($"revoke the device {device}", AccountOrderKinds.RevokeDevice) with { Device = device };
+
+    public static ActionKind ReturnDevice(string device) =>
+        Access($"let the revoked device {device} in again", AccountOrderKinds.ReturnDevice) with { Device = device };
+
+    /// <summary>An action that changes who has access to an account.</summary>
+    public static ActionKind Access(string description, string category) =>
+        new(description, AuditRule.LogAndNotify, ApprovalRule.OverLimit) { Category = category };
+}

@@ -1,0 +1,160 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.Extensions.Options;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Replication;
+using OrleansPim.Silo.Security.Approvals;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Settings;
+
+namespace OrleansPim.Silo.Security.Actions;
+
+/// <summary>The pipeline that every admin action passes through: rate limit, two-person approval, audit log, and then the work.</summary>
+/// <remarks>Thread-safe. The audit log records that an action was allowed to begin, and not how it ended.</remarks>
+internal sealed class AdminActions(
+    AuditWriter audit, ApprovalStore approvals, AccountLimit limit, AuditMeter meter, IOptions<NodeOptions> node, IIdSource ids, TimeProvider time)
+{
+    /// <summary>The member of a refusal that names the pending approval.</summary>
+    public const string ApprovalMember = "approval";
+
+    /// <summary>Does the work of an action, unless the action has to be approved first.</summary>
+    /// <returns>The answer of the work, or the refusal.</returns>
+    /// <exception cref="InvalidException">The list or the reason is not acceptable, or too many approvals are pending.</exception>
+    /// <exception cref="Replication.Errors.ReplicationException">The limit or the approval cannot be checked now; the work was not begun.</exception>
+    public async Task<IResult> RunAsync(AdminAction action, Func<Task<IResult>> work, CancellationToken cancellationToken)
+    {
+        if (action.IsDryRun)
+            return await work();
+        var refusal = node.Value.Role == NodeRole.Vault ? await AdmitReadOnlyAsync(action, cancellationToken) : await AdmitAsync(action, cancellationToken);
+        return refusal ?? await work();
+    }
+
+    private async Task<IResult?> AdmitAsync(AdminAction action, CancellationToken cancellationToken)
+    {
+        var record = RecordOf(action);
+        var (pending, isClaimed) = await AskAsync(action, record, cancellationToken);
+        if (pending is not null)
+        {
+            var instead = record with
+            {
+                Id = ids.NextId(),
+                What = $"ask for a second person ({pending.Id}) to {record.What}",
+                IsTold = false,
+                Approval = pending.Id,
+                Undone = isClaimed ? record.Id : null,
+            };
+            await audit.AddAsync(instead, cancellationToken);
+            return Refuse(pending);
+        }
+
+        if (isClaimed)
+            await audit.TellAsync(record, cancellationToken);
+        else if (action.Kind.Audit == AuditRule.LogHourly)
+            await audit.AddRoutineAsync(record, cancellationToken);
+        else if (action.Kind.Audit != AuditRule.LogApprovalOnly)
+            await audit.AddAsync(record, cancellationToken);
+        if (record.IsTold)
+            meter.AddAccounts(record.For.Count);
+        return null;
+    }
+
+    // The vault's process only reads the regions, so it can neither log nor ask for approval. The same request to a silo has done both.
+    private async Task<IResult?> AdmitReadOnlyAsync(AdminAction action, CancellationToken cancellationToken)
+    {
+        if (action.Kind is not { Approval: ApprovalRule.Always, Audit: not AuditRule.LogApprovalOnly })
+            return null;
+        var record = RecordOf(action);
+        var (whom, list) = ScopeOf(action, record);
+        return await approvals.IsApprovedAsync(record, whom, list, cancellationToken) ? null : TypedResults.Problem(
+            "This needs a second person, and the vault's process can ask nobody. "
+            + "Give the same order to a silo first (pim --url), have it approved, and then give it here again.",
+            statusCode: StatusCodes.Status412PreconditionFailed);
+    }
+
+    // Returns the approval that the action waits for, and whether the rate limit has already written the record to the audit log.
+    private async Task<(ApprovalRequest? Pending, bool IsClaimed)> AskAsync(AdminAction action, Order record, CancellationToken cancellationToken)
+    {
+        var rule = action.Kind.Approval;
+        var (whom, list) = ScopeOf(action, record);
+        if (rule == ApprovalRule.Always)
+            return (await approvals.AskAsync(record, whom, list, cancellationToken), false);
+        if (rule == ApprovalRule.Never || (rule == ApprovalRule.OverLimitUnlessOwner && !AccountLimit.IsFor(record.Role)))
+            return (null, false);
+
+        // The last part of a long list is short, and must not run before the other parts.
+        var isClaimed = !(list?.Digest.Count > limit.Maximum || await limit.IsExceededAsync(record, isClaimed: false, cancellationToken));
+        if (isClaimed)
+        {
+            // Actions can arrive at the same moment, here or at other silos: the one that is logged later counts the earlier ones.
+            await audit.ClaimAsync(record, cancellationToken);
+            if (!await limit.IsExceededAsync(record, isClaimed, cancellationToken))
+                return (null, isClaimed);
+        }
+
+        meter.AddBeyondLimit();
+        if (rule == ApprovalRule.OverLimitPerList && record.Role != OperatorRole.Support)
+            return (await approvals.AskForMoreAsync(record, whom, list, cancellationToken), isClaimed);
+        var lifted = record with { What = $"help more than {limit.Maximum} subscribers within an hour" };
+        return (await approvals.AskForMoreAsync(lifted, whom: null, list: null, cancellationToken), isClaimed);
+    }
+
+    private Order RecordOf(AdminAction action)
+    {
+        Check(action);
+        var (actor, kind) = (action.Actor, action.Kind);
+        var subscribers = kind.Audit == AuditRule.LogHourly ? [] : action.Subscribers.Where(id => SubscriberId.TryParse(id, out _)).Distinct().ToList();
+        var reason = action.Reason.Length == 0 ? null : action.Reason;
+        return new Order(ids.NextId(), time.GetUtcNow(), actor.Name, actor.Role, kind.Description, action.Request, reason, subscribers)
+        {
+            IsTold = kind.Audit == AuditRule.LogAndNotify,
+            IsReasonTold = action.IsReasonTold,
+            Kind = kind.Category,
+            Device = kind.Device is { } device && DeviceId.IsValid(device) ? device : null,
+            HurtsMany = kind.HurtsMany,
+        };
+    }
+
+    private static void Check(AdminAction action)
+    {
+        var mistake = action switch
+        {
+            { Subscribers.Count: > SubscriberList.MaximumLimit } => $"A list has at most {SubscriberList.MaximumLimit} subscribers.",
+            { Reason.Length: > Order.MaximumLength } => $"A reason has at most {Order.MaximumLength} characters.",
+            { Reason.Length: 0, Actor.Role: OperatorRole.Support } =>
+                $"Say why, with pim --reason TEXT or the header {AdminAction.ReasonHeader}: the role support asks for it.",
+            _ => null,
+        };
+        if (mistake is not null)
+            throw new InvalidException(InvalidReason.Limit, mistake);
+    }
+
+    // An approval is bound to one subscriber, to a list, or to neither. A long list takes several requests, and each of them names the whole list.
+    private static (string? Whom, ApprovedList? List) ScopeOf(AdminAction action, Order record)
+    {
+        var part = ListDigest.Of(record.For);
+        var parts = action.ListParts.Length > 0 ? ListDigest.ReadParts(action.ListParts) : [part];
+        if (!parts.Contains(part))
+        {
+            throw new InvalidException(
+                InvalidReason.Limit, $"The header {ListDigest.Header} does not name the list of this request: give the whole list again.");
+        }
+
+        return parts.Count == 1 && record.For.Count < 2
+            ? (record.For is [var one] ? one : null, null)
+            : (null, new ApprovedList(ListDigest.OfParts(parts), [.. record.For.Take(ApprovedList.ShownCount)]));
+    }
+
+    private static ProblemHttpResult Refuse(ApprovalRequest asked)
+    {
+        var who = asked.NeedsTwoOthers
+            ? "This needs two owners, since nobody knows who has the node's own token; with a token of yours it needs one. Ask both"
+            : $"This needs a second person, an owner other than {asked.By}. Ask one";
+        var cause = asked.Other is { } other ? $"Order {other} was not approved for exactly these subscribers. " : "";
+        return TypedResults.Problem(
+            $"{cause}{who} to give the command: pim approve {asked.Id}. Then give the same order again, within {ApprovalList.Validity.TotalMinutes:0} minutes.",
+            statusCode: StatusCodes.Status412PreconditionFailed,
+            extensions: [new(ApprovalMember, asked.Id)]);
+    }
+}
