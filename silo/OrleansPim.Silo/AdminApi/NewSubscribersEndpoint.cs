@@ -62,7 +62,7 @@ internal static class NewSubscribersEndpoint
     {
         var mistake = part switch
         {
-            _ when list.Length is 0 or > Order.MaximumLength => $"The name of a list has 1 to {Order.MaximumLength} characters.",
+            _ when list.Length is 0 or > AuditRecord.MaximumLength => $"The name of a list has 1 to {AuditRecord.MaximumLength} characters.",
             not { Key.Length: >= NewSubscribers.MinimumKeyLength, Run: > 0 } => $"A list has a key of {NewSubscribers.MinimumKeyLength} characters at least, and its runs count from 1.",
             not { Subscribers.Count: > 0 and <= SubscriberList.MaximumLimit } => $"A part of a list has 1 to {SubscriberList.MaximumLimit} subscribers.",
             _ when part.Subscribers.Select(one => one?.Id).OfType<string>().Distinct().Count() < part.Subscribers.Count => "Each subscriber of a list has an id, and is on it once.",

@@ -116,7 +116,8 @@ internal sealed class PimNode : IAsyncDisposable
     public async Task WaitAsync()
     {
         if (!await _limit.HoldAsync(_application.WaitForShutdownAsync()))
-            await _console.WriteLineAsync($"Not everything ended within {StopLimit.ShutdownTimeout.TotalSeconds} s, and the rest is cut off. Nothing that was acknowledged is lost.");
+            await _console.WriteLineAsync(
+                $"Not everything ended within {StopLimit.ShutdownTimeout.TotalSeconds} s, and the rest is cut off. Nothing that was acknowledged is lost.");
         if (Services.GetRequiredService<NodeStop>().Cause is { } cause)
             throw cause;
     }

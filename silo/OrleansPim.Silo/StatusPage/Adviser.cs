@@ -124,7 +124,8 @@ internal static class Adviser
     // Of a disk that is nearly full, or full, the region's diagnosis has told.
     private static IEnumerable<Advice> JudgeRoom(StatusView view) =>
         from place in view.Room?.Places ?? []
-        where place.IsShort && !view.Regions.Any(region => region.Condition is DiagnosisKind.FillingUp or DiagnosisKind.Full && CapacityWatch.NameOf(region.Name) == place.Name)
+        where place.IsShort
+            && !view.Regions.Any(region => region.Condition is DiagnosisKind.FillingUp or DiagnosisKind.Full && CapacityWatch.NameOf(region.Name) == place.Name)
         select Soon("PimRoomShort", place.DescribeShortage()) with { Step = PlaceReport.Step };
 
     private static IEnumerable<Advice> JudgeService(StatusView view)

@@ -94,7 +94,8 @@ internal sealed class AuditLogCopy(IVaultStore store)
         return found;
     }
 
-    private static AuditCheckpoint MarkOf(IReadOnlyList<AuditEntry> entries) => entries is [.., var last] ? new AuditCheckpoint(last.Number, last.Hash) : new AuditCheckpoint(0, string.Empty);
+    private static AuditCheckpoint MarkOf(IReadOnlyList<AuditEntry> entries) =>
+        entries is [.., var last] ? new AuditCheckpoint(last.Number, last.Hash) : new AuditCheckpoint(0, string.Empty);
 
     private async Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancellationToken)
     {

@@ -74,7 +74,7 @@ internal sealed class DirectOrder(AuditLog trail, AccountAuditLog accounts, IIdS
     {
         // There is no token that names the person: whoever can write to the regions needs none.
         var by = $"{Environment.UserName}@{Environment.MachineName} (direct)";
-        var order = new Order(
+        var order = new AuditRecord(
             ids.NextId(), time.GetUtcNow(), by, OperatorRole.Owner, OrderedMoment.DescribeVaultRestore(options.To, options.OnlyMissing),
             $"pim vault restore {options.Subscriber} --direct", Why: null, [options.Subscriber])
         { IsTold = true, HurtsMany = true };

@@ -26,14 +26,14 @@ internal sealed class TrustWriteBack(IVaultStore vault, DocumentPool documents, 
     {
         var entries = await new AuditLogCopy(vault).ReadAsync(cancellationToken);
         await AuditLog.BringBackAsync(documents, entries, cancellationToken);
-        var orders = entries.Select(entry => entry.Read()).OfType<Order>().ToList();
+        var orders = entries.Select(entry => entry.Read()).OfType<AuditRecord>().ToList();
         var told = await new AccountAuditLog(documents).BringBackAsync(orders, cancellationToken);
         var record = string.Create(
             CultureInfo.InvariantCulture, $"The record of {entries.Count:N0} orders is back, and {told:N0} subscribers see what was done to their accounts. Orders that waited for a second owner have to be given again.");
         return entries.Count > 0 ? [record, await BringBackOperatorsAsync(secrets, orders, cancellationToken)] : [await BringBackOperatorsAsync(secrets, orders, cancellationToken)];
     }
 
-    private async Task<string> BringBackOperatorsAsync(ServiceSecrets? secrets, List<Order> orders, CancellationToken cancellationToken)
+    private async Task<string> BringBackOperatorsAsync(ServiceSecrets? secrets, List<AuditRecord> orders, CancellationToken cancellationToken)
     {
         if (secrets?.Files.GetValueOrDefault(OperatorCopy.FileName) is not { } copy)
             return DescribeLack("the vault has no list of them: an earlier release wrote it last, or nobody ever had a name", orders);
@@ -57,7 +57,7 @@ internal sealed class TrustWriteBack(IVaultStore vault, DocumentPool documents, 
             : $"{names.Count} {(names.Count == 1 ? "operator is" : "operators are")} back, and their tokens go on working: {string.Join(", ", names)}. {rule}";
     }
 
-    private static string DescribeLack(string reason, List<Order> orders)
+    private static string DescribeLack(string reason, List<AuditRecord> orders)
     {
         var former = FormerOperators.Find(orders);
         var who = former.Count == 0 ? "" : $" By the record of orders there were {string.Join(", ", former)}.";
@@ -72,7 +72,7 @@ internal static partial class FormerOperators
     /// <summary>Finds them.</summary>
     /// <param name="orders">Oldest first.</param>
     /// <returns>Each with the role, by name.</returns>
-    public static IReadOnlyList<string> Find(IEnumerable<Order> orders)
+    public static IReadOnlyList<string> Find(IEnumerable<AuditRecord> orders)
     {
         var roles = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var order in orders)

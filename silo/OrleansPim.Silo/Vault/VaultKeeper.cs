@@ -20,7 +20,8 @@ namespace OrleansPim.Silo.Vault;
 /// <summary>Keeps the vault, in a node that is alone or in a process of its own: soon after its start, then at every interval, and once more when it stops.</summary>
 /// <remarks>Whatever fails here is told and tried again. Phones wait for none of it.</remarks>
 internal sealed partial class VaultKeeper(
-    LedgerSettings settings, RegionSupervisor supervisor, NodeSettings node, IVaultStore store, AuditMeter meter, TimeProvider time, ILogger<VaultKeeper> logger)
+    LedgerSettings settings, RegionSupervisor supervisor, NodeSettings node, IVaultStore store, AuditMeter meter, TimeProvider time,
+    ILogger<VaultKeeper> logger)
     : IHostedService, IAsyncDisposable
 {
     /// <summary>The wait before the first run: a start has other things to do.</summary>

@@ -6,7 +6,8 @@ namespace OrleansPim.Silo.Vault;
 internal static class VaultReporter
 {
     public static VaultReport Describe(VaultKeeper keeper, VaultState state) => new(
-        keeper.Place, state.CompleteAt, Round(keeper.Behind), state.Packs, state.Bytes, state.Subscribers, state.Error, state.Damaged, state.Forked, state.Postponed)
+        keeper.Place, state.CompleteAt, Round(keeper.Behind), state.Packs, state.Bytes, state.Subscribers, state.Error,
+        state.Damaged, state.Forked, state.Postponed)
     {
         RecoveryKey = keeper.RecoveryKey,
         Unsealed = state.Unsealed,

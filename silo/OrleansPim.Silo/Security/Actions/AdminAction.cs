@@ -26,5 +26,5 @@ internal sealed record AdminAction(Caller Actor, ActionKind Kind, IReadOnlyList<
 
     /// <summary>The action of the operator who sent a request.</summary>
     public static AdminAction Of(HttpContext http, ActionKind kind, IReadOnlyList<string> subscribers, string reason) =>
-        new(Caller.Of(http), kind, subscribers, reason, Order.LineOf(http.Request)) { ListParts = http.Request.Headers[ListDigest.Header].ToString() };
+        new(Caller.Of(http), kind, subscribers, reason, AuditRecord.LineOf(http.Request)) { ListParts = http.Request.Headers[ListDigest.Header].ToString() };
 }

@@ -74,7 +74,7 @@ internal sealed class AdminActions(
     }
 
     // Returns the approval that the action waits for, and whether the rate limit has already written the record to the audit log.
-    private async Task<(ApprovalRequest? Pending, bool IsClaimed)> AskAsync(AdminAction action, Order record, CancellationToken cancellationToken)
+    private async Task<(ApprovalRequest? Pending, bool IsClaimed)> AskAsync(AdminAction action, AuditRecord record, CancellationToken cancellationToken)
     {
         var rule = action.Kind.Approval;
         var (whom, list) = ScopeOf(action, record);
@@ -100,13 +100,13 @@ internal sealed class AdminActions(
         return (await approvals.AskForMoreAsync(lifted, whom: null, list: null, cancellationToken), isClaimed);
     }
 
-    private Order RecordOf(AdminAction action)
+    private AuditRecord RecordOf(AdminAction action)
     {
         Check(action);
         var (actor, kind) = (action.Actor, action.Kind);
         var subscribers = kind.Audit == AuditRule.LogHourly ? [] : action.Subscribers.Where(id => SubscriberId.TryParse(id, out _)).Distinct().ToList();
         var reason = action.Reason.Length == 0 ? null : action.Reason;
-        return new Order(ids.NextId(), time.GetUtcNow(), actor.Name, actor.Role, kind.Description, action.Request, reason, subscribers)
+        return new AuditRecord(ids.NextId(), time.GetUtcNow(), actor.Name, actor.Role, kind.Description, action.Request, reason, subscribers)
         {
             IsTold = kind.Audit == AuditRule.LogAndNotify,
             IsReasonTold = action.IsReasonTold,
@@ -121,7 +121,7 @@ internal sealed class AdminActions(
         var mistake = action switch
         {
             { Subscribers.Count: > SubscriberList.MaximumLimit } => $"A list has at most {SubscriberList.MaximumLimit} subscribers.",
-            { Reason.Length: > Order.MaximumLength } => $"A reason has at most {Order.MaximumLength} characters.",
+            { Reason.Length: > AuditRecord.MaximumLength } => $"A reason has at most {AuditRecord.MaximumLength} characters.",
             { Reason.Length: 0, Actor.Role: OperatorRole.Support } =>
                 $"Say why, with pim --reason TEXT or the header {AdminAction.ReasonHeader}: the role support asks for it.",
             _ => null,
@@ -131,7 +131,7 @@ internal sealed class AdminActions(
     }
 
     // An approval is bound to one subscriber, to a list, or to neither. A long list takes several requests, and each of them names the whole list.
-    private static (string? Whom, ApprovedList? List) ScopeOf(AdminAction action, Order record)
+    private static (string? Whom, ApprovedList? List) ScopeOf(AdminAction action, AuditRecord record)
     {
         var part = ListDigest.Of(record.For);
         var parts = action.ListParts.Length > 0 ? ListDigest.ReadParts(action.ListParts) : [part];

@@ -19,17 +19,17 @@ internal sealed class ApprovalStore(DocumentPool documents, OperatorStore operat
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns><see langword="null"/> if it may be done now; otherwise what waits for a second person.</returns>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    public async Task<ApprovalRequest?> AskAsync(Order order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
+    public async Task<ApprovalRequest?> AskAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
         (await operators.GetAsync(cancellationToken)).AsksForTwo(time.GetUtcNow()) ? await FindAsync(order, whom, list, cancellationToken) : null;
 
     /// <summary>The same for who has helped as many as one person may: a single owner is enough to approve that, unless it is this one.</summary>
     /// <inheritdoc cref="AskAsync"/>
-    public async Task<ApprovalRequest?> AskForMoreAsync(Order order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
+    public async Task<ApprovalRequest?> AskForMoreAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
         (await operators.GetAsync(cancellationToken)).HasApprover(order.By, time.GetUtcNow()) ? await FindAsync(order, whom, list, cancellationToken) : null;
 
     /// <summary>Whether an order may be done now, for whoever only reads and so cannot ask.</summary>
     /// <inheritdoc cref="AskAsync"/>
-    public async Task<bool> IsApprovedAsync(Order order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
+    public async Task<bool> IsApprovedAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken) =>
         !(await operators.GetAsync(cancellationToken)).AsksForTwo(time.GetUtcNow())
         || (await ListAsync(cancellationToken)).Any(one => one.ApprovedBy is not null && one.IsFor(order.By, order.What, whom, list?.Digest));
 
@@ -47,7 +47,7 @@ internal sealed class ApprovalStore(DocumentPool documents, OperatorStore operat
         return (await _document.ChangeAsync(list => list.Approve(id, by, now), cancellationToken))?.Requests.First(one => one.Id == id);
     }
 
-    private async Task<ApprovalRequest?> FindAsync(Order order, string? whom, ApprovedList? list, CancellationToken cancellationToken)
+    private async Task<ApprovalRequest?> FindAsync(AuditRecord order, string? whom, ApprovedList? list, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
         var id = Convert.ToHexStringLower(ids.NextId().ToByteArray().AsSpan(0, 4));

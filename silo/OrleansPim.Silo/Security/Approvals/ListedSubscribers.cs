@@ -21,7 +21,7 @@ internal sealed class ListedSubscribers(AuditLog trail)
         for (long? page = null; found.Count < list.Digest.Count;)
         {
             var read = await trail.ReadAsync(page, cancellationToken);
-            var orders = read.Entries.Select(entry => entry.Read()).OfType<Order>().ToList();
+            var orders = read.Entries.Select(entry => entry.Read()).OfType<AuditRecord>().ToList();
             found.UnionWith(orders.Where(order => order.Approval == request.Id).SelectMany(order => order.For));
             if (read.Pages == 0 || (orders.Count > 0 && orders.All(order => order.At < request.At - Tolerance)))
                 break;

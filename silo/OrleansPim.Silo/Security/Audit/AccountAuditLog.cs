@@ -18,7 +18,7 @@ internal sealed class AccountAuditLog(DocumentPool documents)
 
     /// <summary>Notes an order down for everybody whom it concerns; one that is there already is not added again.</summary>
     /// <exception cref="ReplicationException">For somebody it is not noted down: the same may be tried again.</exception>
-    public async Task AddAsync(Order order, CancellationToken cancellationToken) => await Parallel.ForEachAsync(
+    public async Task AddAsync(AuditRecord order, CancellationToken cancellationToken) => await Parallel.ForEachAsync(
         order.For,
         new ParallelOptions { MaxDegreeOfParallelism = MaximumParallel, CancellationToken = cancellationToken },
         async (id, stop) => await PageOf(id).ChangeAsync(
@@ -30,10 +30,10 @@ internal sealed class AccountAuditLog(DocumentPool documents)
     /// <param name="cancellationToken">Stops it; it may be begun again.</param>
     /// <returns>How many subscribers have one.</returns>
     /// <exception cref="ReplicationException">They are not all there.</exception>
-    public async Task<int> BringBackAsync(IReadOnlyCollection<Order> orders, CancellationToken cancellationToken)
+    public async Task<int> BringBackAsync(IReadOnlyCollection<AuditRecord> orders, CancellationToken cancellationToken)
     {
         var undone = orders.Select(order => order.Undone).OfType<Guid>().ToHashSet();
-        var lists = new Dictionary<string, IReadOnlyList<Order>>(StringComparer.Ordinal);
+        var lists = new Dictionary<string, IReadOnlyList<AuditRecord>>(StringComparer.Ordinal);
         foreach (var order in orders.Where(order => order.IsTold && !undone.Contains(order.Id)))
         {
             foreach (var id in order.For.Where(id => SubscriberId.TryParse(id, out _)))
@@ -49,13 +49,13 @@ internal sealed class AccountAuditLog(DocumentPool documents)
 
     /// <summary>What was done to one account, oldest first.</summary>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    public Task<IReadOnlyList<Order>> ReadAsync(string id, CancellationToken cancellationToken) => PageOf(id).ReadAsync(cancellationToken);
+    public Task<IReadOnlyList<AuditRecord>> ReadAsync(string id, CancellationToken cancellationToken) => PageOf(id).ReadAsync(cancellationToken);
 
-    private static IReadOnlyList<Order> Add(IReadOnlyList<Order> orders, Order order)
+    private static IReadOnlyList<AuditRecord> Add(IReadOnlyList<AuditRecord> orders, AuditRecord order)
     {
-        var told = order with { What = Order.Shorten(order.What), For = [], Request = string.Empty, Why = order.IsReasonTold ? order.Why : null };
+        var told = order with { What = AuditRecord.Shorten(order.What), For = [], Request = string.Empty, Why = order.IsReasonTold ? order.Why : null };
         return orders.Count < MaximumCount ? [.. orders, told] : [.. orders.Take(FirstCount), .. orders.Skip(FirstCount + 1), told];
     }
 
-    private SharedDocument<IReadOnlyList<Order>> PageOf(string id) => new(documents, $"trust/accounts/{id}", []);
+    private SharedDocument<IReadOnlyList<AuditRecord>> PageOf(string id) => new(documents, $"trust/accounts/{id}", []);
 }

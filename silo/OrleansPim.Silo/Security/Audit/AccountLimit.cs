@@ -23,7 +23,7 @@ internal sealed class AccountLimit(AuditLog trail, IOptions<AdministrationOption
     /// <param name="isClaimed">Whether it is noted down already: only what was noted down before it counts then, so that of many at once as many pass as may.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    public async Task<bool> IsExceededAsync(Order order, bool isClaimed, CancellationToken cancellationToken)
+    public async Task<bool> IsExceededAsync(AuditRecord order, bool isClaimed, CancellationToken cancellationToken)
     {
         // A claim that is not found counted nobody.
         return await CountAsync(order, isClaimed, cancellationToken) is not { } count || count > Maximum;
@@ -32,15 +32,15 @@ internal sealed class AccountLimit(AuditLog trail, IOptions<AdministrationOption
     /// <summary>How many somebody has helped within the hour; beyond <see cref="Maximum"/> not all are counted.</summary>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
     public Task<int?> CountAsync(Caller caller, DateTimeOffset now, CancellationToken cancellationToken) =>
-        CountAsync(new Order(Guid.Empty, now, caller.Name, caller.Role, What: "", Request: "", Why: null, For: []), isClaimed: false, cancellationToken);
+        CountAsync(new AuditRecord(Guid.Empty, now, caller.Name, caller.Role, What: "", Request: "", Why: null, For: []), isClaimed: false, cancellationToken);
 
-    private async Task<int?> CountAsync(Order order, bool isClaimed, CancellationToken cancellationToken)
+    private async Task<int?> CountAsync(AuditRecord order, bool isClaimed, CancellationToken cancellationToken)
     {
         var (accounts, undone, counts) = (order.For.ToHashSet(), new HashSet<Guid>(), !isClaimed);
         for (long? page = null; accounts.Count <= Maximum;)
         {
             var read = await trail.ReadAsync(page, cancellationToken);
-            var orders = read.Entries.Reverse().Select(entry => entry.Read()).OfType<Order>().Where(one => one.At > order.At - Window).ToList();
+            var orders = read.Entries.Reverse().Select(entry => entry.Read()).OfType<AuditRecord>().Where(one => one.At > order.At - Window).ToList();
             foreach (var one in orders)
             {
                 // That an order was not done is noted down after it, so it is read before.
@@ -60,6 +60,6 @@ internal sealed class AccountLimit(AuditLog trail, IOptions<AdministrationOption
         return counts ? accounts.Count : null;
     }
 
-    private static bool Counts(Order earlier, Order order) =>
+    private static bool Counts(AuditRecord earlier, AuditRecord order) =>
         earlier.By == order.By && earlier.IsTold && (IsFor(order.Role) || earlier.HurtsMany || earlier.What == order.What);
 }

@@ -13,7 +13,7 @@ internal sealed record AuditEntry(long Number, string Text, string Hash)
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     /// <summary>The entry of an order after another entry.</summary>
-    public static AuditEntry After(string before, long number, Order order)
+    public static AuditEntry After(string before, long number, AuditRecord order)
     {
         var text = JsonSerializer.Serialize(order, Json);
         return new AuditEntry(number, text, HashOf(before, number, text));
@@ -23,11 +23,11 @@ internal sealed record AuditEntry(long Number, string Text, string Hash)
     public bool Follows(string before) => Hash == HashOf(before, Number, Text);
 
     /// <summary>The order; <see langword="null"/> if it was changed so that nobody can read it.</summary>
-    public Order? Read()
+    public AuditRecord? Read()
     {
         try
         {
-            return JsonSerializer.Deserialize<Order>(Text, Json);
+            return JsonSerializer.Deserialize<AuditRecord>(Text, Json);
         }
         catch (JsonException)
         {

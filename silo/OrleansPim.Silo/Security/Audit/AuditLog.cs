@@ -17,7 +17,7 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
     /// <param name="orders">In the order in which they were given.</param>
     /// <param name="cancellationToken">Stops the wait; whoever comes next may write them all the same.</param>
     /// <exception cref="ReplicationException">They are not noted down, or it cannot be told: the same may be tried again.</exception>
-    public async Task AddAsync(IReadOnlyCollection<Order> orders, CancellationToken cancellationToken)
+    public async Task AddAsync(IReadOnlyCollection<AuditRecord> orders, CancellationToken cancellationToken)
     {
         Batch mine;
         lock (_gate)
@@ -74,11 +74,13 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
 
     /// <summary>Reads the newest page for somebody who writes none.</summary>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    public static Task<AuditPage> ReadNewestAsync(DocumentPool documents, CancellationToken cancellationToken) => NewestOf(documents).ReadAsync(cancellationToken);
+    public static Task<AuditPage> ReadNewestAsync(DocumentPool documents, CancellationToken cancellationToken) =>
+        NewestOf(documents).ReadAsync(cancellationToken);
 
     /// <summary>Reads a full page for somebody who writes none.</summary>
     /// <exception cref="ReplicationException">It cannot be told now.</exception>
-    public static Task<AuditPage> ReadPageAsync(DocumentPool documents, long number, CancellationToken cancellationToken) => PageOf(documents, number).ReadAsync(cancellationToken);
+    public static Task<AuditPage> ReadPageAsync(DocumentPool documents, long number, CancellationToken cancellationToken) =>
+        PageOf(documents, number).ReadAsync(cancellationToken);
 
     /// <summary>Lays a trail into regions that have none, as it was kept elsewhere; one that is there stays.</summary>
     /// <param name="documents">The registers.</param>
@@ -125,7 +127,7 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
         }
     }
 
-    private async Task WriteAsync(List<Order> orders, CancellationToken cancellationToken)
+    private async Task WriteAsync(List<AuditRecord> orders, CancellationToken cancellationToken)
     {
         for (var done = 0; done < orders.Count;)
         {
@@ -189,7 +191,7 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
 
     private sealed class Batch
     {
-        public List<Order> Orders { get; } = [];
+        public List<AuditRecord> Orders { get; } = [];
 
         /// <summary>Why they are not noted down; <see langword="null"/> once they are.</summary>
         public string? Failure { get; set; } = "Whoever was to write it has failed.";

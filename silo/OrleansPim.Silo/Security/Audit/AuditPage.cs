@@ -30,7 +30,7 @@ internal sealed record AuditPage(long Pages, long First, string Before, IReadOnl
 
     /// <summary>Adds orders until the page is full; those that are there already are not added again.</summary>
     /// <returns>The page, and how many of the orders are in it now.</returns>
-    public (AuditPage Page, int Count) Add(IReadOnlyList<Order> orders)
+    public (AuditPage Page, int Count) Add(IReadOnlyList<AuditRecord> orders)
     {
         var (page, known) = (this, Entries.Select(entry => entry.Read()?.Id).ToHashSet());
         for (var count = 0; count < orders.Count; count++)

@@ -22,12 +22,12 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
 
     /// <summary>Notes one down.</summary>
     /// <exception cref="OperationCanceledException">Whoever gave it is gone: it is not to be done.</exception>
-    public Task AddAsync(Order order, CancellationToken cancellationToken) => AddAsync(order, WriteAsync, cancellationToken);
+    public Task AddAsync(AuditRecord order, CancellationToken cancellationToken) => AddAsync(order, WriteAsync, cancellationToken);
 
     /// <summary>Notes one down unless the same person has ordered the same within the hour.</summary>
     /// <remarks>Nobody goes ahead because of a note that is still on its way, or whose sender went away before it was made.</remarks>
     /// <exception cref="OperationCanceledException">Whoever gave it is gone: it is not to be done.</exception>
-    public async Task AddRoutineAsync(Order order, CancellationToken cancellationToken)
+    public async Task AddRoutineAsync(AuditRecord order, CancellationToken cancellationToken)
     {
         var what = $"{order.By} {order.What}";
         await _routineTurn.TakeAsync(cancellationToken);
@@ -49,13 +49,13 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
 
     /// <summary>Notes one down that counts for others from now on, before it is known whether it may be done: its subscribers are not told.</summary>
     /// <exception cref="ReplicationException">It may be nowhere, so it is not to be done.</exception>
-    public Task ClaimAsync(Order order, CancellationToken cancellationToken) => trail.AddAsync([order], cancellationToken);
+    public Task ClaimAsync(AuditRecord order, CancellationToken cancellationToken) => trail.AddAsync([order], cancellationToken);
 
     /// <summary>Tells the subscribers of one that was claimed, and is done now.</summary>
     /// <exception cref="OperationCanceledException">Whoever gave it is gone: it is not to be done.</exception>
-    public Task TellAsync(Order order, CancellationToken cancellationToken) => AddAsync(order, accounts.AddAsync, cancellationToken);
+    public Task TellAsync(AuditRecord order, CancellationToken cancellationToken) => AddAsync(order, accounts.AddAsync, cancellationToken);
 
-    private async Task AddAsync(Order order, Func<Order, CancellationToken, Task> write, CancellationToken cancellationToken)
+    private async Task AddAsync(AuditRecord order, Func<AuditRecord, CancellationToken, Task> write, CancellationToken cancellationToken)
     {
         // Only the first of several orders waits in vain: who repairs something gives many.
         if (_failure is { } failure && time.GetElapsedTime(failure.At) < Interval)
@@ -98,7 +98,7 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
         }
     }
 
-    private async Task WriteAsync(Order order, CancellationToken cancellationToken)
+    private async Task WriteAsync(AuditRecord order, CancellationToken cancellationToken)
     {
         await trail.AddAsync([order], cancellationToken);
         if (order.IsTold)
@@ -124,7 +124,7 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
         }
     }
 
-    private void Keep(Order order, string reason)
+    private void Keep(AuditRecord order, string reason)
     {
         try
         {

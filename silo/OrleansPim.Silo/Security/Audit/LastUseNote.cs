@@ -15,7 +15,8 @@ internal sealed class LastUseNote(AuditWriter notes, IIdSource ids, TimeProvider
     {
         var caller = Caller.Of(http);
         var what = string.Create(CultureInfo.InvariantCulture, $"the device {device} was used last at {at.UtcDateTime:u}");
-        var order = new Order(ids.NextId(), time.GetUtcNow(), caller.Name, caller.Role, what, Order.LineOf(http.Request), Why: null, [subscriber.Value])
+        var order = new AuditRecord(
+            ids.NextId(), time.GetUtcNow(), caller.Name, caller.Role, what, AuditRecord.LineOf(http.Request), Why: null, [subscriber.Value])
         {
             IsTold = true,
             Kind = AccountOrderKinds.LastUse,

@@ -26,6 +26,7 @@ internal sealed class RefusedAttempts(AuditWriter notes, IIdSource ids, TimeProv
         var what = $"was refused {context.Request.Method} {(context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText}: {why}";
         if (role is not { } known || node.Value.Role == NodeRole.Vault || !_noted.IsDue($"{name} {what}"))
             return;
-        await notes.AddAsync(new Order(ids.NextId(), time.GetUtcNow(), name, known, what, Order.LineOf(context.Request), Why: null, For: []), context.RequestAborted);
+        var record = new AuditRecord(ids.NextId(), time.GetUtcNow(), name, known, what, AuditRecord.LineOf(context.Request), Why: null, For: []);
+        await notes.AddAsync(record, context.RequestAborted);
     }
 }

@@ -14,7 +14,7 @@ internal sealed class WaitingOrders(string? path)
     /// <summary>Adds one; it is on the disk when this returns.</summary>
     /// <exception cref="IOException">It is not.</exception>
     /// <exception cref="UnauthorizedAccessException">It is not.</exception>
-    public void Add(Order order)
+    public void Add(AuditRecord order)
     {
         if (path is null)
             throw new IOException("This process has no data folder.");
@@ -29,14 +29,14 @@ internal sealed class WaitingOrders(string? path)
     }
 
     /// <summary>All of them, oldest first. Half a line is what was cut off with the process: its order was never done.</summary>
-    public IReadOnlyList<Order> Read()
+    public IReadOnlyList<AuditRecord> Read()
     {
         lock (_gate)
-            return path is null || !File.Exists(path) ? [] : [.. File.ReadAllLines(path).Select(Find).OfType<Order>()];
+            return path is null || !File.Exists(path) ? [] : [.. File.ReadAllLines(path).Select(Find).OfType<AuditRecord>()];
     }
 
     /// <summary>Removes the file if everything in it is noted down on the quorum now; otherwise the next time does.</summary>
-    public void Remove(IReadOnlyList<Order> noted)
+    public void Remove(IReadOnlyList<AuditRecord> noted)
     {
         lock (_gate)
         {
@@ -47,11 +47,11 @@ internal sealed class WaitingOrders(string? path)
         }
     }
 
-    private static Order? Find(string line)
+    private static AuditRecord? Find(string line)
     {
         try
         {
-            return line.Length == 0 ? null : JsonSerializer.Deserialize<Order>(line, Json);
+            return line.Length == 0 ? null : JsonSerializer.Deserialize<AuditRecord>(line, Json);
         }
         catch (JsonException)
         {

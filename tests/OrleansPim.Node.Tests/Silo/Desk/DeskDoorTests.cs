@@ -65,7 +65,9 @@ public sealed class DeskDoorTests(DeskNode desk) : IClassFixture<DeskNode>
         var answer = await browser.PostAsync("/desk", ("token", await desk.NewTokenAsync(OperatorRole.Viewer, "vera")));
 
         Assert.Equal((403, 401), (answer.Status, (await browser.GetAsync("/desk")).Status));
-        Assert.Contains((await desk.Get<AuditLog>().ReadAsync(page: null, Stop)).Entries, entry => entry.Read() is { By: "vera", What: "was refused POST /desk/: it needs the role support" });
+        Assert.Contains(
+            (await desk.Get<AuditLog>().ReadAsync(page: null, Stop)).Entries,
+            entry => entry.Read() is { By: "vera", What: "was refused POST /desk/: it needs the role support" });
     }
 
     [Fact]

@@ -84,7 +84,7 @@ public sealed class DeskNode : IAsyncLifetime
     }
 
     /// <summary>The newest page of the trail, as far as it concerns one customer.</summary>
-    internal async Task<List<Order>> ReadTrailAsync(string id) =>
+    internal async Task<List<AuditRecord>> ReadTrailAsync(string id) =>
         [.. (await Get<AuditLog>().ReadAsync(page: null, Stop)).Entries.Select(entry => entry.Read()!).Where(order => order.For.Contains(id))];
 }
 

@@ -1,0 +1,138 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using System.Text;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+
+namespace OrleansPim.Tests.Silo.Security;
+
+/// <summary>
+/// Goal: each route that changes state passes through the pipeline of admin actions.
+/// Method: one request to each such route of a running node, and the entry that it leaves in the audit log.
+/// </summary>
+public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNode>
+{
+    private const string List = """["ann"]""";
+
+    /// <summary>A new route has to be added here. Most requests name something that does not exist: an action is logged before its work fails.</summary>
+    internal static readonly Sample[] Samples =
+    [
+        new("POST /operators/{name}", "give X a token with the role viewer", "?role=viewer"),
+        new("POST /operators/{name}/spare", "make the spare token X"),
+        new("DELETE /operators/{name}", "revoke the token of X"),
+        new("POST /token", "change the node's own token"),
+        new("POST /approvals/{approval}", "approve order X"),
+        new("PUT /subscribers/{id}/profile", "change the profile", Body: "{}"),
+        new("POST /subscribers/{id}/restore", "make everything as it was at 1", "?to=1"),
+        new("POST /subscribers/{id}/undelete", "bring back what a mass deletion took"),
+        new("POST /subscribers/{id}/accept-loss", "accept the loss of what is missing"),
+        new("POST /subscribers/{id}/devices/{device}", "make a password for the device tablet"),
+        new("DELETE /subscribers/{id}/devices/{device}", "revoke the device tablet"),
+        new("POST /subscribers/{id}/devices/{device}/return", "let the revoked device tablet in again"),
+        new("POST /subscribers/{id}/revert", "undo what release 9.9 changed since 2020-01-02", "?release=9.9&since=2020-01-02"),
+        new("POST /subscribers/{id}/garbage", "collect garbage 60", "?grace=60"),
+        new("DELETE /subscribers/{id}", "delete the account"),
+        new("POST /subscribers/{id}/return", "bring the deleted account back"),
+        new("POST /subscribers/{id}", "add the subscriber"),
+        new("POST /subscribers", "add the subscribers of the list new.csv", "?list=new.csv", "{}"),
+        new("POST /reissue-links", "make a new link for the account, if it has never had a device", "?days=1", List),
+        new("POST /accept-loss", "accept the loss of what is missing", Body: List),
+        new("POST /restore", "bring back what is missing of everything since 1", "?to=1&onlyMissing=true", List),
+        new("POST /revert", "undo what release 9.9 changed", "?release=9.9", List),
+        new("PUT /vault/recovery-key", "lock the keys and secrets in the vault with another recovery key", Body: """{"id":"x","text":"x"}"""),
+        new("POST /vault/runs", "bring the vault up to date"),
+        new("POST /vault/forks", "let the vault go on from what the regions have: checked", "?reason=checked", List),
+        new("POST /vault/restores/{id}", "make everything as the vault had it at 2020-01-02", "?to=2020-01-02"),
+        new("POST /vault/restores", "bring back what is missing of what the vault had at 7", "?to=7&onlyMissing=true", List),
+        new("POST /regions/{name}/quarantine", "take the vote of region X away"),
+        new("POST /regions/{name}/rebuild", "rebuild region X"),
+        new("POST /regions/{name}/admit", "give region X its vote"),
+        new("POST /regions/{name}/replacement", "replace region X by Y", "?by=Y"),
+        new("DELETE /regions/{name}/replacement", "give up the replacement of region X by Y", "?by=Y"),
+        new("POST /seals", "seal all records"),
+        new("POST /scrub", "compare all regions"),
+        new("POST /upgrade/finalization", "finalize the upgrade"),
+        new("POST /faults/{region}", "break region X on purpose", Body: "{}"),
+        new("DELETE /faults/{region}", "heal region X"),
+        new("POST /faults/release/{id}", "damage a drill's subscriber", "?release=9.9"),
+        new("PUT /clock", "set the clock wrong", Body: "{}"),
+        new("DELETE /clock", "set the clock right"),
+        new("PUT /drill", "begin a drill", Body: "{}"),
+        new("DELETE /drill/{name}", "end the drill X"),
+        new("POST /drills", "note down how a drill ended", Body: "{}"),
+        new("POST /recovery/subscribers", "release everybody who is held and accept all losses", Body: """{"release":true}"""),
+        new("DELETE /recovery/{recovery:guid}", "end the recovery"),
+        new("POST /recovery", "hold everybody and recover"),
+    ];
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    // The support desk's forms have their own test, in DeskDoorTests.
+    [Fact]
+    public void Each_route_that_changes_state_has_a_sample() => Assert.Equal(
+        Samples.Select(sample => sample.Route.Replace(" ", " /admin", StringComparison.Ordinal)).Append("* /metrics").Order(StringComparer.Ordinal),
+        node.Node.Services.GetRequiredService<AdministrationServer>().Endpoints.OfType<RouteEndpoint>()
+            .Where(route => !route.RoutePattern.RawText!.StartsWith("/desk", StringComparison.Ordinal))
+            .SelectMany(route => (route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["*"])
+                .Except(["GET", "HEAD"]).Select(method => $"{method} {route.RoutePattern.RawText}"))
+            .Order(StringComparer.Ordinal));
+
+    [Fact]
+    public async Task Each_route_that_changes_state_is_written_to_the_audit_log()
+    {
+        var log = node.Node.Services.GetRequiredService<AuditLog>();
+        using var client = await NewClientAsync();
+        foreach (var sample in Samples)
+        {
+            using var request = sample.ToRequest();
+            using var answer = await client.SendAsync(request, Stop);
+
+            var entries = (await log.ReadAsync(page: null, Stop)).Entries;
+            Assert.Equal((sample.Route, sample.Logged), (sample.Route, entries.Count == 0 ? null : entries[^1].Read()!.What));
+        }
+    }
+
+    [Fact]
+    public async Task List_that_is_too_long_is_refused_before_it_fills_the_audit_log()
+    {
+        using var client = node.NewAdministrationClient();
+        var ids = Enumerable.Range(0, 100_000).Select(number => $"subscriber-{number}");
+
+        using var answer = await client.PostAsJsonAsync(new Uri("/admin/accept-loss", UriKind.Relative), ids, Stop);
+
+        Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
+    }
+
+    // The only owner needs no approval, and keeps this token when the node's own token is renewed.
+    private async Task<HttpClient> NewClientAsync()
+    {
+        var token = await node.Node.Services.GetRequiredService<OperatorStore>().AddAsync("olga", OperatorRole.Owner, "test", TimeSpan.FromDays(1), Stop);
+        var client = node.NewAdministrationClient(withToken: false);
+        client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        return client;
+    }
+
+    internal sealed record Sample(string Route, string Logged, string Query = "", string? Body = null)
+    {
+        public HttpRequestMessage ToRequest()
+        {
+            var parts = Route.Split(' ');
+            var path = parts[1].Split('/').Select(segment => segment switch
+            {
+                "{id}" => "ann",
+                "{device}" => "tablet",
+                "{recovery:guid}" => $"{Guid.Empty}",
+                ['{', ..] => "X",
+                _ => segment,
+            });
+            return new HttpRequestMessage(new HttpMethod(parts[0]), new Uri($"/admin{string.Join('/', path)}{Query}", UriKind.Relative))
+            {
+                Content = Body is null ? null : new StringContent(Body, Encoding.UTF8, "application/json"),
+            };
+        }
+    }
+}

@@ -1,0 +1,107 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Clustering.Documents;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.TestKit.Regions;
+
+namespace OrleansPim.Tests.Silo.Security;
+
+/// <summary>Goal: a token opens doors as long as it should, at every process. Method: two processes on simulated regions, with a fake clock.</summary>
+public sealed class OperatorStoreTests
+{
+    private readonly SimulatedCluster _cluster = new(regions: 3, seed: 7);
+    private readonly OperatorStore _here;
+    private readonly OperatorStore _there;
+
+    public OperatorStoreTests() => (_here, _there) = (NewBook(_cluster), NewBook(_cluster));
+
+    [Fact]
+    public async Task Every_process_knows_whom_one_named_and_forgets_whom_one_revoked()
+    {
+        var token = await AddAsync("ann", OperatorRole.Support);
+
+        Assert.Equal(new Caller("ann", OperatorRole.Support), await FindAsync(_there, token!));
+
+        Assert.True(await _cluster.DriveAsync(_here.RevokeAsync("ann", CancellationToken.None)));
+        _cluster.Time.Advance(OperatorStore.Freshness);
+
+        Assert.Null(await FindAsync(_there, token!));
+        Assert.Null(await FindAsync(_here, token!));
+    }
+
+    [Fact]
+    public async Task Token_ends_by_itself()
+    {
+        var token = await AddAsync("ann", OperatorRole.Support);
+        _cluster.Time.Advance(TimeSpan.FromDays(1));
+
+        Assert.Null(await FindAsync(_here, token!));
+    }
+
+    /// <summary>A release that knows no spare tokens reads the role alone, and would let whoever holds one give every order.</summary>
+    [Fact]
+    public async Task Spare_token_is_an_owner_s_only_for_releases_that_know_what_it_is()
+    {
+        var token = await _cluster.DriveAsync(_here.AddSpareAsync("envelope", "test", CancellationToken.None));
+
+        Assert.Equal(new Caller("envelope", OperatorRole.Owner) { IsSpare = true }, await FindAsync(_there, token!));
+        Assert.Equal(OperatorRole.Viewer, Assert.Single((await _cluster.DriveAsync(_there.GetAsync(CancellationToken.None))).Entries).Role);
+    }
+
+    [Fact]
+    public async Task Name_has_one_token_at_a_time()
+    {
+        var first = await AddAsync("ann", OperatorRole.Support);
+        Assert.Null(await AddAsync("ann", OperatorRole.Owner));
+
+        Assert.True(await _cluster.DriveAsync(_here.RevokeAsync("ann", CancellationToken.None)));
+        var second = await AddAsync("ann", OperatorRole.Viewer);
+
+        Assert.Equal(new Caller("ann", OperatorRole.Viewer), await FindAsync(_here, second!));
+        Assert.Null(await FindAsync(_here, first!));
+    }
+
+    [Fact]
+    public async Task Token_of_another_deployment_opens_nothing()
+    {
+        var other = new SimulatedCluster(regions: 3, seed: 8);
+        var token = await other.DriveAsync(NewBook(other).AddAsync("ann", OperatorRole.Owner, "test", TimeSpan.FromDays(1), CancellationToken.None));
+
+        Assert.Null(await FindAsync(_here, token!));
+    }
+
+    [Fact]
+    public async Task Without_a_quorum_the_last_list_holds_for_an_hour_and_a_stranger_is_not_called_wrong()
+    {
+        var token = await AddAsync("ann", OperatorRole.Operator);
+        Assert.NotNull(await FindAsync(_here, token!));
+        _cluster.Lose(0);
+        _cluster.Lose(1);
+        _cluster.Time.Advance(TimeSpan.FromMinutes(30));
+
+        Assert.NotNull(await FindAsync(_here, token!));
+        await Assert.ThrowsAnyAsync<ReplicationException>(() => FindAsync(_there, token!));
+
+        _cluster.Time.Advance(TimeSpan.FromMinutes(31));
+        await Assert.ThrowsAnyAsync<ReplicationException>(() => FindAsync(_here, token!));
+    }
+
+    [Fact]
+    public async Task Two_who_name_people_at_once_lose_nobody()
+    {
+        var tokens = await _cluster.DriveAsync(Task.WhenAll(Enumerable.Range(0, 10).Select(number => (number % 2 == 0 ? _here : _there)
+            .AddAsync($"person-{number}", OperatorRole.Viewer, "test", TimeSpan.FromDays(1), CancellationToken.None))));
+        _cluster.Time.Advance(OperatorStore.Freshness);
+
+        foreach (var token in tokens)
+            Assert.NotNull(await FindAsync(_there, token!));
+    }
+
+    private static OperatorStore NewBook(SimulatedCluster cluster) => new(
+        new DocumentPool(cluster.NewProcess(), cluster.Ids, cluster.Time, cluster.Options, NullLogger<DocumentPool>.Instance), cluster.Time);
+
+    private Task<string?> AddAsync(string name, OperatorRole role) =>
+        _cluster.DriveAsync(_here.AddAsync(name, role, "test", TimeSpan.FromDays(1), CancellationToken.None));
+
+    private Task<Caller?> FindAsync(OperatorStore book, string token) => _cluster.DriveAsync(book.FindAsync(token, CancellationToken.None));
+}

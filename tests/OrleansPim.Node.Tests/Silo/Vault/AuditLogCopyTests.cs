@@ -1,0 +1,122 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Clustering.Documents;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Silo.Security;
+using OrleansPim.Silo.Security.Audit;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Vault;
+using OrleansPim.TestKit.Metering;
+using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.Subscribers;
+using OrleansPim.Tests.Vault;
+using OrleansPim.Tests.Vault.Seals;
+using OrleansPim.Vault.Recovery;
+using OrleansPim.Vault.Seals;
+
+namespace OrleansPim.Tests.Silo.Vault;
+
+/// <summary>Goal: who can write to the regions cannot hide what was ordered. Method: a trail on simulated regions, a vault in a folder, and somebody who cuts the trail.</summary>
+public sealed class AuditLogCopyTests : IDisposable
+{
+    private readonly VaultSample _vault = new();
+    private readonly SimulatedCluster _cluster = new(regions: 3, seed: 17);
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _vault.Dispose();
+
+    [Fact]
+    public async Task Every_order_is_in_the_vault_once_and_comes_back_with_everybody()
+    {
+        var (one, two) = (new AuditLogCopy(_vault.Store), new AuditLogCopy(_vault.Store));
+        for (var round = 0; round < 6; round++)
+        {
+            await AddAsync(_cluster, [.. Enumerable.Range(0, 50).Select(number => NewOrder($"{round}/{number}"))]);
+            Assert.Null(await CopyAsync(_cluster, round % 2 == 0 ? one : two));
+        }
+
+        var entries = await new AuditLogCopy(_vault.Store).ReadAsync(Stop);
+        Assert.Equal(300, entries.Count);
+        Assert.Equal(300, entries.Select(entry => entry.Read()!.What).Distinct().Count());
+
+        // A restore that broke off begins again.
+        var anew = new SimulatedCluster(regions: 3, seed: 18);
+        await anew.DriveAsync(AuditLog.BringBackAsync(NewDocuments(anew), entries, Stop));
+        await anew.DriveAsync(AuditLog.BringBackAsync(NewDocuments(anew), entries, Stop));
+        await AddAsync(anew, [NewOrder("later")]);
+        var findings = await anew.DriveAsync(NewTrail(anew).VerifyAsync(new AuditCheckpoint(300, entries[^1].Hash), Stop));
+        Assert.Equal((301, 0), (findings.Newest.Number, findings.Problems.Count));
+        Assert.Null(await CopyAsync(anew, one));
+        Assert.Equal(301, (await two.ReadAsync(Stop)).Count);
+    }
+
+    [Fact]
+    public async Task What_was_cut_off_or_changed_in_the_regions_is_told_and_stays_in_the_vault()
+    {
+        var copy = new AuditLogCopy(_vault.Store);
+        await AddAsync(_cluster, [NewOrder("one"), NewOrder("two")]);
+        Assert.Null(await CopyAsync(_cluster, copy));
+
+        await TamperAsync(page => page with { Entries = [page.Entries[0]] });
+        Assert.StartsWith("Orders 2 to 2 were cut off", await CopyAsync(_cluster, copy), StringComparison.Ordinal);
+        await AddAsync(_cluster, [NewOrder("another"), NewOrder("three")]);
+        Assert.StartsWith("Order 2, or one before it, is another", await CopyAsync(_cluster, new AuditLogCopy(_vault.Store)), StringComparison.Ordinal);
+
+        Assert.Equal(["one", "two"], (await copy.ReadAsync(Stop)).Select(entry => entry.Read()!.What));
+    }
+
+    [Fact]
+    public async Task With_a_recovery_key_all_orders_are_locked_anew()
+    {
+        await AddAsync(_cluster, [NewOrder("one")]);
+        Assert.Null(await CopyAsync(_cluster, new AuditLogCopy(_vault.Store)));
+        var key = RecoveryKey.New();
+        Assert.Null(await CopyAsync(_cluster, new AuditLogCopy(new LockedVault(_vault.Store, [key]))));
+        Directory.EnumerateFiles(Path.Combine(_vault.Root, LockedVault.Orders), "*.json").ToList().ForEach(File.Delete);
+
+        Assert.Single(await new AuditLogCopy(new LockedVault(_vault.Store, [key])).ReadAsync(Stop));
+    }
+
+    /// <summary>It goes on beside one that seals the vault, as during an upgrade.</summary>
+    [Fact]
+    public async Task Orders_that_a_former_release_took_are_taken_again_and_its_files_are_known()
+    {
+        await _vault.CreateAsync();
+        await VaultSeals.OpenAsync(_vault.Store, VaultSample.Noon, Stop);
+        await AddAsync(_cluster, [NewOrder("one")]);
+        Assert.Null(await CopyAsync(_cluster, new AuditLogCopy(new FormerRelease(_vault.Store))));
+        var former = Assert.Single(await _vault.Store.ListAsync(LockedVault.Orders, Stop)).Name;
+        var copy = new AuditLogCopy(_vault.Store);
+        Assert.Empty(await copy.ReadAsync(Stop));
+        Assert.Empty(await copy.FindKnownAsync([former], Stop));
+
+        Assert.Null(await CopyAsync(_cluster, copy));
+
+        Assert.Equal(["one"], (await copy.ReadAsync(Stop)).Select(entry => entry.Read()!.What));
+        Assert.Equal([former], await copy.FindKnownAsync([former, "keys/another"], Stop));
+    }
+
+    private static AuditRecord NewOrder(string what) => new(Guid.CreateVersion7(), default, "ann", OperatorRole.Support, what, "POST /", Why: null, For: []);
+
+    private static DocumentPool NewDocuments(SimulatedCluster cluster) =>
+        new(cluster.NewProcess(), cluster.Ids, cluster.Time, cluster.Options, NullLogger<DocumentPool>.Instance);
+
+    private static AuditLog NewTrail(SimulatedCluster cluster) =>
+        new(NewDocuments(cluster), new AuditLogMemory(path: null, NullLogger<AuditLogMemory>.Instance), new AuditMeter(new TestMeters()),
+            NullLogger<AuditLog>.Instance);
+
+    private static async Task AddAsync(SimulatedCluster cluster, IReadOnlyCollection<AuditRecord> orders)
+    {
+        await cluster.DriveAsync(NewTrail(cluster).AddAsync(orders, Stop));
+        cluster.Time.Advance(TimeSpan.FromSeconds(10));
+    }
+
+    private static Task<string?> CopyAsync(SimulatedCluster cluster, AuditLogCopy copy)
+    {
+        LedgerSettings settings = new SubscriberWorld(cluster, cluster.NewProcess()).Ledger.Settings;
+        return cluster.DriveAsync(copy.RunAsync(settings, Stop));
+    }
+
+    private Task<AuditPage?> TamperAsync(Func<AuditPage, AuditPage> change) =>
+        _cluster.DriveAsync(new SharedDocument<AuditPage>(NewDocuments(_cluster), "trust/orders/newest", AuditPage.Empty).ChangeAsync(change, Stop));
+}
