@@ -47,6 +47,7 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("POST /vault/runs", "bring the vault up to date"),
         new("POST /vault/forks", "let the vault go on from what the regions have: checked", "?reason=checked", List),
         new("POST /vault/restores/{id}", "make everything as the vault had it at 2020-01-02", "?to=2020-01-02"),
+        new("POST /vault/restores/{id}", "make everything as the vault had it last"),
         new("POST /vault/restores", "bring back what is missing of what the vault had at 7", "?to=7&onlyMissing=true", List),
         new("POST /regions/{name}/quarantine", "take the vote of region X away"),
         new("POST /regions/{name}/rebuild", "rebuild region X"),
@@ -74,7 +75,8 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
     // The support desk's forms have their own test, in DeskDoorTests.
     [Fact]
     public void Each_route_that_changes_state_has_a_sample() => Assert.Equal(
-        Samples.Select(sample => sample.Route.Replace(" ", " /admin", StringComparison.Ordinal)).Append("* /metrics").Order(StringComparer.Ordinal),
+        Samples.Select(sample => sample.Route.Replace(" ", " /admin", StringComparison.Ordinal)).Distinct().Append("* /metrics")
+            .Order(StringComparer.Ordinal),
         node.Node.Services.GetRequiredService<AdministrationServer>().Endpoints.OfType<RouteEndpoint>()
             .Where(route => !route.RoutePattern.RawText!.StartsWith("/desk", StringComparison.Ordinal))
             .SelectMany(route => (route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["*"])
@@ -89,10 +91,11 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         foreach (var sample in Samples)
         {
             using var request = sample.ToRequest();
+            var line = $"{request.Method} {request.RequestUri}";
             using var answer = await client.SendAsync(request, Stop);
 
-            var entries = (await log.ReadAsync(page: null, Stop)).Entries;
-            Assert.Equal((sample.Route, sample.Logged), (sample.Route, entries.Count == 0 ? null : entries[^1].Read()!.What));
+            var newest = (await log.ReadAsync(page: null, Stop)).Entries is [.., var last] ? last.Read() : null;
+            Assert.Equal((line, sample.Logged), (newest?.Request, newest?.What));
         }
     }
 
