@@ -1,5 +1,4 @@
-using Xunit.Sdk;
 using Xunit.v3;
 
-// Each test starts whole nodes: one at a time, or they would measure each other.
-[assembly: Parallelization(Mode = ParallelMode.None)]
+// These tests start whole nodes and mostly wait for them. More than two at a time would starve each other on a small machine.
+[assembly: Parallelization(MaxThreads = 2)]

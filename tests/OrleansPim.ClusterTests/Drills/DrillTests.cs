@@ -97,8 +97,9 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
     }
 
-    [Theory, InlineData("small-heap", 120, 40), InlineData("overload", 5, 16)]
-    public async Task Node_survives_more_subscribers_than_it_has_room_for(string drill, int seconds, int subscribers)
+    /// <remarks><c>small-heap</c> keeps its whole crowd: a smaller one fits into the budget, and then nothing has to be evicted.</remarks>
+    [Theory, InlineData("small-heap", 240, null), InlineData("overload", 5, 16)]
+    public async Task Node_survives_more_subscribers_than_it_has_room_for(string drill, int seconds, int? subscribers)
     {
         using var folder = new TemporaryFolder();
 

@@ -4,6 +4,7 @@ using OrleansPim.ClusterTests.Replicas;
 namespace OrleansPim.ClusterTests.Faults;
 
 /// <summary>Goal: <c>kill -9</c> at any moment loses no acknowledged change. Method: kill under load, restart, read everything back.</summary>
+[Trait("Category", "Integration")]
 public sealed class KillTests
 {
     private const int Writers = 8;

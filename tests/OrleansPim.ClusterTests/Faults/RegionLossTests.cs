@@ -68,6 +68,7 @@ public sealed class RegionLossTests
     }
 
     [Fact]
+    [Trait("Category", "Integration")]
     public async Task Deletion_of_all_regions_stops_the_node_with_a_message_and_it_never_starts_as_new()
     {
         await using var node = await NodeProcess.StartNewAsync();
@@ -117,6 +118,7 @@ public sealed class RegionLossTests
     }
 
     [Fact]
+    [Trait("Category", "Smoke")]
     public async Task One_region_that_takes_no_writes_is_noticed_by_nobody_but_the_operator()
     {
         await using var node = await NodeProcess.StartNewAsync();
@@ -136,6 +138,7 @@ public sealed class RegionLossTests
     }
 
     [Fact]
+    [Trait("Category", "Integration")]
     public async Task A_node_restarted_with_one_region_of_three_serves_nothing_that_it_cannot_prove()
     {
         await using var node = await NodeProcess.StartNewAsync();

@@ -3,6 +3,7 @@ using OrleansPim.ClusterTests.Programs;
 namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: each alert fires when it should, and only then. Method: Prometheus' own tool runs the cases.</summary>
+[Trait("Category", "Integration")]
 public sealed class AlertTests
 {
     [Fact]

@@ -77,6 +77,7 @@ public sealed class ContainerTests
 
     /// <summary>Goal: the base has no shell. Method: what MSBuild makes of the project.</summary>
     [Fact]
+    [Trait("Category", "Integration")]
     public async Task The_image_is_built_on_a_base_without_a_shell()
     {
         var result = await ExternalProgram.Dotnet.RunAsync(Checkout.Root, new Dictionary<string, string>(),

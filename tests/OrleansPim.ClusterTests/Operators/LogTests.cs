@@ -5,6 +5,7 @@ using OrleansPim.ClusterTests.Replicas;
 namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: a log tells an operator what happens and nobody who it happens to. Method: a session with faults, and every line it left.</summary>
+[Trait("Category", "Integration")]
 public sealed class LogTests
 {
     // Names that occur nowhere else.

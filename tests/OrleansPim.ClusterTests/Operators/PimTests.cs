@@ -9,6 +9,7 @@ using OrleansPim.ClusterTests.Replicas;
 namespace OrleansPim.ClusterTests.Operators;
 
 /// <summary>Goal: an operator gets by with <c>pim</c> alone. Method: run it as a process against a node as a process.</summary>
+[Trait("Category", "Integration")]
 public sealed partial class PimTests
 {
     private const int Ok = 0;

@@ -10,6 +10,7 @@ public sealed class StartTests
     private const int WrongSetting = 2;
 
     [Fact]
+    [Trait("Category", "Smoke")]
     public async Task A_first_start_prints_an_account_that_works_and_a_later_one_does_not_print_it_again()
     {
         await using var node = await NodeProcess.StartNewAsync(("Pim__Demo__Subscriber", "demo"));
@@ -31,6 +32,7 @@ public sealed class StartTests
     [InlineData("Pim__Admin__Token", "short", "Pim:Admin:Token")]
     [InlineData("Pim__Regions__1__Name", "alpha", "Pim:Regions:1:Name")]
     [InlineData("Pim__Silo__Port", "70000", "Pim:Silo:Port")]
+    [Trait("Category", "Integration")]
     public async Task A_wrong_setting_stops_the_start_and_is_named(string variable, string value, string setting)
     {
         await using var node = new NodeProcess((variable, value));
@@ -42,6 +44,7 @@ public sealed class StartTests
     }
 
     [Fact]
+    [Trait("Category", "Integration")]
     public async Task Metrics_are_well_formed_and_name_the_commits()
     {
         var promtool = ExternalProgram.Require("promtool", "prometheus");

@@ -91,6 +91,7 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
     }
 
     [Fact]
+    [Trait("Category", "Integration")]
     public async Task Places_are_reached_by_keyboard_on_a_phone()
     {
         var person = await host.SignInAsync(await host.NewPhoneAsync(), chromium);
@@ -104,6 +105,7 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
     }
 
     [Fact]
+    [Trait("Category", "Integration")]
     public async Task Page_offers_to_show_what_has_changed_but_not_once_something_is_typed()
     {
         const string IsOffered = "document.querySelector('.news a').checkVisibility()";

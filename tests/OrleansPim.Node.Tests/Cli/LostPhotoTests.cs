@@ -3,6 +3,7 @@ using OrleansPim.Tests.Silo;
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: an operator hears of what was deleted in all regions, and of whom it concerns. Method: a node, a photo, and every command that tells how things are.</summary>
+[Trait("Category", "Integration")]
 public sealed class LostPhotoTests
 {
     [Fact]

@@ -15,6 +15,7 @@ public sealed partial class ScrapeTests
     private static readonly string Configuration = Repository.Read("k8s/monitoring/prometheus.yaml");
 
     [Fact]
+    [Trait("Category", "Integration")]
     public async Task Silos_gateways_and_the_vault_are_found_by_name_and_nobody_who_comes_and_goes()
     {
         Assert.SkipUnless(Environment.GetEnvironmentVariable("PATH")!.Split(':').Any(folder => File.Exists(Path.Combine(folder, "promtool"))), "promtool is not on the PATH (prometheus).");

@@ -16,10 +16,10 @@ public sealed class MovingGrainStorageTests
     /// Goal: no acknowledged write is lost or unseen, whoever moves what meanwhile. Method: activations that no silo knows to be two append to one list and clear it, and
     /// migrate; others move it to and fro, calls of the former storage fail before and after they are done, and silos fall asleep there.
     /// </summary>
-    [Theory, InlineData(0), InlineData(100), InlineData(200), InlineData(300)]
-    public void What_was_acknowledged_is_in_every_later_read(int firstSeed)
+    [Theory, InlineData(0, 60), InlineData(60, 400, Traits = ["Category", "Slow"])]
+    public void What_was_acknowledged_is_in_every_later_read(int firstSeed, int endSeed)
     {
-        for (var seed = firstSeed; seed < firstSeed + 100; seed++)
+        for (var seed = firstSeed; seed < endSeed; seed++)
         {
             var world = new MoveWorld(seed);
             world.Former.Failures = seed % 3 == 0 ? 0 : 0.05;

@@ -15,6 +15,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
     private static readonly string[] Family = ["Ekström", "Nyström", "Sjöberg", "Wallin", "Forsberg", "Norén", "Åkesson"];
 
     [Fact]
+    [Trait("Category", "Integration")]
     public async Task Mother_sees_that_her_old_phone_deleted_46_contacts_and_presses_one_button()
     {
         var phone = await host.NewPhoneAsync();

@@ -6,6 +6,7 @@ namespace OrleansPim.Tests.Grains.State;
 
 /// <summary>Goal: what an idle subscriber costs stays within its promise. Method: measure the heap around it, with nothing beside it.</summary>
 [Collection(LoneMeasurementCollection.Name)]
+[Trait("Category", "Slow")]
 public sealed class StateMemoryTests
 {
     private const int Limit = 1_000_000;

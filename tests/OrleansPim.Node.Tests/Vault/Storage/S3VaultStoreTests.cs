@@ -7,6 +7,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Vault.Storage;
 
 /// <summary>Goal: a vault lies in a bucket that forbids every change. Method: a server that knows conditional writes.</summary>
+[Trait("Category", "Integration")]
 public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract, IClassFixture<S3Fixture>
 {
     [Fact]

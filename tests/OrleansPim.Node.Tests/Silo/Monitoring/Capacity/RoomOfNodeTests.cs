@@ -4,6 +4,7 @@ using OrleansPim.Tests.Cli;
 namespace OrleansPim.Tests.Silo.Monitoring.Capacity;
 
 /// <summary>Goal: room is seen wherever people look. Method: a real node with a small quota and a small capacity, which one photo nearly uses up.</summary>
+[Trait("Category", "Integration")]
 public sealed class RoomOfNodeTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;

@@ -1,0 +1,81 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace OrleansPim.Tests.Tidy.Rules;
+
+/// <summary>A test that starts its own node, a browser or another program is not in the default tier, and no test is in two tiers.</summary>
+internal sealed class TestsHaveTheirTier : ISourceRule
+{
+    private const string Path = "tests/OrleansPim.Node.Tests/One.cs";
+    private const string Browser = "SharedChromium";
+
+    private static readonly string[] Tiers = ["\"Smoke\"", "\"Integration\"", "\"Slow\"", "\"Long\""];
+
+    private static readonly HashSet<string> Expensive =
+    [
+        Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "DeskNode", "ExternalProgram", "GuardedHousehold", "Household",
+        "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture", "RunningNode", "S3Fixture", "ShortProgram",
+        "SparseDisk", "StoreProcess", "ThreeAccounts",
+    ];
+
+    public IReadOnlyList<SourceFile> Offenders { get; } =
+    [
+        new(Path, "class One { [Fact] void Go() { var node = new RunningNode(); } }"),
+        new(Path, "class One { readonly RunningNode _node = new(); [Fact] void Go() { } }"),
+        new(Path, "class One : IClassFixture<AzuriteFixture> { [Theory] void Go() { } }"),
+        new(Path, "class OneTests : Contract, IClassFixture<AzuriteFixture>;"),
+        new(Path, "class One(SharedChromium chromium) { [Fact] void Go() => Open(); void Open() => chromium.OpenAsync(); }"),
+        new(Path, """[Trait("Category", "Slow")] class One { [Fact, Trait("Category", "Integration")] void Go() { } }"""),
+    ];
+
+    public bool Covers(SourceFile file) => !file.IsProduct;
+
+    public IEnumerable<Finding> Check(SourceFile file)
+    {
+        foreach (var type in file.Nodes<ClassDeclarationSyntax>())
+        {
+            foreach (var test in TestsOf(type))
+            {
+                var tiers = Attributes(type).Union(Attributes(test)).Count(IsTier);
+                if (tiers > 1)
+                    yield return file.At(test, "The test is in several tiers.");
+                else if (tiers == 0 && NamesUsedBy(test, type).FirstOrDefault(Expensive.Contains) is { } name)
+                    yield return file.At(test, $"The test uses {name}: give it [Trait(\"Category\", \"Integration\")].");
+            }
+        }
+    }
+
+    // A class that only inherits its tests stands for them.
+    private static IEnumerable<MemberDeclarationSyntax> TestsOf(ClassDeclarationSyntax type)
+    {
+        IEnumerable<MemberDeclarationSyntax> tests = type.Members.OfType<MethodDeclarationSyntax>().Where(IsTest);
+        return type.Identifier.Text.EndsWith("Tests", StringComparison.Ordinal) ? tests.DefaultIfEmpty(type) : tests;
+    }
+
+    private static IEnumerable<AttributeSyntax> Attributes(MemberDeclarationSyntax member) => member.AttributeLists.SelectMany(list => list.Attributes);
+
+    private static bool IsTest(MethodDeclarationSyntax method) => Attributes(method).Any(attribute => $"{attribute.Name}" is "Fact" or "Theory");
+
+    private static bool IsTier(AttributeSyntax attribute) => $"{attribute.Name}" == "Trait" && Tiers.Contains($"{attribute.ArgumentList?.Arguments.Last()}");
+
+    // The names in the test, in the set-up of its class, and in the members of the class that these use.
+    private static HashSet<string> NamesUsedBy(MemberDeclarationSyntax test, ClassDeclarationSyntax type)
+    {
+        var setUp = type.Members.Where(member => member is FieldDeclarationSyntax or MethodDeclarationSyntax { Identifier.Text: "InitializeAsync" });
+        var names = setUp.Append(test).SelectMany(Names).ToHashSet();
+        var methods = type.Members.OfType<MethodDeclarationSyntax>().ToList();
+        while (methods.Find(method => names.Contains(method.Identifier.Text)) is { } called)
+        {
+            methods.Remove(called);
+            names.UnionWith(Names(called.Body ?? (SyntaxNode?)called.ExpressionBody));
+        }
+
+        // The browser starts when a test first uses it. Every other class fixture starts with the class.
+        if (type.ParameterList?.Parameters.Any(parameter => $"{parameter.Type}" == Browser && names.Contains(parameter.Identifier.Text)) == true)
+            names.Add(Browser);
+        names.UnionWith(Names(type.BaseList).Where(name => name != Browser));
+        return names;
+    }
+
+    private static IEnumerable<string> Names(SyntaxNode? node) => node?.DescendantNodes().OfType<SimpleNameSyntax>().Select(name => name.Identifier.Text) ?? [];
+}
