@@ -7,7 +7,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal;
 
 /// <summary>Goal: what holds for every page. Method: a whole gateway, asked as a browser asks.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     private const string CutFile = "--b\r\nContent-Disposition: form-data; name=request\r\n\r\naaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n"

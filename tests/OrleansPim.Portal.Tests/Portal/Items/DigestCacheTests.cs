@@ -3,7 +3,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: what the gateway remembers for lists is never shown in the place of what is true. Method: pages that were seen, then changes and losses behind them.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class DigestCacheTests(GatewayHost host)
 {
     private static readonly string[] Lists = ["/", "/contacts", "/contacts/same", "/agenda", "/tasks", "/photos"];

@@ -8,7 +8,7 @@ using OrleansPim.Tests.Portal.Items;
 namespace OrleansPim.Tests.Portal.History;
 
 /// <summary>Goal: offers and previews say exactly what an undo does. Method: a phone changes things, and its owner uses the portal.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class UndoPageTests(GatewayHost host)
 {
     [Fact]

@@ -8,7 +8,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.History;
 
 /// <summary>Goal: anybody can see and undo any change. Method: phones change things over CardDAV, and their owner uses the pages.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     private static readonly string[] Given = ["Agnes", "Bertil", "Carin", "Dag", "Elsa", "Filip", "Greta", "Hugo"];

@@ -5,7 +5,7 @@ using OrleansPim.Tests.Gateway.Feeds;
 namespace OrleansPim.Tests.Portal;
 
 /// <summary>Goal: anybody can use the page of links. Method: one walk by keyboard in Chromium, with axe-core, and a browser without eyes.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class FeedsPageTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     [Fact]

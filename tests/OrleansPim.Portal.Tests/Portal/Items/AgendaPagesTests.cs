@@ -5,7 +5,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: people see their days on their own clock, and keep their events and tasks. Method: a browser and a phone at a whole gateway.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed partial class AgendaPagesTests(GatewayHost host)
 {
     private static readonly string[] Choir = SeriesPagesTests.Choir;

@@ -8,7 +8,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: people see by name what a file would do, before it does it. Method: a browser and a phone at a whole gateway.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class ImportPagesTests(GatewayHost host)
 {
     [Fact]

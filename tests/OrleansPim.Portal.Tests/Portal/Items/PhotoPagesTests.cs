@@ -8,7 +8,7 @@ using SkiaSharp;
 namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: photos are added, moved, deleted and downloaded, and none is ever run or replaced. Method: a browser and a phone at a whole gateway.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class PhotoPagesTests(GatewayHost host)
 {
     private static readonly byte[] Tree = Pictures.WithExif(Pictures.Quarters(600, 400, SKEncodedImageFormat.Jpeg), Pictures.Exif(taken: "2021:03:02 12:30:15"));

@@ -4,7 +4,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: people change one event of a series, the following ones or all, in the right zone. Method: a browser and a phone at a gateway.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed partial class SeriesPagesTests(GatewayHost host)
 {
     private const string Third = "/agenda/calendar/a.ics/edit?at=20210316T190000";

@@ -5,7 +5,7 @@ using SkiaSharp;
 namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: people find, change and delete contacts, and lose nothing by it. Method: a browser and a phone at a whole gateway.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class ContactPagesTests(GatewayHost host)
 {
     private const string Page = "/contacts/contacts/a.vcf";

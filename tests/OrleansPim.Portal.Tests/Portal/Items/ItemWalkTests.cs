@@ -6,7 +6,7 @@ using OrleansPim.Tests.Gateway.Photos;
 namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: the pages of contacts, days, tasks, photos and imports work by keyboard and for all eyes. Method: Chromium and axe-core, with a family's week.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class ItemWalkTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     [Fact, Trait("Category", "Slow")]

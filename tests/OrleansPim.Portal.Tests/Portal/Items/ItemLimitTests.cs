@@ -4,7 +4,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 namespace OrleansPim.Tests.Portal.Items;
 
 /// <summary>Goal: an edit or a merge that is too large changes nothing, and the page names the limit. Method: a browser and a phone at a gateway.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class ItemLimitTests(GatewayHost host)
 {
     [Theory]

@@ -7,7 +7,7 @@ using OrleansPim.Tests.Gateway.Sharing;
 namespace OrleansPim.Tests.Portal;
 
 /// <summary>Goal: people share, and use what is shared, without a program that can. Method: two subscribers at the pages.</summary>
-[Collection(nameof(GatewayTests))]
+[Collection(nameof(PortalTests))]
 public sealed class SharesPageTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     [Fact]
