@@ -1,4 +1,4 @@
-# `pim gc`, once a day. Silos may delete nothing in the regions, so a silo of its own, whose identity may, joins for as long as it takes.
+# Runs `pim gc` once a day. Regular silos may not delete blobs, so a separate silo with delete permission joins for the duration of the job.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -31,7 +31,7 @@ spec:
           initContainers:
             - name: silo
               image: orleanspim/node
-              # Runs beside what follows, and is stopped after it.
+              # A sidecar: runs alongside the container below, and is stopped after it.
               restartPolicy: Always
               envFrom:
                 - configMapRef:
@@ -107,7 +107,7 @@ spec:
                 - name: temporary
                   mountPath: /tmp
           volumes:
-            # As for silos, with credentials that may delete.
+            # Mounted as for silos, but with credentials that may delete.
             - name: credentials
               secret:
                 secretName: orleanspim-collector-credentials
@@ -117,7 +117,7 @@ spec:
                 medium: Memory
                 sizeLimit: 64Mi
 ---
-# The managed identities that may also delete blobs trust it.
+# The managed identities with delete permission trust this service account.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,4 +1,4 @@
-# Faces the internet, and so has no credential of any region and no operator's token.
+# The gateway faces the internet, so it has no region credentials and no operator token.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -19,7 +19,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: gateway
-        # Prometheus scrapes whoever has this.
+        # Prometheus scrapes the pods that have this label.
         app.kubernetes.io/part-of: orleanspim
       annotations:
         prometheus.io/scrape: "true"
@@ -36,7 +36,7 @@ spec:
         fsGroup: 1654
         seccompProfile:
           type: RuntimeDefault
-      # Not two on one machine as long as there is another, and over all zones if it can be.
+      # Spread the pods over machines and zones where possible.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -69,14 +69,14 @@ spec:
               containerPort: 8080
             - name: admin
               containerPort: 8081
-          # Whether the process lives: touches neither a store nor another process.
+          # Liveness: depends on no store and no other process.
           livenessProbe:
             httpGet:
               path: /health/live
               port: admin
             periodSeconds: 10
             failureThreshold: 3
-          # A process that waits for its regions answers nothing yet, and may wait long.
+          # A process does not answer while it waits for its regions, which may take long.
           startupProbe:
             httpGet:
               path: /health/live
@@ -89,7 +89,7 @@ spec:
               port: admin
             periodSeconds: 2
             failureThreshold: 2
-          # Whoever sends requests has to learn first that this pod goes; then it drains.
+          # Give callers time to learn that this pod is terminating before it drains.
           lifecycle:
             preStop:
               sleep:
@@ -110,7 +110,7 @@ spec:
             - name: temporary
               mountPath: /tmp
       volumes:
-        # An archive that is imported waits here: up to 2 GiB each.
+        # Buffers archives during an import: up to 2 GiB each.
         - name: temporary
           emptyDir:
             sizeLimit: 8Gi
@@ -121,7 +121,7 @@ metadata:
   name: orleanspim-gateway
 spec:
   minAvailable: 1
-  # One that is not ready serves nobody: it must not keep a machine from being emptied.
+  # A pod that is not ready serves no requests, so it must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

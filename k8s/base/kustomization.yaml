@@ -1,5 +1,5 @@
-# What every cluster has. An overlay adds what is a team's own: the image's place, the regions, the host's name and the secrets.
-# Names of settings and secrets end with a hash of what is in them, so whoever uses them is replaced when they change.
+# Resources common to all clusters. An overlay adds the image location, the regions, the host name and the secrets.
+# ConfigMap and Secret names end with a hash of their content, so a change replaces the pods that use them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Nobody talks to anybody, except as said below.
+# Deny all traffic except as allowed below.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -9,7 +9,7 @@ spec:
     - Ingress
     - Egress
 ---
-# Everybody finds names, and a collector of traces in this Kubernetes cluster.
+# All pods may reach DNS, and a trace collector in this Kubernetes cluster.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -32,7 +32,7 @@ spec:
         - port: 4318
           protocol: TCP
 ---
-# Only those who need them reach the regions, which speak HTTPS, and the address that gives a machine its identity.
+# Only pods that need the regions may reach them (HTTPS) and the instance metadata endpoint that provides their identity.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -66,7 +66,7 @@ spec:
     - Ingress
     - Egress
   ingress:
-    # Silos among themselves.
+    # From other silos.
     - from:
         - podSelector:
             matchLabels:
@@ -74,7 +74,7 @@ spec:
       ports:
         - port: 11111
           protocol: TCP
-    # Gateways, and nobody else.
+    # From gateways only.
     - from:
         - podSelector:
             matchLabels:
@@ -98,7 +98,7 @@ spec:
       ports:
         - port: 11111
           protocol: TCP
-    # Whether the vault's process lives.
+    # Silos monitor the vault process.
     - to:
         - namespaceSelector:
             matchLabels:
@@ -119,7 +119,7 @@ spec:
     - Ingress
     - Egress
   ingress:
-    # The proxy, from the namespace that is labelled for it: what it says of a phone's address is believed.
+    # From the proxy, in the namespace labelled for it. The client address that it forwards is trusted.
     - from:
         - namespaceSelector:
             matchLabels:

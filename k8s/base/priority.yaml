@@ -1,4 +1,4 @@
-# When a machine is short of room, others go before those who serve phones.
+# Under resource pressure, other pods are evicted before those that serve phones.
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata:

@@ -1,4 +1,4 @@
-# Where phones come in, by the Gateway API. Every overlay names its own host and class; the Secret orleanspim-tls holds the host's certificate.
+# Ingress for phones (Gateway API). Each overlay sets its host and class; the Secret orleanspim-tls holds the host's certificate.
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata:
@@ -26,5 +26,5 @@ spec:
         - name: orleanspim-gateway
           port: 80
       timeouts:
-        # None: an archive of 2 GiB takes as long as its sender needs, and is answered once all of it is imported. Proxies often wait for 15 s only.
+        # No timeout: a 2 GiB archive uploads at the client's speed, and is answered only after the import. Many proxies default to 15 s.
         request: 0s

@@ -18,7 +18,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: silo
-        # Prometheus scrapes whoever has this.
+        # Prometheus scrapes the pods that have this label.
         app.kubernetes.io/part-of: orleanspim
         azure.workload.identity/use: "true"
         orleanspim/regions: "true"
@@ -38,7 +38,7 @@ spec:
         fsGroup: 1654
         seccompProfile:
           type: RuntimeDefault
-      # Not two on one machine as long as there is another, and over all zones if it can be.
+      # Spread the pods over machines and zones where possible.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -66,7 +66,7 @@ spec:
           env:
             - name: Pim__Role
               value: silo
-            # Other pods reach this one by its own address.
+            # Other pods reach this silo at its pod IP.
             - name: Pim__Silo__Address
               valueFrom:
                 fieldRef:
@@ -78,14 +78,14 @@ spec:
               containerPort: 11111
             - name: orleans
               containerPort: 30000
-          # Whether the process lives: touches neither a store nor another process.
+          # Liveness: depends on no store and no other process.
           livenessProbe:
             httpGet:
               path: /health/live
               port: admin
             periodSeconds: 10
             failureThreshold: 3
-          # A process that waits for its regions answers nothing yet, and may wait long.
+          # A process does not answer while it waits for its regions, which may take long.
           startupProbe:
             httpGet:
               path: /health/live
@@ -98,7 +98,7 @@ spec:
               port: admin
             periodSeconds: 2
             failureThreshold: 2
-          # Whoever sends requests has to learn first that this pod goes; then it drains.
+          # Give callers time to learn that this pod is terminating before it drains.
           lifecycle:
             preStop:
               sleep:
@@ -122,7 +122,7 @@ spec:
               mountPath: /credentials
               readOnly: true
       volumes:
-        # One file for each region, such as Pim__Regions__0__Azure__CredentialFile=/credentials/alpha: a new one is used without a restart.
+        # One file per region, such as Pim__Regions__0__Azure__CredentialFile=/credentials/alpha. A new credential needs no restart.
         - name: credentials
           secret:
             secretName: orleanspim-credentials
@@ -138,20 +138,20 @@ metadata:
   name: orleanspim-silo
 spec:
   minAvailable: 2
-  # One that is not ready serves nobody: it must not keep a machine from being emptied.
+  # A pod that is not ready serves no requests, so it must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: silo
 ---
-# The managed identities of the regions trust it.
+# The managed identities of the regions trust this service account.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: orleanspim-silo
 automountServiceAccountToken: false
 ---
-# Where gateways find silos.
+# Gateways discover silos through this service.
 apiVersion: v1
 kind: Service
 metadata:

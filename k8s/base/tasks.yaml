@@ -1,7 +1,7 @@
-# What a person starts, and nothing else does: each is a pattern that never runs by itself.
+# Templates for jobs that an operator starts by hand. None runs on a schedule.
 #   kubectl create job --from=cronjob/orleanspim-region-init region-init
 ---
-# Once, before the first start: makes the containers and forms the regions. Makes nothing where a deployment was.
+# Run once, before the first start: creates the containers and initializes the regions. Creates nothing where a deployment has existed.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -65,8 +65,8 @@ spec:
             - name: temporary
               emptyDir: {}
 ---
-# After the loss of all regions: brings everybody back from the vault into new ones. Stop silos and gateways before, and start them when it runs: they serve whoever is back.
-# The Secret orleanspim-vault-reader has Pim__Vault__Azure__ContainerUri with a signature that can read and list. It goes on where it was if it breaks off.
+# Full restore from the vault into new regions, after all were lost. Stop silos and gateways first; start them once the job runs, to serve restored subscribers.
+# The Secret orleanspim-vault-reader holds Pim__Vault__Azure__ContainerUri with a SAS token for read and list. An interrupted restore resumes.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

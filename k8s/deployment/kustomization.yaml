@@ -1,4 +1,4 @@
-# One deployment: its regions and secrets, which all of its clusters share. docs/kubernetes.md leads through what is yours to fill in.
+# The regions and secrets of one deployment, shared by all its clusters. docs/kubernetes.md explains what to fill in.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -10,10 +10,10 @@ configMapGenerator:
     behavior: merge
     envs:
       - regions.env
-    # Silos tell operators when the vault falls silent. They have no credential for it.
+    # Silos report it when the vault process stops answering. They have no credential for the vault.
     literals:
       - Pim__Vault__Url=http://orleanspim-vault.orleanspim-vault:8081
-  # The collector's own identities, which may delete.
+  # The garbage collector's own identities, which have delete permission.
   - name: orleanspim-collector
     envs:
       - collector.env

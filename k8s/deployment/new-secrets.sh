@@ -1,5 +1,5 @@
 #!/usr/bin/env sh
-# Makes the secrets of a new deployment beside this file, once. Keep a copy where no region is: without the record key nothing in the regions can be believed.
+# Creates the secrets of a new deployment in this folder, once. Keep a copy outside the regions: their data cannot be verified without the integrity key.
 set -eu
 cd "$(dirname "$0")"
 umask 077

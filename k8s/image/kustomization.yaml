@@ -1,4 +1,4 @@
-# Where your registry has the image: the one place for everything under k8s.
+# The image in your registry. All manifests under k8s take it from here.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 images:

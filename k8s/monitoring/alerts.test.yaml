@@ -1,4 +1,4 @@
-# promtool test rules *.test.yaml: one firing and one silent case for each alert. Those that last six hours or more are in hours.test.yaml.
+# promtool test rules *.test.yaml: one firing and one silent case for each alert. Cases of six hours or more are in hours.test.yaml.
 rule_files:
   - alerts.yaml
 
@@ -16,7 +16,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, reason: blob}
             exp_annotations:
-              summary: Stored data contradicted itself (blob); none of it was served.
+              summary: Stored data failed an integrity check (blob); none of it was served.
               runbook: runbooks/PimIntegrityViolation.md
   - name: PimIntegrityViolation is silent
     interval: 1m
@@ -37,7 +37,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: 3 ledgers are known to be in fewer regions than a quorum.
+              summary: 3 ledgers are in fewer regions than a quorum.
               runbook: runbooks/PimBelowQuorum.md
   - name: PimBelowQuorum is silent
     interval: 1m
@@ -57,7 +57,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "The deployment recovers from a loss: subscribers get 503 until they are released."
+              summary: A forced recovery or full restore is in progress; subscribers get 503 until their hold is lifted.
               runbook: runbooks/PimRecovering.md
   - name: PimRecovering is silent
     interval: 1m
@@ -77,7 +77,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "1 subscribers are held: their phones get 503 so that no copy is wiped."
+              summary: 1 subscribers are on hold; their phones get 503 so that no copy is wiped.
               runbook: runbooks/PimSubscribersHeld.md
   - name: PimSubscribersHeld is silent
     interval: 15s
@@ -96,7 +96,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, reason: token_ahead}
             exp_annotations:
-              summary: A phone or a store knows more than the ledger (token_ahead).
+              summary: A phone or a store has seen a newer state than the ledger has (token_ahead).
               runbook: runbooks/PimAmnesiaGuardTripped.md
   - name: PimAmnesiaGuardTripped is silent
     interval: 1m
@@ -136,7 +136,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "3 ledgers need what no region holds any more: something deletes from all of them."
+              summary: 3 ledgers need blobs that are missing from all regions; find out what deletes them.
               runbook: runbooks/PimLostEverywhere.md
   - name: PimLostEverywhere is silent while everything is somewhere
     interval: 1m
@@ -155,7 +155,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "2 ledgers do not continue what the vault has."
+              summary: 2 ledgers have diverged from their history in the backup vault.
               runbook: runbooks/PimVaultForked.md
   - name: PimVaultForked is silent
     interval: 1m
@@ -174,7 +174,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "3 files in the vault are not of its own process."
+              summary: 3 files in the backup vault have no valid MAC (seal).
               runbook: runbooks/PimVaultUnsealed.md
 
   - name: PimVaultDamaged fires
@@ -187,7 +187,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "2 packs of the vault are damaged or missing."
+              summary: 2 packs in the backup vault are damaged or missing.
               runbook: runbooks/PimVaultDamaged.md
 
   - name: PimVaultDiffers fires
@@ -200,7 +200,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "3 subscribers would not come back from the vault as they are in the regions."
+              summary: Restore tests of 3 subscribers do not match their data in the regions.
               runbook: runbooks/PimVaultDiffers.md
   - name: PimVaultDiffers is silent once the next try succeeds
     interval: 1m
@@ -219,7 +219,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
-              summary: "Nothing is left where the vault of a was: its disk may not be mounted."
+              summary: The backup vault of a is missing; its disk may not be mounted.
               runbook: runbooks/PimVaultGone.md
   - name: PimVaultGone is silent while it is there
     interval: 1m
@@ -239,7 +239,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
-              summary: The vault of a has missed three runs.
+              summary: The backup on a has missed three runs.
               runbook: runbooks/PimVaultBehind.md
   - name: PimVaultBehind is silent between two runs
     interval: 1m
@@ -262,7 +262,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "Nobody tells how the vault is: its process is dead, or there is none."
+              summary: No backup metrics are reported; the vault process is down or was never deployed.
               runbook: runbooks/PimVaultSilent.md
   - name: PimVaultSilent is silent while its process is replaced
     interval: 1m
@@ -301,7 +301,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations:
-              summary: Something has lacked a replica for 22m 0s.
+              summary: Some data has lacked a replica for 22m 0s.
               runbook: runbooks/PimRepairStuck.md
   - name: PimRepairStuck is silent
     interval: 1m
@@ -320,7 +320,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
-              summary: Region beta was last compared with the others two days ago.
+              summary: Region beta has not been scrubbed for over two days.
               runbook: runbooks/PimScrubOverdue.md
   - name: PimScrubOverdue is silent
     interval: 1m
@@ -340,7 +340,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, region: beta}
             exp_annotations:
-              summary: Region beta forgot something and has no vote until it is rebuilt.
+              summary: Region beta is quarantined and has no vote until it is rebuilt.
               runbook: runbooks/PimRegionQuarantined.md
   - name: PimRegionQuarantined is silent
     interval: 15s
@@ -362,7 +362,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
-              summary: Region beta does not answer; the service goes on without it.
+              summary: Region beta does not answer; the service continues without it.
               runbook: runbooks/PimRegionUnavailable.md
       - {alertname: PimNoQuorum, eval_time: 90s, exp_alerts: []}
       - {alertname: PimNotScraped, eval_time: 90s, exp_alerts: []}
@@ -386,7 +386,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
-              summary: No process tells of region beta any more.
+              summary: No process reports metrics for region beta any more.
               runbook: runbooks/PimRegionUnreported.md
   - name: PimRegionUnreported is silent while one process tells of it, and when PimNotScraped fires for all
     interval: 1m
@@ -409,7 +409,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
-              summary: Region beta has no room left and takes no changes.
+              summary: Region beta is out of space and rejects writes.
               runbook: runbooks/PimRegionFull.md
   - name: PimRegionFull is silent
     interval: 15s
@@ -430,7 +430,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
-              summary: Region beta refuses our credential.
+              summary: Region beta rejects the nodes' credential.
               runbook: runbooks/PimRegionDenied.md
   - name: PimRegionDenied is silent
     interval: 15s
@@ -451,7 +451,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
-              summary: Region beta has no room left and takes no changes.
+              summary: Region beta is out of space and rejects writes.
               runbook: runbooks/PimRegionFull.md
       - {alertname: PimRegionFull, eval_time: 2m30s, exp_alerts: []}
 
@@ -467,14 +467,14 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, region: beta, kind: malformed}
             exp_annotations:
-              summary: "Region beta is malformed: pim status says why, and the next step."
+              summary: Region beta is malformed; pim status shows the cause and the next step.
               runbook: runbooks/PimRegionSick.md
       - alertname: PimRegionSick
         eval_time: 4m
         exp_alerts:
           - exp_labels: {severity: ticket, region: gamma, kind: slow}
             exp_annotations:
-              summary: "Region gamma is slow: pim status says why, and the next step."
+              summary: Region gamma is slow; pim status shows the cause and the next step.
               runbook: runbooks/PimRegionSick.md
   - name: PimRegionSick is silent while a region catches up
     interval: 15s
@@ -495,7 +495,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
-              summary: "The credential for region beta ends within three weeks: pim status says when, and which to renew first."
+              summary: The credential for region beta expires within three weeks; pim status shows when, and which to renew first.
               runbook: runbooks/PimCredentialEnds.md
   - name: PimCredentialEnds fires for a certificate
     interval: 1m
@@ -507,7 +507,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, certificate: phones}
             exp_annotations:
-              summary: "The certificate for phones ends soon, or its successor cannot be used: the status page says when, and why."
+              summary: The certificate for phones expires soon, or its replacement is unusable; see the status page.
               runbook: runbooks/PimCredentialEnds.md
   - name: PimCredentialEnds is silent
     interval: 1m
@@ -549,7 +549,7 @@ tests:
         exp_alerts: &nothing
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: Changes are asked for, and not one was committed in the last minutes.
+              summary: Every commit in the last minutes failed.
               runbook: runbooks/PimNothingCommits.md
       - {alertname: PimNothingCommits, eval_time: 15m30s, exp_alerts: *nothing}
       - alertname: PimRegionFull
@@ -557,7 +557,7 @@ tests:
         exp_alerts: &full
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
-              summary: Region beta has no room left and takes no changes.
+              summary: Region beta is out of space and rejects writes.
               runbook: runbooks/PimRegionFull.md
       - {alertname: PimRegionFull, eval_time: 15m30s, exp_alerts: *full}
       - alertname: PimRegionDenied
@@ -565,7 +565,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
-              summary: Region beta refuses our credential.
+              summary: Region beta rejects the nodes' credential.
               runbook: runbooks/PimRegionDenied.md
 
   - name: PimNoQuorum fires with two of three away
@@ -580,7 +580,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: Fewer regions than a quorum answer and have a vote; nothing can be changed until one comes back.
+              summary: Fewer regions than a quorum are available and voting; all writes fail until one returns.
               runbook: runbooks/PimNoQuorum.md
   - name: PimNoQuorum fires with two of three emptied, although they answer
     interval: 15s
@@ -597,7 +597,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: Fewer regions than a quorum answer and have a vote; nothing can be changed until one comes back.
+              summary: Fewer regions than a quorum are available and voting; all writes fail until one returns.
               runbook: runbooks/PimNoQuorum.md
   - name: PimNoQuorum is silent
     interval: 15s
@@ -623,7 +623,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: Changes are asked for, and not one was committed in the last minutes.
+              summary: Every commit in the last minutes failed.
               runbook: runbooks/PimNothingCommits.md
       - {alertname: PimNoQuorum, eval_time: 3m, exp_alerts: []}
   - name: PimNothingCommits is silent at night, when nobody changes anything, and while one silo of two commits
@@ -648,7 +648,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: "1% of the changes of the last hour failed: 2 % of the month's budget are gone with each such hour."
+              summary: 1% of commits failed in the last hour; each such hour spends at least 2 % of the monthly error budget.
               runbook: runbooks/PimCommitBudgetFastBurn.md
   - name: PimCommitBudgetFastBurn is silent after the trouble, and lost races are no trouble
     interval: 1m
@@ -671,7 +671,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, job: orleanspim, instance: b}
             exp_annotations:
-              summary: b does not answer; the others serve what it served.
+              summary: b does not answer; the other processes have taken over.
               runbook: runbooks/PimSiloDown.md
   - name: PimSiloDown fires for the vault's process, whose work nobody else does
     interval: 15s
@@ -683,7 +683,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, job: orleanspim-vault, instance: v}
             exp_annotations:
-              summary: v does not answer; nothing new comes into the vault.
+              summary: v does not answer; backups have stopped.
               runbook: runbooks/PimSiloDown.md
   - name: PimSiloDown is silent
     interval: 15s
@@ -707,11 +707,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, job: orleanspim-silo}
             exp_annotations:
-              summary: orleanspim-silo has fewer processes than usual, which is 2.
+              summary: orleanspim-silo has fewer processes than the usual 2.
               runbook: runbooks/PimProcessMissing.md
           - exp_labels: {severity: ticket, job: orleanspim-gateway}
             exp_annotations:
-              summary: orleanspim-gateway has fewer processes than usual, which is 1.
+              summary: orleanspim-gateway has fewer processes than the usual 1.
               runbook: runbooks/PimProcessMissing.md
   - name: PimProcessMissing is silent while one pod after the other is replaced
     interval: 1m
@@ -761,7 +761,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: No silo reports anything.
+              summary: No silo reports metrics.
               runbook: runbooks/PimNotScraped.md
   - name: PimNotScraped is silent
     interval: 15s
@@ -781,7 +781,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: Orders of operators did something to more than 100 accounts within 15 minutes.
+              summary: Admin actions affected more than 100 accounts within 15 minutes.
               runbook: runbooks/PimManyAccountsTouched.md
   - name: PimManyAccountsTouched is silent on a day of support
     interval: 1m
@@ -800,7 +800,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: The list of operators' orders is shorter than it was.
+              summary: The audit log was truncated or altered.
               runbook: runbooks/PimOrdersCut.md
   - name: PimOrdersCut is silent
     interval: 1m
@@ -819,7 +819,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations:
-              summary: Somebody helps more subscribers an hour than one person may.
+              summary: An operator tried to exceed the hourly limit on account changes.
               runbook: runbooks/PimOperatorBeyondLimit.md
   - name: PimOperatorBeyondLimit is silent
     interval: 1m
@@ -839,7 +839,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations:
-              summary: 2 orders of an operator wait for a second owner.
+              summary: 2 admin actions are waiting for two-person approval.
               runbook: runbooks/PimOrderUnapproved.md
   - name: PimOrderUnapproved is silent
     interval: 1m
@@ -859,7 +859,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: Somebody opened the envelope with the spare token and used it.
+              summary: A break-glass (spare) token was used.
               runbook: runbooks/PimSpareTokenUsed.md
   - name: PimSpareTokenUsed is silent
     interval: 1m
@@ -879,7 +879,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, instance: v}
             exp_annotations:
-              summary: "The last run of the vault of v failed."
+              summary: The last backup run on v failed.
               runbook: runbooks/PimVaultFailing.md
   - name: PimVaultFailing is silent for a vault that is well, and for one that is gone
     interval: 1m
@@ -901,7 +901,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, place: region alpha}
             exp_annotations:
-              summary: "Room is short for region alpha: pim status says what is free, and when it is full."
+              summary: Storage is running low for region alpha; pim status shows the free space and the forecast.
               runbook: runbooks/PimRoomShort.md
   - name: PimRoomShort is silent for a moment
     interval: 1m
@@ -923,7 +923,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, place: vault}
             exp_annotations:
-              summary: "Nobody has told for three hours how full vault is."
+              summary: Storage use of vault has not been reported for three hours.
               runbook: runbooks/PimRoomUnreported.md
   - name: PimRoomUnreported fires where there never was one
     interval: 1m
@@ -935,7 +935,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations:
-              summary: "Nobody has told for three hours how full anything is."
+              summary: Storage use of all locations has not been reported for three hours.
               runbook: runbooks/PimRoomUnreported.md
   - name: PimRoomUnreported is silent while all are counted
     interval: 1m
@@ -956,7 +956,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, instance: v}
             exp_annotations:
-              summary: "v runs, but has not started or cannot use its regions."
+              summary: v is running, but has not finished starting or cannot use its regions.
               runbook: runbooks/PimNotReady.md
   - name: PimNotReady is silent for a start
     interval: 1m
@@ -976,11 +976,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, role: silo}
             exp_annotations:
-              summary: "Silos miss a silo: pim status says which, and since when."
+              summary: The silos report a missing silo; pim status shows which, and since when.
               runbook: runbooks/PimProcessSilent.md
           - exp_labels: {severity: ticket, role: gateway}
             exp_annotations:
-              summary: "Silos miss a gateway: pim status says which, and since when."
+              summary: The silos report a missing gateway; pim status shows which, and since when.
               runbook: runbooks/PimProcessSilent.md
   - name: PimProcessSilent is silent for one that is replaced at once
     interval: 1m
@@ -1035,7 +1035,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
-              summary: Subscribers wait to be loaded on silo a.
+              summary: Subscribers are waiting to be loaded on silo a.
               runbook: runbooks/PimOpenQueueLong.md
   - name: PimOpenQueueLong is silent for a burst
     interval: 1m

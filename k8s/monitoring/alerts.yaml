@@ -1,11 +1,11 @@
-# Prometheus rules. Each alert has a firing and a silent case in a *.test.yaml, and a page in runbooks/ that its annotation names.
+# Prometheus rules. Each alert has a firing and a silent case in a *.test.yaml, and a runbook that its annotation names.
 #
-# severity: page  wakes somebody: a promise is broken or about to be.
-# severity: ticket can wait for the morning: the service goes on, with less in reserve.
+# severity: page    needs action now: a guarantee is violated or about to be.
+# severity: ticket  can wait for working hours: the service continues with less redundancy.
 groups:
   - name: orleanspim-recording
     rules:
-      # Refusals that are the caller's own doing (a lost race) are no trouble of ours.
+      # Conflicts (the caller lost a race) do not count as failures.
       - record: pim:commit_failures:ratio_rate5m
         expr: |
           (sum(rate(pim_commits_total{outcome!~"committed|conflict"}[5m])) or vector(0))
@@ -22,7 +22,7 @@ groups:
         expr: |
           (sum(rate(pim_commits_total{outcome!~"committed|conflict"}[6h])) or vector(0))
           / (sum(rate(pim_commits_total{outcome!="conflict"}[6h])) > 0)
-      # How many processes Prometheus knows of, whether they answer or not.
+      # The number of scrape targets, up or down.
       - record: pim:processes:count
         expr: count by (job) (up{job=~".*orleanspim.*"})
 
@@ -33,16 +33,16 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Stored data contradicted itself ({{ $labels.reason }}); none of it was served.
+          summary: Stored data failed an integrity check ({{ $labels.reason }}); none of it was served.
           runbook: runbooks/PimIntegrityViolation.md
 
       - alert: PimBelowQuorum
-        # A silo counts what stays so for 15 s: a change on its way looks like one until it is known what became of it.
+        # A silo counts a ledger only after 15 s, because a write in flight looks the same until its outcome is known.
         expr: sum(pim_below_quorum) > 0
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} ledgers are known to be in fewer regions than a quorum."
+          summary: "{{ $value }} ledgers are in fewer regions than a quorum."
           runbook: runbooks/PimBelowQuorum.md
 
       - alert: PimRecovering
@@ -50,7 +50,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "The deployment recovers from a loss: subscribers get 503 until they are released."
+          summary: A forced recovery or full restore is in progress; subscribers get 503 until their hold is lifted.
           runbook: runbooks/PimRecovering.md
 
       - alert: PimSubscribersHeld
@@ -58,7 +58,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} subscribers are held: their phones get 503 so that no copy is wiped."
+          summary: "{{ $value }} subscribers are on hold; their phones get 503 so that no copy is wiped."
           runbook: runbooks/PimSubscribersHeld.md
 
       - alert: PimAmnesiaGuardTripped
@@ -66,10 +66,10 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: A phone or a store knows more than the ledger ({{ $labels.reason }}).
+          summary: A phone or a store has seen a newer state than the ledger has ({{ $labels.reason }}).
           runbook: runbooks/PimAmnesiaGuardTripped.md
 
-      # A person who clears an address book is one. A release or an app that deletes by mistake is many at once, and more than on other days.
+      # One subscriber clearing an address book is normal. A bug in a version or an app causes many at once, far above the daily rate.
       - alert: PimMassDeletions
         expr: |
           sum(increase(pim_mass_deletions_total[15m])) > 10
@@ -85,7 +85,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} ledgers need what no region holds any more: something deletes from all of them."
+          summary: "{{ $value }} ledgers need blobs that are missing from all regions; find out what deletes them."
           runbook: runbooks/PimLostEverywhere.md
 
       - alert: PimVaultForked
@@ -93,25 +93,25 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} ledgers do not continue what the vault has."
+          summary: "{{ $value }} ledgers have diverged from their history in the backup vault."
           runbook: runbooks/PimVaultForked.md
 
-      # Only what is new: what a former release left there without a seal may have to stay.
+      # Fires only on an increase: unsealed files of an older version may have to stay.
       - alert: PimVaultUnsealed
         expr: max(pim_vault_unsealed) > (max(pim_vault_unsealed offset 1d) or vector(0))
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} files in the vault are not of its own process."
+          summary: "{{ $value }} files in the backup vault have no valid MAC (seal)."
           runbook: runbooks/PimVaultUnsealed.md
 
-      # Only what is new: a pack may be gone for good.
+      # Fires only on an increase: a pack may be permanently lost.
       - alert: PimVaultDamaged
         expr: max(pim_vault_damaged) > (max(pim_vault_damaged offset 1d) or vector(0))
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} packs of the vault are damaged or missing."
+          summary: "{{ $value }} packs in the backup vault are damaged or missing."
           runbook: runbooks/PimVaultDamaged.md
 
       - alert: PimVaultDiffers
@@ -120,7 +120,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} subscribers would not come back from the vault as they are in the regions."
+          summary: Restore tests of {{ $value }} subscribers do not match their data in the regions.
           runbook: runbooks/PimVaultDiffers.md
 
       - alert: PimVaultNotRehearsed
@@ -130,7 +130,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Restores from the vault of {{ $labels.instance }} are not rehearsed any more.
+          summary: Restore tests of the backup vault on {{ $labels.instance }} are overdue.
           runbook: runbooks/PimVaultNotRehearsed.md
 
       - alert: PimManyAccountsTouched
@@ -138,7 +138,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Orders of operators did something to more than 100 accounts within 15 minutes.
+          summary: Admin actions affected more than 100 accounts within 15 minutes.
           runbook: runbooks/PimManyAccountsTouched.md
 
       - alert: PimOrdersCut
@@ -146,7 +146,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The list of operators' orders is shorter than it was.
+          summary: The audit log was truncated or altered.
           runbook: runbooks/PimOrdersCut.md
 
       - alert: PimOperatorBeyondLimit
@@ -154,7 +154,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Somebody helps more subscribers an hour than one person may.
+          summary: An operator tried to exceed the hourly limit on account changes.
           runbook: runbooks/PimOperatorBeyondLimit.md
 
       - alert: PimOrderUnapproved
@@ -162,7 +162,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value }} orders of an operator wait for a second owner."
+          summary: "{{ $value }} admin actions are waiting for two-person approval."
           runbook: runbooks/PimOrderUnapproved.md
 
       - alert: PimVaultGone
@@ -170,7 +170,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Nothing is left where the vault of {{ $labels.instance }} was: its disk may not be mounted."
+          summary: The backup vault of {{ $labels.instance }} is missing; its disk may not be mounted.
           runbook: runbooks/PimVaultGone.md
 
       - alert: PimSpareTokenUsed
@@ -178,7 +178,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Somebody opened the envelope with the spare token and used it.
+          summary: A break-glass (spare) token was used.
           runbook: runbooks/PimSpareTokenUsed.md
 
       - alert: PimVaultBehind
@@ -186,7 +186,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: The vault of {{ $labels.instance }} has missed three runs.
+          summary: The backup on {{ $labels.instance }} has missed three runs.
           runbook: runbooks/PimVaultBehind.md
 
       - alert: PimVaultFailing
@@ -195,17 +195,17 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: The last run of the vault of {{ $labels.instance }} failed.
+          summary: The last backup run on {{ $labels.instance }} failed.
           runbook: runbooks/PimVaultFailing.md
 
-      # Whoever keeps the vault is the only one with the figures that the alerts above look at: without them none of those can fire.
+      # Only the process that runs the backup exports the vault metrics. Without them, none of the vault alerts above can fire.
       - alert: PimVaultSilent
         expr: absent(pim_vault_behind_seconds)
         for: 15m
         labels:
           severity: page
         annotations:
-          summary: "Nobody tells how the vault is: its process is dead, or there is none."
+          summary: No backup metrics are reported; the vault process is down or was never deployed.
           runbook: runbooks/PimVaultSilent.md
 
       - alert: PimUnderReplicated
@@ -223,7 +223,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Something has lacked a replica for {{ $value | humanizeDuration }}.
+          summary: Some data has lacked a replica for {{ $value | humanizeDuration }}.
           runbook: runbooks/PimRepairStuck.md
 
       - alert: PimScrubOverdue
@@ -232,7 +232,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Region {{ $labels.region }} was last compared with the others two days ago.
+          summary: Region {{ $labels.region }} has not been scrubbed for over two days.
           runbook: runbooks/PimScrubOverdue.md
 
   - name: orleanspim-regions
@@ -242,7 +242,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Region {{ $labels.region }} forgot something and has no vote until it is rebuilt.
+          summary: Region {{ $labels.region }} is quarantined and has no vote until it is rebuilt.
           runbook: runbooks/PimRegionQuarantined.md
 
       - alert: PimRegionUnavailable
@@ -251,10 +251,10 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Region {{ $labels.region }} does not answer; the service goes on without it.
+          summary: Region {{ $labels.region }} does not answer; the service continues without it.
           runbook: runbooks/PimRegionUnavailable.md
 
-      # Of a region without figures no other alert can tell. When all are gone, PimNotScraped fires.
+      # No other alert can fire for a region without metrics. If all metrics are missing, PimNotScraped fires.
       - alert: PimRegionUnreported
         expr: |
           group by (region) (last_over_time(pim_region_available[6h]))
@@ -264,10 +264,10 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: No process tells of region {{ $labels.region }} any more.
+          summary: No process reports metrics for region {{ $labels.region }} any more.
           runbook: runbooks/PimRegionUnreported.md
 
-      # What a silo judges is true at once, however rarely it is scraped. Silos of older releases do not judge: of them the refusals tell.
+      # A silo's diagnosis is current at any scrape interval. For older versions, which export none, the rejected operations are used.
       - alert: PimRegionFull
         expr: |
           max by (region) (pim_region_diagnosis{kind="full"}) > 0
@@ -275,7 +275,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Region {{ $labels.region }} has no room left and takes no changes.
+          summary: Region {{ $labels.region }} is out of space and rejects writes.
           runbook: runbooks/PimRegionFull.md
 
       - alert: PimRegionDenied
@@ -285,10 +285,10 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Region {{ $labels.region }} refuses our credential.
+          summary: Region {{ $labels.region }} rejects the nodes' credential.
           runbook: runbooks/PimRegionDenied.md
 
-      # A region that is slow or catches up for a moment is no news.
+      # Ignore a region that is only briefly slow or behind.
       - alert: PimRegionSick
         expr: |
           max by (region, kind) (pim_region_diagnosis{kind=~"malformed|read-only|undecided"}) > 0
@@ -296,7 +296,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Region {{ $labels.region }} is {{ $labels.kind }}: pim status says why, and the next step."
+          summary: Region {{ $labels.region }} is {{ $labels.kind }}; pim status shows the cause and the next step.
           runbook: runbooks/PimRegionSick.md
 
       - alert: PimRegionFillingUp
@@ -314,10 +314,10 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Room is short for {{ $labels.place }}: pim status says what is free, and when it is full."
+          summary: Storage is running low for {{ $labels.place }}; pim status shows the free space and the forecast.
           runbook: runbooks/PimRoomShort.md
 
-      # Of a place that nobody counts no forecast can tell. When no silo reports anything, PimNotScraped fires.
+      # A storage location without metrics has no forecast. If no silo reports metrics, PimNotScraped fires.
       - alert: PimRoomUnreported
         expr: |
           (group by (place) (last_over_time(pim_room_used_bytes[1d])) unless on (place) pim_room_used_bytes or absent(last_over_time(pim_room_used_bytes[1d])))
@@ -326,7 +326,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Nobody has told for three hours how full {{ or $labels.place "anything" }} is.
+          summary: Storage use of {{ or $labels.place "all locations" }} has not been reported for three hours.
           runbook: runbooks/PimRoomUnreported.md
 
       - alert: PimCredentialEnds
@@ -335,11 +335,11 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ with $labels.region }}The credential for region {{ . }} ends within three weeks: pim status says when, and which to renew first.{{ else }}The certificate for {{ $labels.certificate }} ends soon, or its successor cannot be used: the status page says when, and why.{{ end }}"
+          summary: "{{ with $labels.region }}The credential for region {{ . }} expires within three weeks; pim status shows when, and which to renew first.{{ else }}The certificate for {{ $labels.certificate }} expires soon, or its replacement is unusable; see the status page.{{ end }}"
           runbook: runbooks/PimCredentialEnds.md
 
       - alert: PimNoQuorum
-        # One that answers and has no vote, such as an emptied one, is no part of a quorum.
+        # A region that answers but has no vote, such as a wiped one, does not count towards the quorum.
         expr: |-
           (sum(min by (region) (pim_region_available) unless on (region) max by (region) (pim_region_quarantined) > 0) or vector(0)) * 2
           <= count(count by (region) (pim_region_available))
@@ -347,7 +347,7 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Fewer regions than a quorum answer and have a vote; nothing can be changed until one comes back.
+          summary: Fewer regions than a quorum are available and voting; all writes fail until one returns.
           runbook: runbooks/PimNoQuorum.md
 
       - alert: PimSiloDown
@@ -356,40 +356,40 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.instance }} does not answer; {{ if match \"vault\" $labels.job }}nothing new comes into the vault{{ else }}the others serve what it served{{ end }}."
+          summary: "{{ $labels.instance }} does not answer; {{ if match \"vault\" $labels.job }}backups have stopped{{ else }}the other processes have taken over{{ end }}."
           runbook: runbooks/PimSiloDown.md
 
-      # It answers Prometheus and does nothing else, as with a wrong record key. One that does not even answer is PimSiloDown's.
+      # The process answers Prometheus but does no work, as with a wrong integrity key. PimSiloDown covers one that does not answer.
       - alert: PimNotReady
         expr: min by (instance) (pim_ready) == 0
         for: 5m
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} runs, but has not started or cannot use its regions."
+          summary: "{{ $labels.instance }} is running, but has not finished starting or cannot use its regions."
           runbook: runbooks/PimNotReady.md
 
-      # As silos see it, which holds also for a process that Prometheus reaches and they do not.
+      # Uses the silos' view, so it also covers a process that Prometheus can reach and they cannot.
       - alert: PimProcessSilent
         expr: label_replace(max(pim_silos_missing), "role", "silo", "", "") > 0 or label_replace(max(pim_gateways_missing), "role", "gateway", "", "") > 0
         for: 1m
         labels:
           severity: ticket
         annotations:
-          summary: "Silos miss a {{ $labels.role }}: pim status says which, and since when."
+          summary: The silos report a missing {{ $labels.role }}; pim status shows which, and since when.
           runbook: runbooks/PimProcessSilent.md
 
-      # A pod that cannot be replaced is no target any more, so nothing of it is down. As many as in half of the last day are usual.
+      # A pod that cannot be scheduled is not a target, so it never shows as down. The usual count is the median of the last day.
       - alert: PimProcessMissing
         expr: quantile_over_time(0.5, pim:processes:count[1d]) > (pim:processes:count or quantile_over_time(0.5, pim:processes:count[1d]) * 0)
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.job }} has fewer processes than usual, which is {{ $value }}."
+          summary: "{{ $labels.job }} has fewer processes than the usual {{ $value }}."
           runbook: runbooks/PimProcessMissing.md
 
-      # Only where gateways are processes of their own, and scraped as such.
+      # Applies only where gateways run as separate processes with their own scrape job.
       - alert: PimNoGateway
         expr: |
           (count(up{job=~".*orleanspim-silo.*"}) unless on () up{job=~".*orleanspim-gateway.*"} == 1)
@@ -403,8 +403,8 @@ groups:
 
   - name: orleanspim-availability
     rules:
-      # By the symptom, for causes that PimNoQuorum cannot see: regions that answer and take nothing, because they are full or refuse.
-      # The second pair is for a Prometheus that scrapes once a minute: a minute then holds one sample, and a rate needs two.
+      # Alerts on the symptom, for causes that PimNoQuorum misses: regions that answer but reject writes (full or denied).
+      # The second pair is for a scrape interval of one minute: a one-minute window then has one sample, and a rate needs two.
       - alert: PimNothingCommits
         expr: |
           (sum(rate(pim_commits_total{outcome!~"committed|conflict"}[1m])) > 0
@@ -415,17 +415,17 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: Changes are asked for, and not one was committed in the last minutes.
+          summary: Every commit in the last minutes failed.
           runbook: runbooks/PimNothingCommits.md
 
-      # Objective 99.95 % in 30 days; burn rates of the SRE Workbook, chapter 5.
+      # SLO: 99.95 % over 30 days. The burn rates are from the SRE Workbook, chapter 5.
       - alert: PimCommitBudgetFastBurn
         expr: pim:commit_failures:ratio_rate1h > 14.4 * 0.0005 and pim:commit_failures:ratio_rate5m > 14.4 * 0.0005
         for: 2m
         labels:
           severity: page
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the changes of the last hour failed: 2 % of the month's budget are gone with each such hour."
+          summary: "{{ $value | humanizePercentage }} of commits failed in the last hour; each such hour spends at least 2 % of the monthly error budget."
           runbook: runbooks/PimCommitBudgetFastBurn.md
 
       - alert: PimCommitBudgetSlowBurn
@@ -434,17 +434,17 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the changes of the last six hours failed."
+          summary: "{{ $value | humanizePercentage }} of commits failed in the last six hours."
           runbook: runbooks/PimCommitBudgetSlowBurn.md
 
       - alert: PimNotScraped
-        # Gateways tell of regions too, and may go on when every silo is gone.
+        # Uses a silo metric, because gateways also export region metrics and may outlive all silos.
         expr: absent(pim_commits_total)
         for: 2m
         labels:
           severity: page
         annotations:
-          summary: No silo reports anything.
+          summary: No silo reports metrics.
           runbook: runbooks/PimNotScraped.md
 
   - name: orleanspim-capacity
@@ -465,7 +465,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Subscribers wait to be loaded on silo {{ $labels.instance }}.
+          summary: Subscribers are waiting to be loaded on silo {{ $labels.instance }}.
           runbook: runbooks/PimOpenQueueLong.md
 
       # A full budget is normal. Exceeding it means that evictions free nothing.
@@ -478,7 +478,7 @@ groups:
           summary: Silo {{ $labels.instance }} cannot get back within its memory budget.
           runbook: runbooks/PimMemoryOverBudget.md
 
-      # Subscribers in memory, divided by evictions a second, is how long each one stays.
+      # Subscribers in memory divided by evictions per second gives the average time in memory.
       - alert: PimEvictingEarly
         expr: |
           sum by (instance) (orleans_catalog_activations{grain_type="subscriber"}) / sum by (instance) (rate(pim_evictions_total[5m])) < 10

@@ -38,11 +38,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a}
             exp_annotations:
-              summary: Restores from the vault of a are not rehearsed any more.
+              summary: Restore tests of the backup vault on a are overdue.
               runbook: runbooks/PimVaultNotRehearsed.md
           - exp_labels: {severity: ticket, instance: b}
             exp_annotations:
-              summary: Restores from the vault of b are not rehearsed any more.
+              summary: Restore tests of the backup vault on b are overdue.
               runbook: runbooks/PimVaultNotRehearsed.md
 
   - name: PimVaultNotRehearsed is silent while everybody has their turn
@@ -65,7 +65,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations:
-              summary: 0.5% of the changes of the last six hours failed.
+              summary: 0.5% of commits failed in the last six hours.
               runbook: runbooks/PimCommitBudgetSlowBurn.md
 
   - name: PimCommitBudgetSlowBurn is silent

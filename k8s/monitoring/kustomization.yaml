@@ -5,11 +5,11 @@ namespace: monitoring
 resources:
   - pods.yaml
   - rules.yaml
-# Many a Prometheus reads only what has its own label, such as:
+# If your Prometheus selects resources by label, add that label, for example:
 # labels:
 #   - pairs:
 #       release: kube-prometheus-stack
-# Grafana finds the dashboards by their label, where a sidecar of it looks for them.
+# Grafana's dashboard sidecar, if installed, discovers the dashboards by this label.
 configMapGenerator:
   - name: orleanspim-dashboards
     files:

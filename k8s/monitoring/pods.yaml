@@ -1,4 +1,4 @@
-# Whom the Prometheus operator scrapes: every silo, every gateway and the vault's process, in whichever namespace. prometheus.yaml says the same to a Prometheus without it.
+# Scrape targets for the Prometheus operator: all silos, gateways and the vault process, in any namespace. Without the operator, use prometheus.yaml.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

@@ -1,4 +1,4 @@
-# For a Prometheus that runs in the Kubernetes cluster without the operator: `prometheus --config.file=prometheus.yaml`, with alerts.yaml beside it. Or take over its parts.
+# For a Prometheus in Kubernetes without the operator. Run `prometheus --config.file=prometheus.yaml` with alerts.yaml beside it, or merge it into yours.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -1,7 +1,7 @@
-# Mutual TLS between silos and gateways. An overlay has it with these lines, from its first start on:
+# Mutual TLS between silos and gateways. To enable it, add these lines to an overlay before its first start:
 #   components:
 #     - ../../mutual-tls
-# new-certificates.sh makes the files. The Secret keeps its name, so that new ones are used without a restart.
+# new-certificates.sh creates the files. The Secret's name has no hash, so new certificates are used without a restart.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 secretGenerator:

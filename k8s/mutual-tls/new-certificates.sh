@@ -1,5 +1,5 @@
 #!/usr/bin/env sh
-# Makes an authority for silos and gateways beside this file, once, and each time a new certificate for all of them, which works for a year. ca.key need not stay here.
+# Creates a CA in this folder on the first run, and on each run a one-year certificate shared by silos and gateways. You may store ca.key elsewhere.
 set -eu
 cd "$(dirname "$0")"
 umask 077

@@ -1,4 +1,4 @@
-# Keeps the vault. In a namespace of its own, whose secrets nobody has who may read those of silos and gateways, and the other way round.
+# The vault process, which runs the backups. It has its own namespace, so access to its secrets is separate from access to those of silos and gateways.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -6,7 +6,7 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: restricted
 ---
-# After those who serve phones, and before all others.
+# Lower priority than the pods that serve phones, higher than all others.
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata:
@@ -29,7 +29,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: vault
-        # Prometheus scrapes whoever has this.
+        # Prometheus scrapes the pods that have this label.
         app.kubernetes.io/part-of: orleanspim
       annotations:
         prometheus.io/scrape: "true"
@@ -99,7 +99,7 @@ spec:
             medium: Memory
             sizeLimit: 64Mi
 ---
-# By this name silos ask it when it last had everything.
+# Silos use this service to ask when the backup was last complete.
 apiVersion: v1
 kind: Service
 metadata:
@@ -112,7 +112,8 @@ spec:
       port: 8081
       targetPort: admin
 ---
-# Once a month, as the only one who may delete in the vault: the Secret orleanspim-vault-pruner has Pim__Vault__Azure__ContainerUri with a signature for that, and Pim__Vault__RecoveryKeys__0 if the vault's process has it.
+# Monthly pruning, the only job that may delete in the vault. The Secret orleanspim-vault-pruner holds Pim__Vault__Azure__ContainerUri with a SAS token
+# that can delete, and Pim__Vault__RecoveryKeys__0 if the vault process has it.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -163,7 +164,7 @@ spec:
             - name: temporary
               emptyDir: {}
 ---
-# Names and blob accounts outwards; operators, Prometheus and silos inwards, and nothing else.
+# Egress to DNS and blob storage; ingress from operators, Prometheus and silos. All other traffic is denied.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# The compute of one region. All overlays serve the same subscribers from the same three regions' stores: two clusters, one truth.
+# The cluster of one cloud region. All overlays serve the same subscribers from the same three region stores.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: orleanspim-east
