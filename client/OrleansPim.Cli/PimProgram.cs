@@ -41,7 +41,7 @@ internal static class PimProgram
             // The library's own code for a wrong command line is 1, which here means something else.
             var code = await parsed.InvokeAsync(console, stop.Token).ConfigureAwait(false);
             if (shortened is not null)
-                await environment.Error.WriteLineAsync($"{shortened} --help says more.").ConfigureAwait(false);
+                await environment.Error.WriteLineAsync($"Run '{shortened} --help' for usage.").ConfigureAwait(false);
             return parsed.Errors.Count > 0 ? (int)ExitCode.Usage : code;
         }
         catch (CliException exception)

@@ -49,11 +49,11 @@ internal sealed class CheckedList
     public IEnumerable<string> Notes()
     {
         if (_table.LeftOut.ToList() is { Count: > 0 } columns)
-            yield return $"Columns that are left out: {string.Join(", ", columns)}.";
+            yield return $"Ignored columns: {string.Join(", ", columns)}.";
         if (_doubles > 0)
-            yield return string.Create(CultureInfo.InvariantCulture, $"Lines that repeat another, and count once: {_doubles:N0}.");
+            yield return string.Create(CultureInfo.InvariantCulture, $"Duplicate lines (counted once): {_doubles:N0}.");
         if (_capitals > 0)
-            yield return string.Create(CultureInfo.InvariantCulture, $"Ids with capitals, which are added in lower case: {_capitals:N0}.");
+            yield return string.Create(CultureInfo.InvariantCulture, $"Ids converted to lower case: {_capitals:N0}.");
     }
 
     // Nobody knows which of two people is meant to have an id, so neither gets it.
@@ -73,6 +73,6 @@ internal sealed class CheckedList
         }
 
         _disputed.Add(id);
-        return string.Create(CultureInfo.InvariantCulture, $"{id} is in line {LineOf(id)} as well, with another name, address or number.");
+        return string.Create(CultureInfo.InvariantCulture, $"{id} is also on line {LineOf(id)}, with a different name, address or number.");
     }
 }

@@ -66,7 +66,7 @@ internal sealed class ListAddition(
             }
 
             if (outcomes.Count == PartLength && outcomes.All(outcome => outcome.Failure is not null))
-                _break = "Nobody of a whole part could be added.";
+                _break = "Stopped because every subscriber in one batch failed.";
         }
         catch (Exception exception) when (exception is AdministrationException or IOException or OperationCanceledException)
         {
@@ -105,13 +105,16 @@ internal sealed record AdditionReport(
     public void Print(Printer printer)
     {
         if (Existed > 0)
-            printer.Line($"Existed already, and left as they are: {string.Join(", ", Existing)}{(Existed > Existing.Count ? ", ..." : ".")}");
+            printer.Line($"Already existed, left unchanged: {string.Join(", ", Existing)}{(Existed > Existing.Count ? ", ..." : ".")}");
         foreach (var failure in Failures)
             printer.Line($"NOT DONE: {failure}");
         printer.Line(string.Create(
             CultureInfo.InvariantCulture,
-            $"Added: {Added:N0}; added before: {AddedBefore:N0}; existed: {Existed:N0}; not done: {Left:N0}; wrong lines: {WrongLines:N0}; {Seconds:N1} s."));
+            $"Added: {Added:N0}; added earlier: {AddedBefore:N0}; already existed: {Existed:N0}; not done: {Left:N0}; invalid lines: {WrongLines:N0}; "
+            + $"{Seconds:N1} s."));
         if (!IsDone)
-            printer.Hint($"{(Left == 0 ? "Mend the wrong lines, and give" : "Give")} the same command again to go on: nobody is added twice, and no password is lost.");
+            printer.Hint(
+                $"{(Left == 0 ? "Fix the invalid lines and run" : "Run")} the same command again to continue. "
+                + $"No subscriber is added twice, and no password is lost.");
     }
 }

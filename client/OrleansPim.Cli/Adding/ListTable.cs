@@ -42,11 +42,11 @@ internal sealed partial class ListTable
         if (best.Columns is { } columns)
         {
             var names = columns.Ids.Length > 0 ? columns.Ids.Select(index => columns.Names[index]) : columns.Names;
-            throw new CliException(ExitCode.Usage, $"Say which column has the ids, with --id-column and one of: {string.Join(", ", names)}. Nothing was done.");
+            throw new CliException(ExitCode.Usage, $"Specify the id column with --id-column. Columns: {string.Join(", ", names)}. Nothing was changed.");
         }
 
         if (idName is not null)
-            throw new CliException(ExitCode.Usage, $"None of the first {MaximumTitleRows} rows has a column \"{idName}\". Nothing was done.");
+            throw new CliException(ExitCode.Usage, $"No column \"{idName}\" was found in the first {MaximumTitleRows} rows. Nothing was changed.");
         return new ListTable(text, Delimiters.MaxBy(delimiter => start.AsSpan().Count(delimiter)), headerLine: 0, new ListColumns(["id"], idName: null));
     }
 
@@ -57,7 +57,7 @@ internal sealed partial class ListTable
         foreach (var row in Rows(_text, _delimiter).Where(row => row.Line > _headerLine))
         {
             if (row is { IsMisquoted: true, HasLines: true })
-                throw new CliException(ExitCode.Usage, $"In line {row.Line:N0} a quotation begins that has no end. Nothing was done.");
+                throw new CliException(ExitCode.Usage, $"Line {row.Line:N0} has an opening quote that is never closed. Nothing was changed.");
 
             // Exports that were joined have the header more than once.
             if (!row.IsComment && !(_headerLine > 0 && row.Cells.Select(cell => cell.Trim().TrimStart('\uFEFF')).SequenceEqual(_columns.Names)))
@@ -89,11 +89,11 @@ internal sealed partial class ListTable
     private string? FindMistake(Row row, string id, SubscriberProfile profile)
     {
         if (row.Cells.Skip(_columns.Names.Length).Any(cell => cell.Trim().Length > 0))
-            return _headerLine == 0 ? "It has more than an id, and no row above names the columns." : "It has more cells than there are columns.";
+            return _headerLine == 0 ? "The line has more than an id, but no header row names the columns." : "The line has more cells than there are columns.";
         if (!row.HasEnd && (row.IsMisquoted || row.Cells.Length < _columns.Names.Length))
-            return "It ends before the last column: the file may be cut off.";
+            return "The line ends before the last column. The file may be truncated.";
         if (new[] { id, profile.Phone }.FirstOrDefault(cell => cell is not null && Shortened().IsMatch(cell)) is { } number)
-            return $"{Show(number)} lacks digits that a spreadsheet has left out: save the column as text.";
+            return $"{Show(number)} is missing digits that a spreadsheet dropped. Save the column as text.";
         var cell = id;
         try
         {

@@ -22,11 +22,13 @@ internal sealed record ListText(string Name, string Text, string? Guess)
     /// <exception cref="CliException">It cannot be read, or is no text.</exception>
     public static ListText Read(string file, string? charset, CliEnvironment environment)
     {
-        var named = charset is null ? null : CodePages.Find(charset) ?? throw new CliException(ExitCode.Usage, $"There is no encoding {charset}; windows-1252 and utf-8 are some.");
+        var named = charset is null
+            ? null
+            : CodePages.Find(charset) ?? throw new CliException(ExitCode.Usage, $"Unknown encoding {charset}. Examples: windows-1252, utf-8.");
         var bytes = file == "-" ? Encoding.UTF8.GetBytes(environment.Input.ReadToEnd()) : ReadFile(file, environment.Folder);
         var (text, guess) = (named ?? SavedText.FindWide(bytes)) is { } encoding && file != "-" ? (encoding.GetString(bytes), null) : Decode(bytes);
         if (text.Contains('\0', StringComparison.Ordinal))
-            throw new CliException(ExitCode.Usage, $"{file} is no text. Save a spreadsheet as CSV first.");
+            throw new CliException(ExitCode.Usage, $"{file} is not a text file. If it is a spreadsheet, save it as CSV first.");
         return new ListText($"{Path.GetFileName(file)} (SHA-256 {Convert.ToHexStringLower(SHA256.HashData(bytes))[..HashDigits]})", text.TrimStart('\uFEFF'), guess);
     }
 
@@ -37,11 +39,11 @@ internal sealed record ListText(string Name, string Text, string? Guess)
             var path = Path.GetFullPath(file, folder);
             return new FileInfo(path).Length <= MaximumLength
                 ? File.ReadAllBytes(path)
-                : throw new CliException(ExitCode.Usage, $"The list has more than {MaximumLength / 1024 / 1024} MiB: split it.");
+                : throw new CliException(ExitCode.Usage, $"The list is larger than {MaximumLength / 1024 / 1024} MiB. Split it into several files.");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CliException(ExitCode.Usage, $"The list cannot be read: {exception.Message}");
+            throw new CliException(ExitCode.Usage, $"Cannot read the list: {exception.Message}");
         }
     }
 
@@ -56,6 +58,8 @@ internal sealed record ListText(string Name, string Text, string? Guess)
             return (Encoding.UTF8.GetString(bytes), null);
         var old = CodePages.Guess(census);
         var sample = LegacyText.Decode(census.Word.ToArray(), null, old).Trim();
-        return (LegacyText.Decode(bytes, null, old), $"Letters that are no UTF-8 are read as {old.WebName}, as in \"{sample}\". If that is wrong, name another with --encoding.");
+        return (
+            LegacyText.Decode(bytes, null, old),
+            $"Characters that are not valid UTF-8 are read as {old.WebName}, as in \"{sample}\". If that is wrong, specify --encoding.");
     }
 }

@@ -38,7 +38,8 @@ internal sealed class SecretsFile : IDisposable
     public static SecretsFile Open(string path, Uri? pages)
     {
         if (File.Exists(path) && !File.Exists(path + KeySuffix))
-            throw new CliException(ExitCode.Usage, $"{path} exists, and is of no list that is unfinished. It is left as it is: name another file.");
+            throw new CliException(
+                ExitCode.Usage, $"{path} already exists and does not belong to an unfinished list. It was not changed. Specify another file.");
         (FileStream? keyFile, FileStream? file, SecretsFile? opened) = (null, null, null);
         try
         {
@@ -51,7 +52,7 @@ internal sealed class SecretsFile : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(ExitCode.Usage, $"{path} cannot be written: {exception.Message}");
+            throw new CliException(ExitCode.Usage, $"Cannot write {path}: {exception.Message}");
         }
         finally
         {
@@ -105,7 +106,8 @@ internal sealed class SecretsFile : IDisposable
         _file.ReadExactly(bytes);
         var whole = bytes.AsSpan(0, bytes.AsSpan().LastIndexOf((byte)'\n') + 1);
         if (!whole.IsEmpty && !whole.StartsWith(Encoding.ASCII.GetBytes(Header)))
-            throw new CliException(ExitCode.Usage, $"{_file.Name} does not begin with \"{Header}\": go on as the list was begun, with --passwords or with --links.");
+            throw new CliException(
+                ExitCode.Usage, $"{_file.Name} does not start with \"{Header}\". Continue with the same option as in the first run: --passwords or --links.");
         foreach (var range in whole.Split((byte)'\n'))
         {
             if (range.Start.Value > 0 && whole[range].IndexOf((byte)',') is > 0 and var length)

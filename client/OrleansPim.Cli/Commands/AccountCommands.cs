@@ -17,21 +17,21 @@ internal static class AccountCommands
     private static Command Delete(CommandContext context)
     {
         var id = Id();
-        var command = new Command("delete", "Deletes an account: no device is let in any more. It can be brought back for 30 days; the id stays taken.") { id };
+        var command = new Command("delete", "Delete an account and lock out all its devices. It can be recovered for 30 days; the id stays reserved.") { id };
         context.SetAction(command, (client, parsed, cancellationToken) => client.DeleteAccountAsync(parsed.GetRequiredValue(id), cancellationToken), Print);
         return command;
 
         static void Print(Printer printer, AccountDeleted deleted)
         {
-            printer.Line($"The account {deleted.Id} is deleted. It is gone for good after {deleted.GoneAt.UtcDateTime:u}.");
-            printer.Hint($"To bring it back until then: pim subscriber return {deleted.Id}");
+            printer.Line($"Deleted account {deleted.Id}. The deletion becomes permanent after {deleted.GoneAt.UtcDateTime:u}.");
+            printer.Hint($"To undo it before then: pim subscriber return {deleted.Id}");
         }
     }
 
     private static Command Return(CommandContext context)
     {
         var id = Id();
-        var command = new Command("return", "Brings a deleted account back, with everything that it had and the passwords of its devices.") { id };
+        var command = new Command("return", "Reinstate a deleted account with all its data and device passwords.") { id };
         context.SetAction(
             command,
             async (client, parsed, cancellationToken) =>
@@ -40,7 +40,7 @@ internal static class AccountCommands
                 await client.ReturnAccountAsync(returned.Id, cancellationToken).ConfigureAwait(false);
                 return returned;
             },
-            static (printer, returned) => printer.Line($"The account {returned.Id} is back."));
+            static (printer, returned) => printer.Line($"Reinstated account {returned.Id}."));
         return command;
     }
 

@@ -18,21 +18,46 @@ internal sealed class AddCommand(CliEnvironment environment)
 
     private readonly Argument<string> _id = new("id") { Description = "The new subscriber's id.", Arity = ArgumentArity.ZeroOrOne };
     private readonly Option<string> _device = new("--device") { Description = "The first device's label.", HelpName = "LABEL" };
-    private readonly Option<string> _from = new("--from") { Description = "A list: an id on each line, or a table with id, name, e-mail, phone, language and time zone. - is standard input.", HelpName = "FILE" };
-    private readonly Option<string> _passwords = new("--passwords") { Description = "The new file that gets the list's passwords; only you can read it.", HelpName = "FILE" };
-    private readonly Option<string> _links = new("--links") { Description = "Make no passwords: the new file that gets a link for each, which works once.", HelpName = "FILE" };
-    private readonly Option<string> _pages = new("--pages-url") { Description = "Where people reach the gateway, for the links.", HelpName = "URL" };
-    private readonly Option<int?> _days = new("--days") { Description = $"How long the links work; {DefaultDays} by default.", HelpName = "N" };
-    private readonly Option<string> _idColumn = new("--id-column") { Description = "The name of the column that has the ids.", HelpName = "NAME" };
-    private readonly Option<string> _encoding = new("--encoding") { Description = "The list's character set, where it is guessed wrongly.", HelpName = "NAME" };
-    private readonly Option<bool> _skipsWrong = new("--skip-wrong") { Description = "Add the others although some lines are wrong." };
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only check the list, and show how it is read." };
+    private readonly Option<string> _from = new("--from")
+    {
+        Description = "A list with one id per line, or a table with id, name, e-mail, phone, language and time zone. Use - for standard input.",
+        HelpName = "FILE",
+    };
+    private readonly Option<string> _passwords = new("--passwords")
+    {
+        Description = "Write the list's passwords to this new file, which only you can read.",
+        HelpName = "FILE",
+    };
+    private readonly Option<string> _links = new("--links")
+    {
+        Description = "Instead of passwords, write a one-time link for each subscriber to this new file.",
+        HelpName = "FILE",
+    };
+    private readonly Option<string> _pages = new("--pages-url")
+    {
+        Description = "The web portal's URL (the gateway's public address), used in the links.",
+        HelpName = "URL",
+    };
+    private readonly Option<int?> _days = new("--days")
+    {
+        Description = $"The number of days for which the links are valid. Default: {DefaultDays}.",
+        HelpName = "N",
+    };
+    private readonly Option<string> _idColumn = new("--id-column") { Description = "The name of the column that contains the ids.", HelpName = "NAME" };
+    private readonly Option<string> _encoding = new("--encoding")
+    {
+        Description = "The list's character encoding, if it is detected incorrectly.",
+        HelpName = "NAME",
+    };
+    private readonly Option<bool> _skipsWrong = new("--skip-wrong") { Description = "Skip invalid lines and add the remaining subscribers." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only validate the list and show how it is parsed." };
 
     private Option[] ListOptions => [_passwords, _links, _pages, _days, _idColumn, _encoding, _skipsWrong, _dryRun];
 
     public Command Create(CommandContext context)
     {
-        var command = new Command("add", "Provisions a subscriber, and shows the first device's password this once; or everybody of a list.") { _id, _device, _from };
+        var command = new Command(
+            "add", "Add a subscriber and print the first device's password once, or add all subscribers in a list.") { _id, _device, _from };
         Array.ForEach(ListOptions, command.Options.Add);
         command.Validators.Add(result =>
         {
@@ -59,14 +84,16 @@ internal sealed class AddCommand(CliEnvironment environment)
     {
         bool Has(Option option) => parsed.GetResult(option) is { Implicit: false };
         if (parsed.GetResult(_id) is { Tokens.Count: > 0 } == Has(_from))
-            return "Name one subscriber, or a file that lists them: --from FILE.";
+            return "Specify one subscriber id, or a list with --from FILE.";
         if (!Has(_from))
-            return Array.Find(ListOptions, Has) is { } option ? $"{option.Name} is for a list: --from FILE." : null;
+            return Array.Find(ListOptions, Has) is { } option ? $"{option.Name} requires --from FILE." : null;
         if (Has(_passwords) == Has(_links) && (Has(_links) || !Has(_dryRun)))
-            return "Say where the passwords go: --passwords FILE; or have none made, but links that work once: --links FILE.";
+            return "Specify either --passwords FILE to create passwords, or --links FILE to create one-time links.";
         if (Has(_links))
-            return Has(_pages) && !Has(_device) ? null : "--links needs --pages-url, and no --device: people name their devices themselves.";
-        return Has(_pages) || Has(_days) ? "--pages-url and --days are for --links." : null;
+            return Has(_pages) && !Has(_device)
+                ? null
+                : "--links requires --pages-url and cannot be combined with --device: subscribers name their own devices.";
+        return Has(_pages) || Has(_days) ? "--pages-url and --days require --links." : null;
     }
 
     private async Task<object> AddListAsync(AdministrationClient client, ParseResult parsed, Printer? printer, CancellationToken cancellationToken)
@@ -92,8 +119,10 @@ internal sealed class AddCommand(CliEnvironment environment)
     public static (Uri? Pages, int? Days) ReadLinks(string url, int days)
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var pages) || pages is not { Scheme: "https" or "http", Query: "", Fragment: "" })
-            throw new CliException(ExitCode.Usage, "--pages-url is where people reach the gateway, such as https://pim.example.org.");
-        return days >= 1 && days <= LinkRequest.MaximumLifetime.Days ? (pages, days) : throw new CliException(ExitCode.Usage, $"A link works for 1 to {LinkRequest.MaximumLifetime.Days} days.");
+            throw new CliException(ExitCode.Usage, "--pages-url must be the web portal's URL, such as https://pim.example.org.");
+        return days >= 1 && days <= LinkRequest.MaximumLifetime.Days
+            ? (pages, days)
+            : throw new CliException(ExitCode.Usage, $"--days must be between 1 and {LinkRequest.MaximumLifetime.Days}.");
     }
 
     private CheckedList Check(ListText text, ParseResult parsed)
@@ -102,8 +131,10 @@ internal sealed class AddCommand(CliEnvironment environment)
         foreach (var line in list.Notes().Prepend(text.Guess).OfType<string>().Concat(list.Mistakes))
             environment.Error.WriteLine(line);
         if (list.Wrong > 0 && !parsed.GetValue(_skipsWrong))
-            throw new CliException(ExitCode.Usage, string.Create(CultureInfo.InvariantCulture, $"Wrong lines: {list.Wrong:N0}. Nothing was done: mend them, or add the other {list.Count:N0} with --skip-wrong."));
-        return list.Count > 0 ? list : throw new CliException(ExitCode.Usage, "The list names nobody. Nothing was done.");
+            throw new CliException(ExitCode.Usage, string.Create(
+                CultureInfo.InvariantCulture,
+                $"Invalid lines: {list.Wrong:N0}. Nothing was changed. Fix them, or add the other {list.Count:N0} with --skip-wrong."));
+        return list.Count > 0 ? list : throw new CliException(ExitCode.Usage, "The list contains no subscribers. Nothing was changed.");
     }
 
     private static void Print(Printer printer, object result)
@@ -116,7 +147,7 @@ internal sealed class AddCommand(CliEnvironment environment)
             case ListPreview preview:
                 foreach (var (id, profile) in preview.First)
                     printer.Line(string.Join(" | ", new[] { id, profile?.Name, profile?.Email, profile?.Phone, profile?.Language, profile?.TimeZone }.Select(cell => cell ?? "-")));
-                printer.Line(string.Create(CultureInfo.InvariantCulture, $"Nothing was changed. On the list: {preview.Subscribers:N0}."));
+                printer.Line(string.Create(CultureInfo.InvariantCulture, $"Nothing was changed. Subscribers in the list: {preview.Subscribers:N0}."));
                 break;
             default:
                 SubscriberTables.PrintAdded(printer, (SubscriberAdded)result);

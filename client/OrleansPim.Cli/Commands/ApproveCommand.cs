@@ -9,13 +9,18 @@ internal static class ApproveCommand
 {
     public static Command Create(CommandContext context)
     {
-        var id = new Argument<string?>("id") { Description = "What the order is called; without it, the orders are listed.", Arity = ArgumentArity.ZeroOrOne };
-        var list = new Option<bool>("--list") { Description = "Only list everybody for whom it will be done, one id on each line." };
-        var command = new Command("approve", "Approves, as a second owner, what hurts many or cannot be undone; whoever ordered it then gives the order again.") { id, list };
+        var id = new Argument<string?>("id")
+        {
+            Description = "The id of the admin action. Omit it to list the pending actions.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var list = new Option<bool>("--list") { Description = "Only list the subscribers that the action applies to, one id per line." };
+        var command = new Command(
+            "approve", "Approve a high-impact or irreversible admin action as the second owner. The requester then runs the command again.") { id, list };
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(list) && parsed.GetValue(id) is null)
-                parsed.AddError("Name the order whose list you want to see.");
+                parsed.AddError("--list requires the id of an admin action.");
         });
         context.SetAction<object>(
             command,

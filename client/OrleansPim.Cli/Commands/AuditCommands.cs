@@ -11,7 +11,7 @@ internal static class AuditCommands
 
     public static Command Create(CommandContext context)
     {
-        var command = new Command("audit", "Shows who ordered what, and proves that nobody changed the list.");
+        var command = new Command("audit", "Show and verify the audit log of admin actions.");
         command.Subcommands.Add(List(context));
         command.Subcommands.Add(Verify(context));
         return command;
@@ -19,10 +19,15 @@ internal static class AuditCommands
 
     private static Command List(CommandContext context)
     {
-        var who = new Option<string>("--by") { Description = "Only what this person ordered.", HelpName = "NAME" };
-        var whom = new Option<string>("--for") { Description = "Only what concerns this subscriber.", HelpName = "ID" };
-        var limit = new Option<int>("--limit") { Description = "At most so many, the newest ones.", HelpName = "N", DefaultValueFactory = _ => DefaultLimit };
-        var command = new Command("list", "Lists the orders that were given, newest first.") { who, whom, limit };
+        var who = new Option<string>("--by") { Description = "Show only actions by this operator.", HelpName = "NAME" };
+        var whom = new Option<string>("--for") { Description = "Show only actions that affect this subscriber.", HelpName = "ID" };
+        var limit = new Option<int>("--limit")
+        {
+            Description = "The maximum number of entries to show, newest first.",
+            HelpName = "N",
+            DefaultValueFactory = _ => DefaultLimit,
+        };
+        var command = new Command("list", "List admin actions, newest first.") { who, whom, limit };
         context.SetAction(
             command,
             async (client, parsed, cancellationToken) =>
@@ -55,8 +60,12 @@ internal static class AuditCommands
 
     private static Command Verify(CommandContext context)
     {
-        var known = new Option<string>("--known") { Description = "What an earlier verification printed, kept elsewhere.", HelpName = "NUMBER:HASH" };
-        var command = new Command("verify", "Reads all orders and tells whether any was changed or cut.") { known };
+        var known = new Option<string>("--known")
+        {
+            Description = "The number and hash that an earlier verification printed and that you stored elsewhere.",
+            HelpName = "NUMBER:HASH",
+        };
+        var command = new Command("verify", "Read the whole audit log and check that no entry was changed or removed.") { known };
         context.SetAction(
             command,
             (client, parsed, cancellationToken) => client.Trust.VerifyOrdersAsync(parsed.GetValue(known), cancellationToken),

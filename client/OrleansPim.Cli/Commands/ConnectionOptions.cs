@@ -22,35 +22,35 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
 
     private readonly Option<string> _url = new("--url")
     {
-        Description = "The node's administration; PIM_ADMIN_URL, else that of the node or cluster that was started from this folder, else http://127.0.0.1:8081.",
+        Description = "The admin API's URL. Default: PIM_ADMIN_URL, then the node or cluster started from this folder, then http://127.0.0.1:8081.",
         HelpName = "URL",
         Recursive = true,
     };
 
     private readonly Option<string> _token = new("--token")
     {
-        Description = "The administration's token; PIM_ADMIN_TOKEN. Others can see it in the process list: prefer the variable or the file.",
+        Description = "The admin token. Default: PIM_ADMIN_TOKEN. Other users can see this option in the process list, so prefer the variable or --token-file.",
         HelpName = "TOKEN",
         Recursive = true,
     };
 
     private readonly Option<string> _tokenFile = new("--token-file")
     {
-        Description = "A file with the token; that of the node or cluster that was started from this folder.",
+        Description = "A file that contains the admin token. Default: the token file of the node or cluster started from this folder.",
         HelpName = "FILE",
         Recursive = true,
     };
 
     private readonly Option<string> _authority = new("--ca-file")
     {
-        Description = "The certificate of the authority that the node's certificate comes from, as PEM; PIM_ADMIN_CA. Without it, those that this machine trusts.",
+        Description = "The PEM certificate of the CA that issued the node's certificate. Default: PIM_ADMIN_CA, then the CAs that this machine trusts.",
         HelpName = "FILE",
         Recursive = true,
     };
 
     private readonly Option<string> _reason = new("--reason")
     {
-        Description = "Why; it is noted down with what is ordered. The role support has to say it.",
+        Description = "The reason for the action, recorded in the audit log. Required for the role support.",
         HelpName = "TEXT",
         Recursive = true,
     };
@@ -84,7 +84,7 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
         var url = parsed.GetValue(_url) ?? environment.Variable("PIM_ADMIN_URL") ?? _local.FindUrl() ?? DefaultUrl;
         return Uri.TryCreate(url, UriKind.Absolute, out var address) && address.Scheme is ("http" or "https")
             ? new Uri(address!, "/")
-            : throw new CliException(ExitCode.Usage, $"'{url}' is no address of a node; expected something like {DefaultUrl}.");
+            : throw new CliException(ExitCode.Usage, $"'{url}' is not a valid node URL. Example: {DefaultUrl}.");
     }
 
     /// <summary>The file with the authorities of nodes' certificates; <see langword="null"/> for those of this machine.</summary>
@@ -108,7 +108,8 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
         return _local.FindToken(Address(parsed)) is { } usual
             ? Read(usual)
             : throw new CliException(
-                ExitCode.Denied, "No token: pass --token-file, set PIM_ADMIN_TOKEN, or run pim in the folder from which the node or cluster was started.");
+                ExitCode.Denied,
+                "No admin token found. Pass --token-file, set PIM_ADMIN_TOKEN, or run pim in the folder from which the node or cluster was started.");
     }
 
     private static string Read(string path)
@@ -119,14 +120,14 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(ExitCode.Denied, $"The token cannot be read: {exception.Message}");
+            throw new CliException(ExitCode.Denied, $"Cannot read the token: {exception.Message}");
         }
     }
 
     /// <summary>A header cannot carry every text, and the failure would show the token.</summary>
     private static string Checked(string token, string source) => token.Length > 0 && token.All(c => c is > ' ' and <= '~')
         ? token
-        : throw new CliException(ExitCode.Usage, $"{source} holds no token: a token is one line of visible ASCII characters.");
+        : throw new CliException(ExitCode.Usage, $"{source} does not contain a valid token. A token is one line of visible ASCII characters.");
 }
 
 /// <summary>Makes the HTTP clients that reach the administration of a node.</summary>
@@ -150,9 +151,9 @@ internal static class NodeConnection
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new CliException(ExitCode.Usage, $"The authority's certificate cannot be read: {exception.Message}");
+            throw new CliException(ExitCode.Usage, $"Cannot read the CA certificate: {exception.Message}");
         }
 
-        return policy.CustomTrustStore.Count > 0 ? policy : throw new CliException(ExitCode.Usage, $"{file} has no certificate in it; it should be PEM.");
+        return policy.CustomTrustStore.Count > 0 ? policy : throw new CliException(ExitCode.Usage, $"{file} does not contain a PEM certificate.");
     }
 }

@@ -8,7 +8,7 @@ internal static class DeviceCommands
 {
     public static Command Create(CommandContext context)
     {
-        var command = new Command("device", "Adds, lists and revokes a subscriber's devices; each has a password of its own.");
+        var command = new Command("device", "Manage a subscriber's devices: add, list, revoke. Each device has its own password.");
         command.Subcommands.Add(Add(context));
         command.Subcommands.Add(List(context));
         command.Subcommands.Add(Revoke(context));
@@ -19,7 +19,7 @@ internal static class DeviceCommands
     private static Command Add(CommandContext context)
     {
         var (id, device) = Arguments();
-        var command = new Command("add", "Makes a password for a further device, and shows it this once.") { id, device };
+        var command = new Command("add", "Create a password for an additional device and print it once.") { id, device };
         context.SetAction(
             command,
             (client, parsed, cancellationToken) =>
@@ -31,7 +31,7 @@ internal static class DeviceCommands
     private static Command List(CommandContext context)
     {
         var id = new Argument<string>("id") { Description = "The subscriber's id." };
-        var command = new Command("list", "Lists a subscriber's devices, with their last use.") { id };
+        var command = new Command("list", "List a subscriber's devices and when each was last used.") { id };
         context.SetAction(
             command,
             async (client, parsed, cancellationToken) =>
@@ -43,7 +43,7 @@ internal static class DeviceCommands
     private static Command Revoke(CommandContext context)
     {
         var (id, device) = Arguments();
-        var command = new Command("revoke", "Makes a device's password worthless; the other devices go on.") { id, device };
+        var command = new Command("revoke", "Revoke a device's password. The other devices keep working.") { id, device };
         context.SetAction(
             command,
             async (client, parsed, cancellationToken) =>
@@ -57,8 +57,9 @@ internal static class DeviceCommands
 
         static void Print(Printer printer, DeviceChanged revoked)
         {
-            printer.Line($"Device {revoked.Device} of subscriber {revoked.Id} is revoked.");
-            printer.Line("So are its recovery codes and one-time links and, if staff made its password, the devices and secret links that it added.");
+            printer.Line($"Revoked device {revoked.Device} of subscriber {revoked.Id}.");
+            printer.Line(
+                "Also revoked: its recovery codes and one-time links and, if an operator created its password, the devices and secret links that it added.");
             printer.Hint($"To undo it: pim device return {revoked.Id} {revoked.Device}");
         }
     }
@@ -66,7 +67,7 @@ internal static class DeviceCommands
     private static Command Return(CommandContext context)
     {
         var (id, device) = Arguments();
-        var command = new Command("return", "Lets a revoked device in again, with the password that it has.") { id, device };
+        var command = new Command("return", "Reinstate a revoked device with its existing password.") { id, device };
         context.SetAction(
             command,
             async (client, parsed, cancellationToken) =>
@@ -75,7 +76,7 @@ internal static class DeviceCommands
                 await client.ReturnDeviceAsync(returned.Id, returned.Device, cancellationToken).ConfigureAwait(false);
                 return returned;
             },
-            static (printer, returned) => printer.Line($"Device {returned.Device} of subscriber {returned.Id} is let in again."));
+            static (printer, returned) => printer.Line($"Reinstated device {returned.Device} of subscriber {returned.Id}."));
         return command;
     }
 

@@ -20,7 +20,7 @@ internal static class DrillCommands
 
     public static Command Create(CommandContext context)
     {
-        var command = new Command("drill", "Breaks something on purpose, watches what happens, heals it, and says whether the promise was kept.");
+        var command = new Command("drill", "Run chaos drills: inject a fault, observe the system, remove the fault and check the criteria.");
         command.Subcommands.Add(List(context));
         command.Subcommands.Add(Show(context));
         command.Subcommands.Add(Run(context));
@@ -30,7 +30,7 @@ internal static class DrillCommands
 
     private static Command List(CommandContext context)
     {
-        var command = new Command("list", "Lists the drills.");
+        var command = new Command("list", "List the drills.");
         command.SetAction(parsed =>
         {
             if (context.IsJson(parsed))
@@ -45,7 +45,7 @@ internal static class DrillCommands
     private static Command Show(CommandContext context)
     {
         var name = new Argument<string>("name") { Description = "The drill's name." };
-        var command = new Command("show", "Shows one drill as its file says it.") { name };
+        var command = new Command("show", "Print a drill's definition.") { name };
         command.SetAction(parsed =>
         {
             context.NewPrinter().Line(DrillCatalog.Text(DrillRunOptions.Find(parsed.GetRequiredValue(name)).Name).TrimEnd());
@@ -58,7 +58,7 @@ internal static class DrillCommands
     {
         var options = new DrillRunOptions();
         var targets = new DrillTargetOptions();
-        var command = new Command("run", "Runs one drill, or all. Always heals. Exit code 1 if one failed, 7 if one proved nothing.");
+        var command = new Command("run", "Run one drill or all drills. Faults are always removed. Exits with 1 if a drill failed, 7 if one was inconclusive.");
         options.AddTo(command);
         targets.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
@@ -97,8 +97,8 @@ internal static class DrillCommands
 
     private static Command Report(CommandContext context)
     {
-        var file = new Argument<string>("file") { Description = "The JSON file of a run." };
-        var command = new Command("report", "Prints the verdicts of an earlier run again, and writes its page anew.") { file };
+        var file = new Argument<string>("file") { Description = "The JSON report of a run." };
+        var command = new Command("report", "Print the verdicts of an earlier run and regenerate its HTML report.") { file };
         command.SetAction(parsed =>
         {
             var path = Path.GetFullPath(parsed.GetRequiredValue(file), context.Environment.Folder);
@@ -111,7 +111,7 @@ internal static class DrillCommands
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
             {
-                throw new CliException(ExitCode.Usage, $"{path} is no report of a drill: {exception.Message}");
+                throw new CliException(ExitCode.Usage, $"{path} is not a valid drill report: {exception.Message}");
             }
         });
         return command;
@@ -133,20 +133,20 @@ internal static class DrillCommands
             }
             catch (OperationCanceledException) when (either.IsCancellationRequested)
             {
-                say($"{drill.Name}: interrupted before it was begun.");
-                reports.Add(NotBegun(drill, "It was interrupted."));
+                say($"{drill.Name}: interrupted before it started.");
+                reports.Add(NotBegun(drill, "The run was interrupted."));
             }
             catch (DrillRefusedException exception)
             {
                 // Nothing was broken. Of a single drill there is nothing to write down either.
                 if (drills.Count == 1)
                     throw new CliException(ExitCode.Unavailable, exception.Message);
-                say($"{drill.Name}: not begun. {exception.Message}");
+                say($"{drill.Name}: not started. {exception.Message}");
                 reports.Add(NotBegun(drill, exception.Message));
             }
             catch (Exception exception) when (exception is AdministrationException or CliException && drills.Count > 1)
             {
-                say($"{drill.Name}: not begun. {exception.Message}");
+                say($"{drill.Name}: not started. {exception.Message}");
                 reports.Add(NotBegun(drill, exception.Message));
             }
 
@@ -158,7 +158,7 @@ internal static class DrillCommands
     }
 
     private static DrillReport NotBegun(DrillDefinition drill, string reason) => new(
-        drill, [], TimeProvider.System.GetUtcNow(), DrillOutcome.Inconclusive, $"Not begun: {reason}", null, [], [], [], [], [], [], string.Empty);
+        drill, [], TimeProvider.System.GetUtcNow(), DrillOutcome.Inconclusive, $"Not started: {reason}", null, [], [], [], [], [], [], string.Empty);
 
     private static void Print(CommandContext context, ParseResult parsed, IReadOnlyList<DrillReport> reports)
     {

@@ -10,14 +10,34 @@ namespace OrleansPim.Cli.Commands;
 internal sealed class DrillRunOptions
 {
     private readonly Argument<string?> _name = new("name") { Description = "The drill's name.", Arity = ArgumentArity.ZeroOrOne };
-    private readonly Option<bool> _all = new("--all") { Description = "Runs all drills, in at most forty-five minutes, with one report." };
-    private readonly Option<string> _file = new("--file") { Description = "Runs a drill of your own: a file like those of pim drill show.", HelpName = "PATH" };
-    private readonly Option<string> _region = new("--region") { Description = "The region to break; by default the second.", HelpName = "NAME" };
-    private readonly Option<string> _silo = new("--silo") { Description = "The silo to break; by default the second.", HelpName = "NAME" };
-    private readonly Option<string> _folder = new("--folder") { Description = "Where reports and histories go; ./drills by default.", HelpName = "FOLDER" };
-    private readonly Option<string> _previous = new("--previous-program") { Description = "OrleansPim.Silo.dll of the previous release, for rolling-upgrade.", HelpName = "PATH" };
-    private readonly Option<string> _prometheus = new("--prometheus") { Description = "A Prometheus with our rules; without it alerts are not checked.", HelpName = "URL" };
-    private readonly Option<bool> _startPrometheus = new("--start-prometheus") { Description = "Start a Prometheus for the time of the drills, and check alerts." };
+    private readonly Option<bool> _all = new("--all") { Description = "Run all drills and write one report. Takes at most 45 minutes." };
+    private readonly Option<string> _file = new("--file")
+    {
+        Description = "Run a custom drill from a file in the format that pim drill show prints.",
+        HelpName = "PATH",
+    };
+    private readonly Option<string> _region = new("--region")
+    {
+        Description = "The region to inject the fault into. Default: the second region.",
+        HelpName = "NAME",
+    };
+    private readonly Option<string> _silo = new("--silo") { Description = "The silo to inject the fault into. Default: the second silo.", HelpName = "NAME" };
+    private readonly Option<string> _folder = new("--folder")
+    {
+        Description = "The output folder for reports and histories. Default: ./drills.",
+        HelpName = "FOLDER",
+    };
+    private readonly Option<string> _previous = new("--previous-program")
+    {
+        Description = "The previous version's OrleansPim.Silo.dll, for rolling-upgrade.",
+        HelpName = "PATH",
+    };
+    private readonly Option<string> _prometheus = new("--prometheus")
+    {
+        Description = "A Prometheus server with the OrleansPim alert rules. Without one, alerts are not checked.",
+        HelpName = "URL",
+    };
+    private readonly Option<bool> _startPrometheus = new("--start-prometheus") { Description = "Start a temporary Prometheus server and check alerts." };
 
     /// <summary>Adds them.</summary>
     public void AddTo(Command command)
@@ -38,13 +58,14 @@ internal sealed class DrillRunOptions
             : drill.Criteria.BeginsNewLife ? 0 : drill.Injection.Fault == "forgery" ? 3 : drill.Injection.Blobs is not null ? 1 : 2)],
         ({ } name, false, null) => [Find(name)],
         (null, false, { } file) => [Read(Path.GetFullPath(file, environment.Folder))],
-        _ => throw new CliException(ExitCode.Usage, "Name one drill, or say --all, or name a file with --file."),
+        _ => throw new CliException(ExitCode.Usage, "Specify one drill name, --all, or --file PATH."),
     };
 
     /// <summary>A drill that this program knows.</summary>
     /// <exception cref="CliException">There is none of that name.</exception>
     public static DrillDefinition Find(string name) => DrillCatalog.Find(name)
-        ?? throw new CliException(ExitCode.NotFound, $"There is no drill '{name}'; there are {string.Join(", ", DrillCatalog.All.Select(drill => drill.Name))}.");
+        ?? throw new CliException(
+            ExitCode.NotFound, $"Unknown drill '{name}'. Available drills: {string.Join(", ", DrillCatalog.All.Select(drill => drill.Name))}.");
 
     /// <summary>What a person chose to have broken.</summary>
     public DrillVictim Victim(ParseResult parsed) => new(parsed.GetValue(_region), parsed.GetValue(_silo));
@@ -75,7 +96,7 @@ internal sealed class DrillRunOptions
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
         {
-            throw new CliException(ExitCode.Usage, $"{path} is no drill: {exception.Message}");
+            throw new CliException(ExitCode.Usage, $"{path} is not a valid drill definition: {exception.Message}");
         }
     }
 
@@ -84,6 +105,6 @@ internal sealed class DrillRunOptions
         if (parsed.GetValue(_previous) is not { } given)
             return null;
         var path = Path.GetFullPath(given, environment.Folder);
-        return File.Exists(path) ? path : throw new CliException(ExitCode.Usage, $"There is no program {path}.");
+        return File.Exists(path) ? path : throw new CliException(ExitCode.Usage, $"Program not found: {path}.");
     }
 }

@@ -11,14 +11,37 @@ internal sealed class DrillTargetOptions
     /// <summary>Where a node's front door is by default.</summary>
     private const string DefaultGateway = "http://127.0.0.1:8080";
 
-    private readonly Option<string[]> _gateways = new("--gateway") { Description = $"Where phones connect, once for each gateway; PIM_GATEWAY_URL, else {DefaultGateway}.", HelpName = "URL" };
-    private readonly Option<string[]> _silos = new("--silo-url") { Description = "Administrations of silos, once for each silo of a cluster; else --url.", HelpName = "URL" };
-    private readonly Option<string[]> _grains = new("--grains") { Description = "Where silos take the client library, as ADDRESS:PORT, once for each; without it that door is not used.", HelpName = "ADDRESS" };
-    private readonly Option<string> _cluster = new("--cluster") { Description = "The folder of a cluster that runs on this machine (pim cluster up --restart).", HelpName = "FOLDER" };
+    private readonly Option<string[]> _gateways = new("--gateway")
+    {
+        Description = $"A gateway's client URL; repeat for each gateway. Default: PIM_GATEWAY_URL, then {DefaultGateway}.",
+        HelpName = "URL",
+    };
+    private readonly Option<string[]> _silos = new("--silo-url")
+    {
+        Description = "A silo's admin API URL; repeat for each silo of a cluster. Default: --url.",
+        HelpName = "URL",
+    };
+    private readonly Option<string[]> _grains = new("--grains")
+    {
+        Description = "A silo's endpoint for the client library, as ADDRESS:PORT; repeat for each silo. If omitted, the client library is not used.",
+        HelpName = "ADDRESS",
+    };
+    private readonly Option<string> _cluster = new("--cluster")
+    {
+        Description = "The folder of a cluster running on this machine (pim cluster up --restart).",
+        HelpName = "FOLDER",
+    };
     private readonly Option<string> _clusterName = new("--cluster-name") { Description = "The cluster's name.", HelpName = "NAME", DefaultValueFactory = _ => "pim" };
-    private readonly Option<bool> _start = new("--start") { Description = "Start a cluster for the time of the drills: three silos and two gateways, data below --folder." };
-    private readonly Option<bool> _azurite = new("--azurite") { Description = "With --start: keep its regions in three Azurite processes." };
-    private readonly Option<string> _azuriteProgram = new("--azurite-program") { Description = "Azurite's entry for blobs, as for pim cluster up.", HelpName = "PATH" };
+    private readonly Option<bool> _start = new("--start")
+    {
+        Description = "Start a temporary cluster of three silos and two gateways, with its data under --folder.",
+    };
+    private readonly Option<bool> _azurite = new("--azurite") { Description = "With --start: store the regions in three Azurite processes." };
+    private readonly Option<string> _azuriteProgram = new("--azurite-program")
+    {
+        Description = "Azurite's blob service, as for pim cluster up.",
+        HelpName = "PATH",
+    };
     private readonly Option<string> _program = NodeProgramPath.NewOption();
 
     /// <summary>Adds them.</summary>
@@ -78,7 +101,7 @@ internal sealed class DrillTargetOptions
     /// <exception cref="CliException">It is none.</exception>
     public static Uri Address(string text) => Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is ("http" or "https")
         ? new Uri(address!, "/")
-        : throw new CliException(ExitCode.Usage, $"'{text}' is no address; expected something like {DefaultGateway}.");
+        : throw new CliException(ExitCode.Usage, $"'{text}' is not a valid URL. Example: {DefaultGateway}.");
 
     private List<Uri> Gateways(ParseResult parsed, CliEnvironment environment) => parsed.GetValue(_gateways) is { Length: > 0 } named
         ? [.. named.Select(Address)]
@@ -86,5 +109,5 @@ internal sealed class DrillTargetOptions
 
     private static IPEndPoint EndPoint(string text) => IPEndPoint.TryParse(text, out var address) && address.Port > 0
         ? address
-        : throw new CliException(ExitCode.Usage, $"'{text}' is no address of a silo; expected something like 10.0.0.1:30000.");
+        : throw new CliException(ExitCode.Usage, $"'{text}' is not a valid silo address. Example: 10.0.0.1:30000.");
 }

@@ -19,11 +19,11 @@ internal static class FindCommand
         var text = new Argument<string[]>("text") { Description = "An id, parts of a name, a phone number or an e-mail address.", Arity = ArgumentArity.OneOrMore };
         var limit = new Option<int>("--limit")
         {
-            Description = $"At most so many, 1 to {SearchResult.MaximumLimit}.",
+            Description = $"The maximum number of results, 1 to {SearchResult.MaximumLimit}.",
             HelpName = "N",
             DefaultValueFactory = _ => SearchResult.DefaultLimit,
         };
-        var command = new Command("find", "Finds subscribers by id, name, phone number or e-mail address.") { text, limit };
+        var command = new Command("find", "Find subscribers by id, name, phone number or e-mail address.") { text, limit };
         context.SetAction(
             command,
             ConnectionOptions.Timeout,
@@ -44,7 +44,7 @@ internal static class FindCommand
         for (var stalls = 0; !result.IsComplete && stalls < MaximumStalls;)
         {
             if (stalls == 0)
-                printer?.Hint(string.Create(CultureInfo.InvariantCulture, $"The node is reading who there is: {result.Searched:N0} so far."));
+                printer?.Hint(string.Create(CultureInfo.InvariantCulture, $"The node is loading its list of subscribers: {result.Searched:N0} so far."));
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
             var before = result.Searched;
             result = await find().ConfigureAwait(false);
@@ -58,14 +58,15 @@ internal static class FindCommand
     {
         var table = new Table().Border(TableBorder.Rounded).AddColumns("Subscriber", "Name", "E-mail", "Phone", "State");
         foreach (var (id, profile, isDeleted, isHeld) in result.Subscribers)
-            table.AddRow(new[] { id, profile.Name, profile.Email, profile.Phone, isHeld ? "not served now" : isDeleted ? "deleted" : null }.Select(cell => new Text(cell ?? "-")));
+            table.AddRow(new[] { id, profile.Name, profile.Email, profile.Phone, isHeld ? "unavailable" : isDeleted ? "deleted" : null }
+                .Select(cell => new Text(cell ?? "-")));
         if (result.Subscribers.Count > 0)
             printer.Show(table);
         else if (result.IsComplete)
-            printer.Line(string.Create(CultureInfo.InvariantCulture, $"Nobody among {result.Searched:N0} subscribers."));
+            printer.Line(string.Create(CultureInfo.InvariantCulture, $"No matches. Subscribers searched: {result.Searched:N0}."));
         if (result.HasMore)
-            printer.Hint("There are more: add a word, or raise --limit.");
+            printer.Hint("There are more matches. Add a search word or raise --limit.");
         if (!result.IsComplete)
-            printer.Line("NOT COMPLETE: not everybody could be read, so there may be others. See pim status and pim impact.");
+            printer.Line("INCOMPLETE: some subscribers could not be read, so there may be more matches. See pim status and pim impact.");
     }
 }

@@ -14,10 +14,10 @@ internal static class GarbageCommand
 
     public static Command Create(CommandContext context)
     {
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only count what nothing names." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only count the unreferenced blobs." };
         var grace = new Option<double>("--grace")
         {
-            Description = "How many minutes a blob stays condemned before it is deleted, so that uploads under way may name it.",
+            Description = "How many minutes a blob stays marked before it is deleted, so that uploads in progress can still reference it.",
             HelpName = "MINUTES",
             DefaultValueFactory = _ => DefaultGraceMinutes,
         };
@@ -27,12 +27,13 @@ internal static class GarbageCommand
             if (result.Tokens is [{ Value: var text }] && double.TryParse(text, CultureInfo.InvariantCulture, out var minutes)
                 && minutes is not (>= 0 and <= MaximumGraceMinutes))
             {
-                result.AddError($"The grace is 0 to {MaximumGraceMinutes} minutes.");
+                result.AddError($"The grace period must be between 0 and {MaximumGraceMinutes} minutes.");
             }
         });
         var command = new Command(
             "gc",
-            "Condemns the blobs that nothing inside the retention window of 30 days names, and deletes those that an earlier run condemned: run it twice, or daily.")
+            "Collect garbage: mark the blobs that nothing in the 30-day retention window references, and delete those that an earlier run marked. "
+            + "Run it twice, or daily.")
         {
             dryRun, grace,
         };
@@ -79,7 +80,8 @@ internal static class GarbageCommand
             printer.Line(string.Create(CultureInfo.InvariantCulture, $"{kind.Kind,-10} {kind.Blobs,10:N0} blobs {kind.Bytes,16:N0} bytes in each region"));
         printer.Line(string.Create(
             CultureInfo.InvariantCulture,
-            $"{count.Subscribers:N0} subscribers: nothing names {count.Kinds.Sum(kind => kind.Blobs):N0} blobs of {count.Kinds.Sum(kind => kind.Bytes):N0} bytes. Nothing was deleted."));
+            $"Subscribers: {count.Subscribers:N0}; unreferenced blobs: "
+            + $"{count.Kinds.Sum(kind => kind.Blobs):N0} ({count.Kinds.Sum(kind => kind.Bytes):N0} bytes). Nothing was deleted."));
     }
 
     private sealed record GarbageCount(long Subscribers, IReadOnlyList<GarbageKind> Kinds);
@@ -111,7 +113,7 @@ internal sealed record GarbageRun(long Subscribers, long Condemned, long Copies,
         {
             run = page.Aggregate(run, Sum);
             if (page.Length == SubscriberList.MaximumLimit)
-                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"{run.Subscribers:N0} subscribers, {run.Copies:N0} copies deleted ..."));
+                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers: {run.Subscribers:N0}; copies deleted: {run.Copies:N0} ..."));
         }
 
         return run;
@@ -138,7 +140,8 @@ internal sealed record GarbageRun(long Subscribers, long Condemned, long Copies,
     {
         printer.Line(string.Create(
             CultureInfo.InvariantCulture,
-            $"{Subscribers:N0} subscribers: {Condemned:N0} blobs were condemned, {Copies:N0} copies of {Bytes:N0} bytes were deleted, {Waiting:N0} condemned blobs wait for a later run."));
+            $"Subscribers: {Subscribers:N0}; blobs marked: {Condemned:N0}; copies deleted: {Copies:N0} ({Bytes:N0} bytes); "
+            + $"marked blobs left for a later run: {Waiting:N0}."));
         foreach (var failure in Failures)
             printer.Line($"NOT DONE: {failure}");
     }

@@ -12,7 +12,9 @@ internal static class ImpactCommand
     public static Command Create(CommandContext context)
     {
         var command = new Command(
-            "impact", "Looks at every subscriber and lists who is held or under-replicated, since when, why, and how many changes may be missing; exits with 1 unless nobody is.");
+            "impact",
+            "List the subscribers that are on hold or under-replicated: since when, why, and how many changes may be missing. Checks every subscriber; "
+            + "exits with 1 if any is affected.");
         context.SetAction(
             command,
             Timeout,

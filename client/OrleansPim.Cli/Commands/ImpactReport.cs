@@ -46,7 +46,8 @@ internal sealed record ImpactReport(
             affected.AddRange(page.Affected);
             (count, after, regions) = (count + page.Checked, page.After, page.Regions);
             if (after is not null)
-                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"{count:N0} subscribers, {affected.Count:N0} affected, up to {after} ..."));
+                printer?.Line(string.Create(
+                    CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; affected: {affected.Count:N0}; up to {after} ..."));
         }
         while (after is not null);
         return new ImpactReport(

@@ -57,7 +57,7 @@ internal sealed record ListRun<T>(bool IsDryRun, IReadOnlyList<T> Done, long Unn
             {
                 // Nobody else would fare better, and what was done so far has to be told.
                 var why = exception is AdministrationException ? exception.Message : "Canceled.";
-                failures.Add($"{ListOrder.Name(left)}: {why} Give the same command again to go on.");
+                failures.Add($"{ListOrder.Name(left)}: {why} Run the same command again to continue.");
             }
 
             return new ListRun<T>(isDryRun, done, unneeded, failures, TimeProvider.System.GetElapsedTime(began).TotalSeconds);

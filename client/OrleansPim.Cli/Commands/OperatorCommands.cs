@@ -9,7 +9,7 @@ internal static class OperatorCommands
 {
     public static Command Create(CommandContext context)
     {
-        var command = new Command("operator", "Says who may use the administration, and what each may do.");
+        var command = new Command("operator", "Manage operators, their roles and their tokens for the admin API.");
         command.Subcommands.Add(Add(context));
         command.Subcommands.Add(List(context));
         command.Subcommands.Add(Revoke(context));
@@ -21,16 +21,24 @@ internal static class OperatorCommands
     private static Command Add(CommandContext context)
     {
         var name = Name();
-        var role = new Option<string>("--role") { Description = "viewer, support, operator or owner; each may do what those before it may.", HelpName = "ROLE" };
-        var days = new Option<int?>("--days") { Description = "How long the token works; 90.", HelpName = "N" };
-        var spare = new Option<bool>("--spare") { Description = "Instead of a role: a token for an envelope, which approves what one owner orders while the others are out of reach." };
-        var command = new Command("add", "Makes a token for a person, and shows it this once.") { name, role, days, spare };
+        var role = new Option<string>("--role")
+        {
+            Description = "viewer, support, operator or owner. Each role includes the permissions of those before it.",
+            HelpName = "ROLE",
+        };
+        var days = new Option<int?>("--days") { Description = "The number of days for which the token is valid. Default: 90.", HelpName = "N" };
+        var spare = new Option<bool>("--spare")
+        {
+            Description = "Instead of a role: create a break-glass token, kept in an envelope, "
+                + "that approves one owner's action when the other owners are unavailable.",
+        };
+        var command = new Command("add", "Create a token for an operator and print it once.") { name, role, days, spare };
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(spare) == (parsed.GetValue(role) is not null))
-                parsed.AddError("Say what the person may do with --role ROLE, or --spare for a token that belongs to nobody.");
+                parsed.AddError("Specify either --role ROLE, or --spare for a break-glass token.");
             else if (parsed.GetValue(spare) && parsed.GetValue(days) is not null)
-                parsed.AddError("--days is not for --spare: that token works until it is revoked.");
+                parsed.AddError("--days cannot be combined with --spare: a break-glass token is valid until it is revoked.");
         });
         context.SetAction(
             command,
@@ -43,7 +51,7 @@ internal static class OperatorCommands
 
     private static Command List(CommandContext context)
     {
-        var command = new Command("list", "Lists everybody who was given a token.");
+        var command = new Command("list", "List all operators who were issued a token.");
         context.SetAction(command, static (client, _, cancellationToken) => client.Trust.ListOperatorsAsync(cancellationToken), OperatorTables.Print);
         return command;
     }
@@ -51,7 +59,9 @@ internal static class OperatorCommands
     private static Command Revoke(CommandContext context)
     {
         var name = Name();
-        var command = new Command("revoke", "Makes a person's token worthless, and keeps an owner out who signs in by the company, at every silo and gateway within seconds.") { name };
+        var command = new Command(
+            "revoke",
+            "Revoke an operator's token, or block an owner who signs in through SSO. Takes effect on all silos and gateways within seconds.") { name };
         context.SetAction(
             command,
             async (client, parsed, cancellationToken) =>
@@ -70,12 +80,12 @@ internal static class OperatorCommands
             },
             static (printer, revoked) =>
             {
-                printer.Line($"{revoked.Name} is let in no more.");
+                printer.Line($"Revoked the access of {revoked.Name}.");
                 if (revoked.Passwords is { } passwords)
                     OperatorTables.PrintPasswords(printer, passwords);
                 else
-                    printer.Hint($"Which passwords of devices {revoked.Name} made cannot be told now: pim operator devices {revoked.Name}");
-                printer.Hint($"If {revoked.Name} could read the node's own token: pim operator new-node-token");
+                    printer.Hint($"Cannot determine right now which device passwords {revoked.Name} created. Check later: pim operator devices {revoked.Name}");
+                printer.Hint($"If {revoked.Name} could read the node token, rotate it: pim operator new-node-token");
             });
         return command;
     }
@@ -83,13 +93,19 @@ internal static class OperatorCommands
     private static Command Devices(CommandContext context)
     {
         var name = Name();
-        var revoke = new Option<bool>("--revoke") { Description = "Revoke those that were added to existing accounts; their phones stop until they get a new password." };
-        var first = new Option<bool>("--first-too") { Description = "With --revoke: also those that came with an account, whose owner may then have none." };
-        var command = new Command("devices", "Lists the devices whose passwords a person made, and so may know.") { name, revoke, first };
+        var revoke = new Option<bool>("--revoke")
+        {
+            Description = "Revoke the devices that were added to existing accounts. They stop syncing until they get a new password.",
+        };
+        var first = new Option<bool>("--first-too")
+        {
+            Description = "With --revoke: also revoke each account's first device, which may leave the subscriber without a device.",
+        };
+        var command = new Command("devices", "List the devices whose passwords an operator created and may therefore know.") { name, revoke, first };
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(first) && !parsed.GetValue(revoke))
-                parsed.AddError("--first-too is only for --revoke.");
+                parsed.AddError("--first-too requires --revoke.");
         });
         context.SetAction(
             command,
@@ -124,7 +140,7 @@ internal static class OperatorCommands
 
     private static Command NewNodeToken(CommandContext context)
     {
-        var command = new Command("new-node-token", "Has the node put a new token of its own into admin.token, while everything is served.");
+        var command = new Command("new-node-token", "Rotate the node token in admin.token without interrupting service.");
         context.SetAction(
             command,
             static async (client, _, cancellationToken) =>
@@ -132,11 +148,11 @@ internal static class OperatorCommands
                 await client.Trust.RenewNodeTokenAsync(cancellationToken).ConfigureAwait(false);
                 return new TokenRenewed("admin.token");
             },
-            static (printer, renewed) => printer.Line($"The node's former token is worthless. The new one is in {renewed.File} in its data folder."));
+            static (printer, renewed) => printer.Line($"The previous node token is revoked. The new token is in {renewed.File} in the node's data folder."));
         return command;
     }
 
-    private static Argument<string> Name() => new("name") { Description = "The person's name." };
+    private static Argument<string> Name() => new("name") { Description = "The operator's name." };
 
     private sealed record OperatorRevoked(string Name, KnownPasswords? Passwords);
 

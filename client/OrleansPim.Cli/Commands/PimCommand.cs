@@ -10,10 +10,10 @@ internal static class PimCommand
         var context = new CommandContext(environment);
         var root = new RootCommand(
             """
-            Operates an OrleansPim node through its administration.
+            Manage an OrleansPim node or cluster through its admin API.
 
-            Exit codes: 0 done, 1 failed or unhealthy, 2 wrong command line, 3 not found, 4 node unreachable or unavailable,
-            5 token missing or wrong, 6 exists already, 7 a drill proved nothing.
+            Exit codes: 0 success, 1 failed or unhealthy, 2 usage error, 3 not found, 4 node unreachable or unavailable,
+            5 token missing or invalid, 6 already exists, 7 drill inconclusive.
             """);
         context.AddTo(root);
         root.Subcommands.Add(StatusCommand.Create(context));

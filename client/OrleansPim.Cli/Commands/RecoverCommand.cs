@@ -13,12 +13,13 @@ internal static class RecoverCommand
 
     public static Command Create(CommandContext context)
     {
-        var all = new Option<bool>("--all") { Description = "Serve everybody again from what is left; ends the recovery." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only tell whom it concerns, and what may be missing." };
+        var all = new Option<bool>("--all") { Description = "Lift the hold for all subscribers, serve them from the remaining data, and end the recovery." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only show the affected subscribers and what may be missing." };
         var command = new Command(
             "recover",
-            "Without arguments: whether the deployment recovers from a loss, how many are held, who may lack what, and what to do next; exits with 1 unless nothing is to be done. "
-            + "With them: serves subscribers again whose missing changes are lost for good.")
+            "Recover from data loss. Without arguments, show the recovery state, the number of subscribers on hold, what each may have lost, "
+            + "and the next step; exits with 1 if action is needed. "
+            + "With arguments, lift the hold for subscribers whose missing changes are permanently lost.")
         {
             all, dryRun,
         };
@@ -26,7 +27,7 @@ internal static class RecoverCommand
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(all) && subscribers.IsGiven(parsed))
-                parsed.AddError("Name subscribers, or say --all.");
+                parsed.AddError("Specify subscriber ids or --all.");
         });
         command.Subcommands.Add(Begin(context));
         command.Subcommands.Add(End(context));
@@ -37,7 +38,7 @@ internal static class RecoverCommand
             {
                 var named = subscribers.Read(parsed);
                 if (named.Count == 0 && subscribers.IsGiven(parsed.CommandResult))
-                    throw new CliException(ExitCode.Usage, "The list names nobody.");
+                    throw new CliException(ExitCode.Usage, "The list contains no subscribers.");
                 var releases = (named.Count > 0 || parsed.GetValue(all)) && !parsed.GetValue(dryRun);
                 return await RecoverRun.RunAsync(client, named, releases, TimeProvider.System, printer, cancellationToken).ConfigureAwait(false);
             },
@@ -48,17 +49,18 @@ internal static class RecoverCommand
 
     private static Command End(CommandContext context)
     {
-        var command = new Command("end", "Takes back a recovery that was declared by mistake: everybody is served as before, and nothing is given up.");
+        var command = new Command("end", "Cancel a recovery that was declared by mistake. All subscribers are served as before, and no data is discarded.");
         context.SetAction(
             command,
             static async (client, _, cancellationToken) =>
             {
                 var report = await client.GetRecoveryAsync(cancellationToken).ConfigureAwait(false);
                 if (report is not { State: RecoveryReport.Recovering, Id: { } id })
-                    throw new CliException(ExitCode.Failed, "No recovery is under way.");
+                    throw new CliException(ExitCode.Failed, "No recovery is in progress.");
                 return report.Declared
                     ? await client.EndRecoveryAsync(id, cancellationToken).ConfigureAwait(false)
-                    : throw new CliException(ExitCode.Failed, $"It cannot be taken back. {report.Cause} Phones would be told lists that lack changes: see pim recover.");
+                    : throw new CliException(
+                        ExitCode.Failed, $"The recovery cannot be canceled. {report.Cause} Devices would receive data with changes missing. See pim recover.");
             },
             RecoveryTable.Print);
         return command;
@@ -66,10 +68,11 @@ internal static class RecoverCommand
 
     private static Command Begin(CommandContext context)
     {
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only tell what it would go on from." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only show the data that the recovery would start from." };
         var command = new Command(
             "begin",
-            "Where too few regions are left, goes on from what those hold. Where they vote but changes are missing, holds everybody until released. Also goes on with what broke off.")
+            "Start or resume a forced recovery. If too few regions remain, continue from their data. "
+            + "If the regions have a quorum but changes are missing, put all subscribers on hold until you lift it.")
         {
             dryRun,
         };
@@ -84,7 +87,7 @@ internal static class RecoverCommand
                 return await Watch.UntilAsync(
                     printer, first, client.GetRecoveryAsync,
                     static report => report.State != RecoveryReport.Uniting,
-                    static report => (0, 1, $"{report.Done:N0} blobs brought together"),
+                    static report => (0, 1, $"{report.Done:N0} blobs merged"),
                     cancellationToken).ConfigureAwait(false);
             },
             RecoveryTable.Print,

@@ -11,7 +11,7 @@ internal static class RegionCommands
 {
     public static Command Create(CommandContext context, CliEnvironment environment)
     {
-        var command = new Command("region", "Makes the regions; takes a region's vote away, rebuilds it from the others, gives it back its vote; puts another in its place; seals what lies in all of them.");
+        var command = new Command("region", "Manage regions: init, quarantine, rebuild, admit, replace, seal.");
         command.Subcommands.Add(Init(environment));
         command.Subcommands.Add(Quarantine(context));
         command.Subcommands.Add(Rebuild(context));
@@ -25,10 +25,10 @@ internal static class RegionCommands
     {
         var program = NodeProgramPath.NewOption();
         var init = new Command(
-            "init", "Makes the stores of all regions and forms a new deployment, from the node's own settings (Pim__...); nothing else ever makes one.");
+            "init", "Create the stores of all regions and form a new deployment from the node's settings (Pim__...). Nothing else creates a deployment.");
         var recreate = new Option<string[]>("--recreate")
         {
-            Description = "A region that is gone for good, to be made anew and refilled from the others. A container that was deleted can never be restored after that.",
+            Description = "A permanently lost region to recreate and refill from the others. Afterwards its deleted container can never be restored.",
             HelpName = "NAME",
         };
         init.Options.Add(program);
@@ -45,7 +45,7 @@ internal static class RegionCommands
     private static Command Quarantine(CommandContext context)
     {
         var name = Name();
-        var command = new Command("quarantine", "Takes a region's vote away, and keeps it from being rebuilt until rebuild is called.") { name };
+        var command = new Command("quarantine", "Remove a region's vote and block its rebuild until you run pim region rebuild.") { name };
         context.SetAction(
             command,
             async (client, parsed, cancellationToken) =>
@@ -63,8 +63,11 @@ internal static class RegionCommands
     private static Command Rebuild(CommandContext context)
     {
         var name = Name();
-        var withoutVote = new Option<bool>("--without-vote") { Description = "Only rebuild and verify it; pim region admit gives it its vote." };
-        var command = new Command("rebuild", "Rebuilds a quarantined region from the others, verifies it, and gives it back its vote.") { name, withoutVote };
+        var withoutVote = new Option<bool>("--without-vote")
+        {
+            Description = "Only rebuild and verify the region. Restore its vote later with pim region admit.",
+        };
+        var command = new Command("rebuild", "Rebuild a quarantined region from the others, verify it, and restore its vote.") { name, withoutVote };
         context.SetAction(
             command,
             ConnectionOptions.Timeout,
@@ -81,7 +84,7 @@ internal static class RegionCommands
     private static Command Admit(CommandContext context)
     {
         var name = Name();
-        var command = new Command("admit", "Gives a region that was rebuilt without its vote that vote; everything in it is verified once more before.") { name };
+        var command = new Command("admit", "Verify a region that was rebuilt with --without-vote once more, and restore its vote.") { name };
         context.SetAction(
             command,
             ConnectionOptions.Timeout,
@@ -125,7 +128,7 @@ internal static class RegionCommands
             return (0, 1, region.Reason.Length > 0 ? region.Reason : "waiting");
         var seconds = (TimeProvider.System.GetUtcNow() - rebuild.StartedAt).TotalSeconds;
         var rate = seconds > 0 ? rebuild.Done / seconds : 0;
-        return (rebuild.Done, rebuild.Total ?? 1, string.Create(CultureInfo.InvariantCulture, $"{rebuild.Done:N0} blobs, {rate:N0} a second"));
+        return (rebuild.Done, rebuild.Total ?? 1, string.Create(CultureInfo.InvariantCulture, $"{rebuild.Done:N0} blobs, {rate:N0} per second"));
     }
 
     private static Argument<string> Name() => new("name") { Description = "The region's name." };
@@ -136,11 +139,18 @@ internal static class ReplaceCommand
 {
     public static Command Create(CommandContext context)
     {
-        var old = new Argument<string>("old") { Description = "The region that leaves." };
-        var by = new Argument<string>("new") { Description = "The region that takes its place: Pim:Standby in the settings of the silo that is asked, with a new and empty store." };
-        var givesUp = new Option<bool>("--give-up") { Description = "Give up one that is not done: the region that was to leave is rebuilt as after a quarantine." };
+        var old = new Argument<string>("old") { Description = "The region to replace." };
+        var by = new Argument<string>("new")
+        {
+            Description = "The replacement region. It must be Pim:Standby in the settings of the silo that you connect to, with a new, empty store.",
+        };
+        var givesUp = new Option<bool>("--give-up")
+        {
+            Description = "Abandon an unfinished replacement. The old region is then rebuilt as after a quarantine.",
+        };
         var command = new Command(
-            "replace", "Puts another region in the place of one, while everything is served. Refused while anything is under-replicated, quarantined or rebuilt.")
+            "replace",
+            "Replace a region without interrupting service. Refused while any data is under-replicated or any region is quarantined or being rebuilt.")
         {
             old, by, givesUp,
         };
@@ -166,7 +176,7 @@ internal static class ReplaceCommand
         if (report.Replacement is not { } replacement)
             return (0, 1, "waiting");
         var text = string.Create(CultureInfo.InvariantCulture, $"{replacement.Stage}, {replacement.Done:N0} of {replacement.Total:N0}");
-        return (replacement.Done, Math.Max(replacement.Total, 1), replacement.Failure is { } failure ? $"{text}, tried again: {failure}" : text);
+        return (replacement.Done, Math.Max(replacement.Total, 1), replacement.Failure is { } failure ? $"{text}, retrying after: {failure}" : text);
     }
 }
 
@@ -174,14 +184,19 @@ internal static class ReplaceCommand
 internal static class SealCommand
 {
     private const string Warning =
-        "Sealing closes the way back: a release without seals serves nothing on sealed regions, and seals cannot be taken off. Every silo, and the vault's process, "
-        + "needs the record key from then on; keep a copy of it.";
+        "Sealing cannot be undone and rules out a rollback: a version without seal support serves nothing from sealed regions. "
+        + "From then on, every silo and the vault process need the integrity key (Pim:Replication:RecordKeys). Keep a copy of it.";
 
     public static Command Create(CommandContext context)
     {
-        var yes = new Option<bool>("--yes") { Description = "Do not ask before the first seal, which closes the way back to a release without seals. Nor is it asked with --json." };
+        var yes = new Option<bool>("--yes")
+        {
+            Description = "Do not ask for confirmation before the first seal, which rules out a rollback to a version without seal support. Implied by --json.",
+        };
         var command = new Command(
-            "seal", "Seals all records in the regions with the silos' record key, while everything is served; from then on whoever may write one region harms that one only.") { yes };
+            "seal",
+            "Authenticate (seal) all records in the regions with the silos' integrity key, without interrupting service. "
+                + "Afterwards an attacker with write access to one region can harm only that region.") { yes };
         context.SetAction(
             command,
             ConnectionOptions.Timeout,
@@ -208,9 +223,9 @@ internal static class SealCommand
 
         // A script that has no answer to give was written when nothing was asked.
         if (answer is null && !environment.IsInteractive)
-            await environment.Error.WriteLineAsync("nobody is there to ask, so it goes on.").ConfigureAwait(false);
+            await environment.Error.WriteLineAsync("no interactive input, continuing.").ConfigureAwait(false);
         else if (answer?.Trim().ToUpperInvariant() is not ("YES" or "Y"))
-            throw new CliException(ExitCode.Usage, "Nothing was sealed. Once you will not go back, answer yes, or give --yes.");
+            throw new CliException(ExitCode.Usage, "Nothing was sealed. When you no longer need to roll back, answer yes or pass --yes.");
     }
 
     private static (long Done, long Total, string Text) Describe(RegionsReport report) => report.Seals is { } seals

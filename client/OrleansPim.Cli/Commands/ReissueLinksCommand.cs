@@ -9,16 +9,25 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim subscriber reissue-links</c>: new links for the subscribers of a list whose first ones expired, or were ended by a full restore.</summary>
 internal sealed class ReissueLinksCommand(CliEnvironment environment)
 {
-    private readonly Option<string> _from = Required("--from", "FILE", "A list as for `subscriber add`, or the restore-locked-out.txt of a full restore.");
-    private readonly Option<string> _links = Required("--links", "FILE", "The new file that gets the links; only you can read it.");
-    private readonly Option<string> _pages = Required("--pages-url", "URL", "Where subscribers reach the gateway.");
-    private readonly Option<int?> _days = new("--days") { Description = $"How long the links work; {AddCommand.DefaultDays} by default.", HelpName = "N" };
-    private readonly Option<string> _idColumn = new("--id-column") { Description = "The name of the column that has the ids.", HelpName = "NAME" };
-    private readonly Option<string> _encoding = new("--encoding") { Description = "The list's character set, where it is guessed wrongly.", HelpName = "NAME" };
+    private readonly Option<string> _from = Required(
+        "--from", "FILE", "A list in the format of `subscriber add`, or the restore-locked-out.txt of a full restore.");
+    private readonly Option<string> _links = Required("--links", "FILE", "Write the links to this new file, which only you can read.");
+    private readonly Option<string> _pages = Required("--pages-url", "URL", "The web portal's URL (the gateway's public address).");
+    private readonly Option<int?> _days = new("--days")
+    {
+        Description = $"The number of days for which the links are valid. Default: {AddCommand.DefaultDays}.",
+        HelpName = "N",
+    };
+    private readonly Option<string> _idColumn = new("--id-column") { Description = "The name of the column that contains the ids.", HelpName = "NAME" };
+    private readonly Option<string> _encoding = new("--encoding")
+    {
+        Description = "The list's character encoding, if it is detected incorrectly.",
+        HelpName = "NAME",
+    };
 
     public Command Create(CommandContext context)
     {
-        var command = new Command("reissue-links", "Makes a new one-time link for each subscriber of a list who has no device yet.")
+        var command = new Command("reissue-links", "Create a new one-time link for each subscriber in a list who has no device yet.")
         {
             _from, _links, _pages, _days, _idColumn, _encoding,
         };
@@ -39,7 +48,7 @@ internal sealed class ReissueLinksCommand(CliEnvironment environment)
         foreach (var mistake in list.Mistakes)
             await environment.Error.WriteLineAsync(mistake).ConfigureAwait(false);
         if (list.Count == 0)
-            throw new CliException(ExitCode.Usage, "The list names nobody. Nothing was done.");
+            throw new CliException(ExitCode.Usage, "The list contains no subscribers. Nothing was changed.");
         using var secrets = SecretsFile.Open(Path.GetFullPath(parsed.GetRequiredValue(_links), environment.Folder), pages);
         var run = new ListAddition(list, secrets, (part, stop) => client.ReissueLinksAsync([.. part.Select(one => one.Id)], days, stop));
         Task<AdditionReport> SendAsync(Action<long, long, string> show) => run.RunAsync(show, environment.Time, cancellationToken);
@@ -55,7 +64,7 @@ internal sealed class ReissueLinksCommand(CliEnvironment environment)
             printer.Line($"NOT DONE: {failure}");
         printer.Line(string.Create(
             CultureInfo.InvariantCulture,
-            $"New links: {report.Reissued:N0}; in use or deleted: {report.Skipped:N0}; not done: {report.Left:N0}; wrong lines: {report.WrongLines:N0}."));
+            $"New links: {report.Reissued:N0}; in use or deleted: {report.Skipped:N0}; not done: {report.Left:N0}; invalid lines: {report.WrongLines:N0}."));
         if (report.Left + report.WrongLines > 0)
             printer.Hint("Run the same command again to continue: the links in the file stay valid.");
     }

@@ -11,7 +11,7 @@ internal static class ReleaseCommands
 
     public static Command Create(CommandContext context)
     {
-        var command = new Command("release", "Tells what each release of the service wrote, and reverts a bad one.");
+        var command = new Command("release", "Show what each software version (release) wrote, and revert the changes of a faulty one.");
         command.Subcommands.Add(List(context));
         command.Subcommands.Add(Show(context));
         command.Subcommands.Add(Revert(context));
@@ -21,7 +21,7 @@ internal static class ReleaseCommands
     private static Command List(CommandContext context)
     {
         var since = Since(context);
-        var command = new Command("list", "Lists the releases that wrote to any subscriber; exits with 1 if somebody's history cannot be read.") { since };
+        var command = new Command("list", "List the versions that wrote to any subscriber. Exits with 1 if a subscriber's history cannot be read.") { since };
         context.SetAction(
             command,
             Timeout,
@@ -34,7 +34,8 @@ internal static class ReleaseCommands
     private static Command Show(CommandContext context)
     {
         var (release, since) = (Release(), Since(context));
-        var command = new Command("show", "Lists the subscribers to whom a release wrote; exits with 1 if somebody's history cannot be read.") { release, since };
+        var command = new Command(
+            "show", "List the subscribers that a version wrote to. Exits with 1 if a subscriber's history cannot be read.") { release, since };
         context.SetAction(
             command,
             Timeout,
@@ -48,19 +49,20 @@ internal static class ReleaseCommands
     private static Command Revert(CommandContext context)
     {
         var (release, since) = (Release(), Since(context));
-        var until = new MomentOption("--until", context.Environment) { Description = "Only what was written before this time." };
-        var ids = new Argument<string[]>("id") { Description = "The subscribers.", Arity = ArgumentArity.ZeroOrMore };
-        var all = new Option<bool>("--all") { Description = "Every subscriber to whom the release wrote." };
+        var until = new MomentOption("--until", context.Environment) { Description = "Include only changes written before this time." };
+        var ids = new Argument<string[]>("id") { Description = "The subscribers' ids.", Arity = ArgumentArity.ZeroOrMore };
+        var all = new Option<bool>("--all") { Description = "Revert every subscriber that the version wrote to." };
         var command = new Command(
             "revert",
-            "Brings back what was overwritten or deleted through silos of a release, people's own edits among it, as changes that phones receive. What was added, and what anybody changed later, stays.")
+            "Restore the items that were overwritten or deleted through silos of a version, including by the subscribers' own edits. "
+            + "Devices sync the result as normal changes. Added items and later changes are kept.")
         {
             release, ids, all, since, until,
         };
         command.Validators.Add(result =>
         {
             if (result.GetValue(all) == (result.GetValue(ids) is { Length: > 0 }))
-                result.AddError("Name the subscribers, or say --all.");
+                result.AddError("Specify subscriber ids or --all.");
         });
         context.SetAction(
             command,
@@ -73,10 +75,10 @@ internal static class ReleaseCommands
         return command;
     }
 
-    private static Argument<string> Release() => new("release") { Description = "As `pim release list` names it." };
+    private static Argument<string> Release() => new("release") { Description = "The version, as shown by `pim release list`." };
 
     private static MomentOption Since(CommandContext context) => new("--since", context.Environment)
     {
-        Description = "Only what was written from this time on, such as \"2026-12-01 08:00\".",
+        Description = "Include only changes written at or after this time, such as \"2026-12-01 08:00\".",
     };
 }

@@ -30,7 +30,9 @@ internal sealed record ReleaseReach(
         if (reached.Count + unknown.Count == 0)
         {
             throw new CliException(
-                ExitCode.NotFound, $"No release {release} wrote anything to any of {count} subscribers{(since is null ? "" : $" since {since}")}. `pim release list` has the whole names of releases.");
+                ExitCode.NotFound,
+                $"Version {release} did not write to any subscriber{(since is null ? "" : $" since {since}")} ({count} checked). "
+                + $"Run `pim release list` for the full version names.");
         }
 
         return new ReleaseReach(release, count, reached, unknown);

@@ -24,7 +24,7 @@ internal static class ReleaseWalk
                 yield return subscriber;
             (count, after) = (count + page.Subscribers.Count, page.After);
             if (after is not null)
-                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"{count:N0} subscribers, up to {after} ..."));
+                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; up to {after} ..."));
         }
         while (after is not null);
     }

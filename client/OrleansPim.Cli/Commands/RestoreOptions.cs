@@ -8,27 +8,31 @@ internal sealed class RestoreOptions(CliEnvironment environment)
 {
     private readonly MomentOption _to = new("--to", environment)
     {
-        Description = "As it was then: a time such as \"2026-12-01 08:00\", in the time zone of this machine, or a sequence.",
+        Description = "The restore point: a time such as \"2026-12-01 08:00\" in this machine's time zone, or a sequence number.",
         HelpName = "WHEN",
         Required = true,
     };
 
-    private readonly Option<bool> _onlyMissing = new("--only-missing") { Description = "Bring back what is missing, and leave everything else as it is." };
+    private readonly Option<bool> _onlyMissing = new("--only-missing") { Description = "Restore only missing items and leave everything else unchanged." };
 
     private readonly Option<bool> _onlyRestores = new("--only-restores")
     {
-        Description = "Undo only what restores and reverts have done since; what phones changed since stays.",
+        Description = "Undo only the restores and reverts since the restore point. Changes made by devices are kept.",
     };
 
     private readonly Option<string> _collection = new("--collection")
     {
-        Description = "Only this one, as `pim subscriber show` names it: addressBook/contacts.",
+        Description = "Restore only this collection, named as in `pim subscriber show`, such as addressBook/contacts.",
         HelpName = "KIND/NAME",
     };
 
-    private readonly Option<string> _item = new("--item") { Description = "Only this item of the collection, by the last part of its address.", HelpName = "NAME" };
+    private readonly Option<string> _item = new("--item")
+    {
+        Description = "Restore only this item of the collection, named by the last segment of its URL.",
+        HelpName = "NAME",
+    };
 
-    private readonly Option<bool> _again = new("--again") { Description = "Do it anew, although the same was ordered and done a moment ago." };
+    private readonly Option<bool> _again = new("--again") { Description = "Run the restore even if an identical one has just completed." };
 
     /// <summary>Adds them.</summary>
     public void AddTo(Command command)
@@ -38,7 +42,7 @@ internal sealed class RestoreOptions(CliEnvironment environment)
         command.Validators.Add(result =>
         {
             if (result.GetValue(_item) is not null && result.GetValue(_collection) is null)
-                result.AddError("--item needs --collection.");
+                result.AddError("--item requires --collection.");
         });
     }
 

@@ -11,7 +11,7 @@ internal static class ScrubCommand
     public static Command Create(CommandContext context)
     {
         var command = new Command(
-            "scrub", "Compares all regions and verifies every blob, now; exits with 1 unless nothing is missing or damaged any more and no region is sick.");
+            "scrub", "Compare all regions and verify every blob now. Exits with 1 if data is still missing or damaged, or a region is unhealthy.");
         context.SetAction(
             command,
             ConnectionOptions.Timeout,
@@ -31,16 +31,19 @@ internal static class ScrubCommand
     {
         printer.Line(string.Create(
             CultureInfo.InvariantCulture,
-            $"{report.Done:N0} replicas were read in {report.Seconds:N1} s, {Rate(report)}; {report.Damaged:N0} were damaged, {report.Completed:N0} blobs were missing or old somewhere."));
+            $"Replicas read: {report.Done:N0} in {report.Seconds:N1} s ({Rate(report)}); damaged: {report.Damaged:N0}; "
+            + $"blobs missing or outdated in a region: {report.Completed:N0}."));
         if (report.Incomplete > 0)
-            printer.Line(string.Create(CultureInfo.InvariantCulture, $"{report.Incomplete:N0} subscribers need what no region holds any more: pim impact names them, and what to do."));
+            printer.Line(string.Create(
+                CultureInfo.InvariantCulture,
+                $"Subscribers with data missing from all regions: {report.Incomplete:N0}. Run pim impact for the list and the next steps."));
         printer.Line(report.IsSound
-            ? "Every region has everything, intact."
-            : string.Create(CultureInfo.InvariantCulture, $"NOT ALL IS WELL: {report.Failed:N0} are still damaged, or a region could not be looked at."));
+            ? "All regions are complete and intact."
+            : string.Create(CultureInfo.InvariantCulture, $"UNHEALTHY: replicas are still damaged ({report.Failed:N0}), or a region could not be checked."));
         foreach (var region in report.Sick)
             DiagnosisText.Print(printer, region.Name, region.Diagnosis);
     }
 
     private static string Rate(ScrubReport report) =>
-        string.Create(CultureInfo.InvariantCulture, $"{(report.Seconds > 0 ? report.Done / report.Seconds : 0):N0} a second");
+        string.Create(CultureInfo.InvariantCulture, $"{(report.Seconds > 0 ? report.Done / report.Seconds : 0):N0} per second");
 }

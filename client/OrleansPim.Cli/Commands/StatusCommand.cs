@@ -12,7 +12,8 @@ internal static class StatusCommand
 
     public static Command Create(CommandContext context)
     {
-        var command = new Command("status", "Shows the regions, the quorum, who lags behind, room, the vault, silos and gateways; exits with 1 unless all is healthy.");
+        var command = new Command(
+            "status", "Show the regions, quorum, replication lag, capacity, backups, silos and gateways. Exits with 1 if anything is unhealthy.");
         context.SetAction(
             command,
             (client, _, cancellationToken) => ReadAsync(client, context.Environment.Time, cancellationToken),

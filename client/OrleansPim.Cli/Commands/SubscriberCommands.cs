@@ -9,7 +9,7 @@ internal static class SubscriberCommands
 {
     public static Command Create(CommandContext context)
     {
-        var command = new Command("subscriber", "Adds, finds, shows, lists and restores subscribers.");
+        var command = new Command("subscriber", "Manage subscribers: add, find, show, list, restore.");
         command.Subcommands.Add(new AddCommand(context.Environment).Create(context));
         command.Subcommands.Add(new ReissueLinksCommand(context.Environment).Create(context));
         command.Subcommands.Add(Show(context));
@@ -25,7 +25,7 @@ internal static class SubscriberCommands
     private static Command Show(CommandContext context)
     {
         var id = new Argument<string>("id") { Description = "The subscriber's id." };
-        var command = new Command("show", "Shows one subscriber in figures, without contents.") { id };
+        var command = new Command("show", "Show a subscriber's profile and statistics, without item contents.") { id };
         context.SetAction(
             command,
             (client, parsed, cancellationToken) => client.GetSubscriberAsync(parsed.GetRequiredValue(id), cancellationToken),
@@ -36,7 +36,8 @@ internal static class SubscriberCommands
     private static Command Restore(CommandContext context)
     {
         var wanted = new RestoreOptions(context.Environment);
-        var command = new Command("restore", "Brings everything back as it was, or a part of it, as changes that phones receive; can itself be undone.");
+        var command = new Command(
+            "restore", "Restore all or part of a subscriber's data to an earlier point. Devices sync the result as normal changes. A restore can be undone.");
         wanted.AddTo(command);
         SubscriberListAction.Set<RestoreReport>(
             context,
@@ -71,8 +72,9 @@ internal static class SubscriberCommands
     private static Command Undelete(CommandContext context)
     {
         var id = new Argument<string>("id") { Description = "The subscriber's id." };
-        var since = new MomentOption("--since", context.Environment) { Description = "Undo all mass deletions since then, not only the newest device's last one." };
-        var command = new Command("undelete", "Brings back what the newest mass deletion took from all collections, as changes that phones receive.") { id, since };
+        var since = new MomentOption("--since", context.Environment) { Description = "Undo all mass deletions since this time, not only the most recent one." };
+        var command = new Command(
+            "undelete", "Undo the most recent mass deletion, across all collections. Devices sync the result as normal changes.") { id, since };
         context.SetAction(
             command,
             ListRun<RestoreReport>.Timeout,
@@ -87,8 +89,13 @@ internal static class SubscriberCommands
 
     private static Command AcceptLoss(CommandContext context)
     {
-        var history = new Option<string>("--history") { Description = "Where the regions hold several histories of one subscriber: the one to go on from, as the command names it without this.", HelpName = "NAME" };
-        var command = new Command("accept-loss", "Serves held subscribers again from what is left, when the newest changes are lost for good.") { history };
+        var history = new Option<string>("--history")
+        {
+            Description = "The history to continue from, if the regions hold several for one subscriber. Run the command without this option to list them.",
+            HelpName = "NAME",
+        };
+        var command = new Command(
+            "accept-loss", "Lift the hold and serve subscribers from their remaining data, when their newest changes are permanently lost.") { history };
         SubscriberListAction.Set<AcceptedLoss>(
             context,
             command,
@@ -97,7 +104,7 @@ internal static class SubscriberCommands
                 : client.AcceptLossAsync(id, cancellationToken),
             (client, parsed, ids, isDryRun, cancellationToken) => parsed.GetValue(history) is null
                 ? client.AcceptLossAsync(ids, isDryRun, cancellationToken)
-                : throw new CliException(ExitCode.Usage, "--history names what one subscriber goes on from: give one id, and no --dry-run."),
+                : throw new CliException(ExitCode.Usage, "--history requires exactly one subscriber id and cannot be combined with --dry-run."),
             SubscriberTables.PrintAccepted,
             SubscriberTables.Describe);
         return command;
@@ -105,14 +112,14 @@ internal static class SubscriberCommands
 
     private static Command List(CommandContext context)
     {
-        var after = new Option<string>("--after") { Description = "Only ids above this one.", HelpName = "ID" };
+        var after = new Option<string>("--after") { Description = "List only ids that sort after this one.", HelpName = "ID" };
         var limit = new Option<int>("--limit")
         {
-            Description = $"At most so many, 1 to {SubscriberList.MaximumLimit}.",
+            Description = $"The maximum number of results, 1 to {SubscriberList.MaximumLimit}.",
             HelpName = "N",
             DefaultValueFactory = _ => SubscriberList.DefaultLimit,
         };
-        var command = new Command("list", "Lists subscribers in the order of their ids.") { after, limit };
+        var command = new Command("list", "List subscribers, sorted by id.") { after, limit };
         context.SetAction(
             command,
             (client, parsed, cancellationToken) =>

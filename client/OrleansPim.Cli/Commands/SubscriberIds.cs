@@ -12,13 +12,13 @@ internal sealed class SubscriberIds
     private readonly CliEnvironment _environment;
     private readonly Argument<string[]> _ids = new("id")
     {
-        Description = "The subscribers' ids; - reads them from standard input.",
+        Description = "The subscribers' ids. Use - to read them from standard input.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
     private readonly Option<string> _from = new("--from")
     {
-        Description = "A file with an id on each line; blank lines and those that begin with # are skipped.",
+        Description = "A file with one id per line. Blank lines and lines that start with # are skipped.",
         HelpName = "FILE",
     };
 
@@ -34,7 +34,7 @@ internal sealed class SubscriberIds
         command.Validators.Add(result =>
         {
             if (isRequired && !IsGiven(result))
-                result.AddError("Name the subscribers, or a file that lists them: --from FILE.");
+                result.AddError("Specify subscriber ids, or a list with --from FILE.");
         });
     }
 
@@ -73,7 +73,7 @@ internal sealed class SubscriberIds
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new CliException(ExitCode.Usage, $"The list cannot be read: {exception.Message}");
+            throw new CliException(ExitCode.Usage, $"Cannot read the list: {exception.Message}");
         }
     }
 
@@ -86,7 +86,8 @@ internal sealed class SubscriberIds
             if (text.Length == 0 || text[0] == '#')
                 continue;
             if (text.Length > MaximumLineLength || text.Any(char.IsControl))
-                throw new CliException(ExitCode.Usage, $"Line {number} of {source} is no subscriber's id: expected a text file with one id on each line. Nothing was done.");
+                throw new CliException(
+                    ExitCode.Usage, $"Line {number} of {source} is not a valid subscriber id. Expected a text file with one id per line. Nothing was changed.");
             ids.Add(text);
         }
 

@@ -26,7 +26,7 @@ internal static class SubscriberListAction
         where T : class
     {
         var subscribers = new SubscriberIds(command, context.Environment);
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only tell what would be done." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only show what would be done." };
         command.Options.Add(dryRun);
         context.SetAction<object>(
             command,

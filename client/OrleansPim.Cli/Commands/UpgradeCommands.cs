@@ -6,13 +6,14 @@ namespace OrleansPim.Cli.Commands;
 internal static class UpgradeCommands
 {
     private const string Question =
-        "Finalizing cannot be undone: releases before 0.3.0 will no longer start on these regions. "
-        + "Every silo, gateway and vault process of every cluster must run the new release.\nFinalize now? Type yes: ";
+        "Finalizing cannot be undone: versions before 0.3.0 will no longer start on these regions. "
+        + "Every silo, gateway and vault process of every cluster must run the new version.\nFinalize now? Type yes: ";
 
     public static Command Create(CommandContext context)
     {
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
-        var finalize = new Command("finalize", "Switches to the newest storage format, which rules out a rollback. Refused while an older process runs.")
+        var finalize = new Command(
+            "finalize", "Switch to the newest storage format, which rules out a rollback. Refused while a process of an older version is running.")
         {
             yes,
         };
@@ -27,7 +28,7 @@ internal static class UpgradeCommands
             },
             (printer, report) => printer.Line(report.Describe()),
             _ => ExitCode.Ok);
-        return new Command("upgrade", "Completes an upgrade to a new release.") { finalize };
+        return new Command("upgrade", "Complete an upgrade to a new version.") { finalize };
     }
 
     private static async Task ConfirmAsync(CliEnvironment environment, CancellationToken cancellationToken)

@@ -14,12 +14,15 @@ internal static class VaultCommands
 
     public static Command Create(CommandContext context)
     {
-        var mayBegin = new Option<bool>("--new") { Description = "Begin a new vault if nothing is left where the former one was, which is lost for good." };
-        var run = new Command("run", "Brings the vault up to date now; exits with 1 unless everything is in it.") { mayBegin };
+        var mayBegin = new Option<bool>("--new")
+        {
+            Description = "Start a new vault if the previous one is permanently lost and its storage location is empty.",
+        };
+        var run = new Command("run", "Update the backup now. Exits with 1 if it is incomplete.") { mayBegin };
         context.SetAction(run, Timeout, (client, parsed, _, cancellationToken) => client.RunVaultAsync(parsed.GetValue(mayBegin), cancellationToken), Print, Judge);
-        var status = new Command("status", "Shows how far the vault is behind, what is in it and what is wrong; exits with 1 unless all is well.");
+        var status = new Command("status", "Show the backup's lag, contents and problems. Exits with 1 if it is unhealthy.");
         context.SetAction(status, static (client, _, cancellationToken) => client.GetVaultAsync(cancellationToken), Print, Judge);
-        return new Command("vault", "Keeps a copy of everything apart from the regions.")
+        return new Command("vault", "Manage backups (the vault): status, restore, prune.")
         {
             run, status, VaultForkCommands.Show(context), VaultForkCommands.Accept(context), VaultRestoreCommand.Create(context), VaultPruneCommand.Create(context), VaultKeyCommand.Create(context),
         };
@@ -30,26 +33,37 @@ internal static class VaultCommands
     private static void Print(Printer printer, VaultReport report)
     {
         printer.Line(string.Create(
-            CultureInfo.InvariantCulture, $"{report.Place}: {report.Subscribers:N0} {(report.Subscribers == 1 ? "subscriber" : "subscribers")} in {report.Packs:N0} packs of {report.Bytes:N0} bytes."));
+            CultureInfo.InvariantCulture,
+            $"{report.Place}: {report.Subscribers:N0} {(report.Subscribers == 1 ? "subscriber" : "subscribers")} in {report.Packs:N0} "
+            + $"{(report.Packs == 1 ? "pack" : "packs")}, {report.Bytes:N0} bytes."));
         printer.Line(report.CompleteAt is { } complete
-            ? string.Create(CultureInfo.InvariantCulture, $"It has everything up to {complete.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, {VaultText.Duration(report.SecondsBehind)} ago.")
-            : "It has not been brought up to date since the node started: pim vault run does it now.");
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"The backup is complete up to {complete.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, {VaultText.Duration(report.SecondsBehind)} ago.")
+            : "The backup has not been updated since the node started. To update it now: pim vault run");
         printer.Line(VaultText.Rehearsals(report));
         printer.Line(report.RecoveryKey is { } key
-            ? $"Its keys and secrets are locked with the recovery key {key}."
-            : "Whoever can read its files can read everything, and forge what comes back: pim vault key locks them with a key that you keep on paper.");
+            ? $"The vault's keys and secrets are locked with recovery key {key}."
+            : "The vault has no recovery key: anyone who can read its files can read all data and forge what is restored. "
+                + "Run pim vault key to lock it with a key that you keep on paper.");
         if (report.Error is not null)
             printer.Line($"NOT UP TO DATE: {report.Error}");
         if (report.Orders is not null)
-            printer.Line($"ORDERS: {report.Orders} Find out who could write to the regions. Once that is known, move the vault's folder orders away, and the trail is copied anew.");
+            printer.Line(
+                $"AUDIT LOG: {report.Orders} Find out who had write access to the regions. "
+                + $"Then move the folder 'orders' out of the vault, and the audit log is copied again.");
         foreach (var pack in report.Damaged)
-            printer.Line($"DAMAGED: {pack} What the regions still hold of it was written anew.");
+            printer.Line($"DAMAGED: {pack} The data that the regions still hold was backed up again.");
         foreach (var file in report.Unsealed)
-            printer.Line($"UNSEALED: {file} does not count, since the vault's own process has not sealed it.");
+            printer.Line($"UNSEALED: {file} is ignored because the vault process did not authenticate (seal) it.");
         if (report.Unsealed.Count > 0)
-            printer.Line("Find out who can write to the vault, and delete what they added. Only if a former release wrote all of it: start this one once with Pim__Vault__IncludeUnsealed=true.");
+            printer.Line(
+                "Find out who has write access to the vault, and delete the files they added. "
+                + "Only if an earlier version wrote all of these files, start this version once with Pim__Vault__IncludeUnsealed=true.");
         foreach (var id in report.Forked)
-            printer.Line($"FORKED: {id} does not continue what the vault has: the regions went back in time, or somebody rewrote them. The vault keeps both: pim vault forks {id}");
+            printer.Line(
+                $"FORKED: the history of {id} diverges from the backup: the regions were rolled back or rewritten. The vault keeps both histories. "
+                + $"See pim vault forks {id}");
         foreach (var (id, difference) in report.Differing)
             printer.Line($"DIFFERS: {id} {difference}.");
         foreach (var (id, reason) in report.Postponed)
@@ -63,8 +77,11 @@ internal static class VaultPruneCommand
     public static Command Create(CommandContext context)
     {
         var (vault, key, program) = (VaultFolderOption.New(), VaultFolderOption.NewKey(), NodeProgramPath.NewOption());
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only tell what would be deleted." };
-        var command = new Command("prune", "Deletes what is older than everything to which somebody may go back (Pim__Vault__Retention). It needs a credential that may delete, which no other process has.")
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only show what would be deleted." };
+        var command = new Command(
+            "prune",
+            "Delete backup data that no restore point within the retention period (Pim__Vault__Retention) needs. "
+            + "Requires a credential with delete permission, which no other process has.")
         {
             vault, key, dryRun, program,
         };
@@ -87,14 +104,18 @@ internal static class VaultKeyCommand
     private const int Attempts = 3;
 
     private const string SettingsStep =
-        "It locks nothing yet. Next step: set it as Pim:Vault:RecoveryKeys:0 of the process that keeps the vault, and the former key, if any, as Pim:Vault:RecoveryKeys:1; then restart that process.";
+        "The key is not in use yet. Next step: set it as Pim:Vault:RecoveryKeys:0 of the vault process, set the previous key, if any, "
+        + "as Pim:Vault:RecoveryKeys:1, and restart that process.";
 
     // All keys are written anew.
     private static readonly TimeSpan Timeout = TimeSpan.FromHours(1);
 
     public static Command Create(CommandContext context)
     {
-        var command = new Command("key", "Makes a recovery key and prints it once. From then on nobody can read the vault without it, and a restore of everybody asks for it. Run it again to replace a key that was lost or seen.");
+        var command = new Command(
+            "key",
+            "Create a recovery key and print it once. From then on the vault cannot be read without it, and a full restore requires it. "
+            + "Run the command again to replace a lost or exposed key.");
         command.SetAction((parsed, cancellationToken) => RunAsync(context, parsed, cancellationToken));
         return command;
     }
@@ -106,7 +127,9 @@ internal static class VaultKeyCommand
         {
             var key = await client.ProposeRecoveryKeyAsync(cancellationToken).ConfigureAwait(false);
             var output = context.Environment.Output;
-            await output.WriteLineAsync($"The recovery key {key.Id}:\n\n  {key.Text}\n\nWrite it down and keep it away from this machine. It is not shown again, and without it nobody comes back from the vault.").ConfigureAwait(false);
+            await output.WriteLineAsync(
+                $"Recovery key {key.Id}:\n\n  {key.Text}\n\nWrite it down and store it away from this machine. "
+                + $"It is not shown again, and without it the backup cannot be restored.").ConfigureAwait(false);
             if (key.ForSettings)
             {
                 await output.WriteLineAsync(SettingsStep).ConfigureAwait(false);
@@ -114,11 +137,14 @@ internal static class VaultKeyCommand
             }
 
             if (!await IsNotedAsync(context.Environment, key, cancellationToken).ConfigureAwait(false))
-                throw new CliException(ExitCode.Usage, "That is not what the key ends with, so it does not count. Nothing was changed; run the command again for a new one.");
+                throw new CliException(
+                    ExitCode.Usage,
+                    "The characters do not match the end of the key, so the key was discarded. Nothing was changed. Run the command again for a new key.");
             var report = await client.SetRecoveryKeyAsync(key, cancellationToken).ConfigureAwait(false);
             await output.WriteLineAsync(report.Error is null
-                ? $"The keys and secrets in {report.Place} are locked with the recovery key {key.Id}. What was written before goes 35 days after it, with pim vault prune."
-                : $"NOT LOCKED YET: {report.Error} The next run tries again, and the recovery key {key.Id} counts from then on.").ConfigureAwait(false);
+                ? $"The keys and secrets in {report.Place} are locked with recovery key {key.Id}. "
+                    + $"Files written earlier are removed by pim vault prune after 35 days."
+                : $"NOT LOCKED YET: {report.Error} The next backup run retries, and recovery key {key.Id} applies from then on.").ConfigureAwait(false);
             return (int)(report.Error is null ? ExitCode.Ok : ExitCode.Failed);
         }
     }
@@ -127,7 +153,7 @@ internal static class VaultKeyCommand
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            await environment.Output.WriteAsync("Type its last five characters, from what you have written: ").ConfigureAwait(false);
+            await environment.Output.WriteAsync("Type the last five characters of the key from your written copy: ").ConfigureAwait(false);
             await environment.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
             if (await environment.Input.ReadLineAsync(cancellationToken).ConfigureAwait(false) is not { } line)
                 return false;

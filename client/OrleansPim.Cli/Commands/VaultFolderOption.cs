@@ -12,14 +12,14 @@ internal static class VaultFolderOption
     /// <summary>Makes the option.</summary>
     public static Option<string> New() => new("--vault")
     {
-        Description = "The vault's folder; by default the place that Pim__Vault__... names, and otherwise ./vault.",
+        Description = "The vault's folder. Default: the storage location in Pim__Vault__..., then ./vault.",
         HelpName = "PATH",
     };
 
     /// <summary>Makes the option for the recovery key: never the key itself, which everybody on the machine would see among the processes.</summary>
     public static Option<string> NewKey() => new("--recovery-key")
     {
-        Description = "A file that holds the recovery key, if the vault is locked with one; - reads it from the terminal. By default Pim__Vault__RecoveryKeys__0.",
+        Description = "A file that contains the recovery key, if the vault is locked. Use - to enter it in the terminal. Default: Pim__Vault__RecoveryKeys__0.",
         HelpName = "FILE",
     };
 

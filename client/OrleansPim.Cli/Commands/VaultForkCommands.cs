@@ -16,8 +16,9 @@ internal static class VaultForkCommands
 
     public static Command Show(CommandContext context)
     {
-        var id = new Argument<string?>("id") { Description = "The subscriber's id; without it, all of them.", Arity = ArgumentArity.ZeroOrOne };
-        var command = new Command("forks", "Shows whose history in the regions contradicts the vault, and how; exits with 1 if there is any.") { id };
+        var id = new Argument<string?>("id") { Description = "The subscriber's id. Default: all subscribers.", Arity = ArgumentArity.ZeroOrOne };
+        var command = new Command(
+            "forks", "Show the subscribers whose history in the regions diverges from the backup, and how. Exits with 1 if there are any.") { id };
         context.SetAction(
             command,
             Timeout,
@@ -29,8 +30,9 @@ internal static class VaultForkCommands
 
     public static Command Accept(CommandContext context)
     {
-        var reason = new Option<string>("--reason") { Description = "Why; the vault keeps it.", HelpName = "TEXT", Required = true };
-        var command = new Command("accept-fork", "Makes what the regions have the history from now on. What the vault had stays there, and can still be restored.") { reason };
+        var reason = new Option<string>("--reason") { Description = "The reason, recorded in the vault.", HelpName = "TEXT", Required = true };
+        var command = new Command(
+            "accept-fork", "Accept the history in the regions as the valid one. The vault keeps the previous history, which can still be restored.") { reason };
         SubscriberListAction.Set<VaultForkReport>(
             context,
             command,
@@ -39,7 +41,7 @@ internal static class VaultForkCommands
                 var outcome = (await client.AcceptVaultForksAsync([id], parsed.GetRequiredValue(reason), isDryRun: false, cancellationToken).ConfigureAwait(false))[0];
                 return outcome.Report ?? throw new CliException(
                     outcome.Failure is null ? ExitCode.NotFound : ExitCode.Failed,
-                    outcome.Failure ?? $"What the regions have of {id} continues what the vault has: there is nothing to accept.");
+                    outcome.Failure ?? $"The history of {id} in the regions does not diverge from the backup. There is nothing to accept.");
             },
             (client, parsed, ids, isDryRun, cancellationToken) => client.AcceptVaultForksAsync(ids, parsed.GetRequiredValue(reason), isDryRun, cancellationToken),
             static (printer, fork) => printer.Line(DescribeAccepted(fork, isDryRun: false)),
@@ -63,33 +65,39 @@ internal static class VaultForkCommands
         foreach (var fork in forks.Shown)
         {
             printer.Line(fork.Common == 0
-                ? $"{fork.Id}: the regions and the vault have no change in common that the regions still know."
-                : string.Create(CultureInfo.InvariantCulture, $"{fork.Id}: both have the same up to change {fork.Common:N0} of {fork.CommonAt?.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC."));
+                ? $"{fork.Id}: the history that the regions still hold has no change in common with the vault."
+                : string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{fork.Id}: both histories match up to change {fork.Common:N0} at {fork.CommonAt?.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC."));
             printer.Line($"  Since then the vault has {Describe(fork.Vault)}.");
             printer.Line($"  Since then the regions have {Describe(fork.Regions)}.");
             printer.Line($"  {DescribeItems(fork)}");
         }
 
         if (forks.Count > forks.Shown.Count)
-            printer.Line(string.Create(CultureInfo.InvariantCulture, $"And {forks.Count - forks.Shown.Count:N0} more: pim vault status names them all."));
+            printer.Line(string.Create(
+                CultureInfo.InvariantCulture, $"... and {forks.Count - forks.Shown.Count:N0} more; pim vault status lists all of them."));
         foreach (var (id, reason) in forks.Accepted)
             printer.Line($"Accepted: {id}, {reason}");
         printer.Line(forks.Count == 0
-            ? "No history in the regions contradicts the vault."
-            : "Bring back what only the vault has: pim vault restore ID --only-missing. Then say that the regions are right: pim vault accept-fork ID --reason TEXT.");
+            ? "No history in the regions diverges from the backup."
+            : "Restore the items that only the vault has: pim vault restore ID --only-missing. "
+                + "Then accept the history in the regions: pim vault accept-fork ID --reason TEXT.");
     }
 
     private static string Describe(VaultForkSide side) => side.Changes == 0
         ? "nothing"
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"{side.Changes:N0} changes from {side.First?.UtcDateTime:yyyy-MM-dd HH:mm:ss} to {side.Last?.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, by {string.Join(", ", side.Writers)}");
+            $"{side.Changes:N0} {(side.Changes == 1 ? "change" : "changes")} from {side.First?.UtcDateTime:yyyy-MM-dd HH:mm:ss} to "
+            + $"{side.Last?.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, by {string.Join(", ", side.Writers)}");
 
     private static string DescribeItems(VaultForkReport fork) => string.Create(
-        CultureInfo.InvariantCulture, $"Items: {fork.OnlyInVault:N0} only in the vault, {fork.OnlyInRegions:N0} only in the regions, {fork.Changed:N0} with other contents.");
+        CultureInfo.InvariantCulture,
+        $"Items: {fork.OnlyInVault:N0} only in the vault, {fork.OnlyInRegions:N0} only in the regions, {fork.Changed:N0} with different contents.");
 
     private static string DescribeAccepted(VaultForkReport fork, bool isDryRun) =>
-        $"{fork.Id}: what the regions have {(isDryRun ? "would be" : "is")} the history from now on. {DescribeItems(fork)}";
+        $"{fork.Id}: the history in the regions {(isDryRun ? "would be" : "is")} the valid one from now on. {DescribeItems(fork)}";
 
     /// <summary>The forks that there are.</summary>
     /// <param name="Count">How many.</param>

@@ -15,22 +15,36 @@ internal sealed class VaultRestoreCommand
     private readonly CommandContext _context;
     private readonly MomentOption _to;
 
-    private readonly Option<bool> _onlyMissing = new("--only-missing") { Description = "Bring back what is missing, and leave everything else as it is." };
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only tell what would be done." };
-    private readonly Option<bool> _all = new("--all") { Description = "Everybody, into an empty data folder. No node runs meanwhile." };
+    private readonly Option<bool> _onlyMissing = new("--only-missing") { Description = "Restore only missing items and leave everything else unchanged." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only show what would be done." };
+    private readonly Option<bool> _all = new("--all")
+    {
+        Description = "Full restore: restore all subscribers into an empty data folder. No node may be running.",
+    };
     private readonly Option<string> _vault = VaultFolderOption.New();
     private readonly Option<string> _key = VaultFolderOption.NewKey();
-    private readonly Option<string> _data = new("--data") { Description = "With --all: the data folder that the node will use; by default what Pim__DataPath names, and otherwise ./data.", HelpName = "PATH" };
-    private readonly Option<bool> _direct = new("--direct") { Description = "For one subscriber of a cluster: this machine reads the vault and writes the regions, as Pim__Vault__... and Pim__Regions__... name them." };
+    private readonly Option<string> _data = new("--data")
+    {
+        Description = "With --all: the data folder that the node will use. Default: Pim__DataPath, then ./data.",
+        HelpName = "PATH",
+    };
+    private readonly Option<bool> _direct = new("--direct")
+    {
+        Description = "For one subscriber of a cluster: read the vault (Pim__Vault__...) and write to the regions (Pim__Regions__...) "
+            + "directly from this machine.",
+    };
     private readonly Option<string[]> _recreate = new("--recreate")
     {
-        Description = "With --all: a region whose container was deleted and is gone for good; may be repeated.",
+        Description = "With --all: a region whose container was permanently deleted. Can be repeated.",
         HelpName = "NAME",
     };
 
     private readonly Option<string> _program = NodeProgramPath.NewOption();
 
-    private readonly Command _command = new("restore", "Brings back from the vault some subscribers, as changes that phones receive and that can be undone, or everybody.");
+    private readonly Command _command = new(
+        "restore",
+        "Restore selected subscribers or all subscribers from the backup. "
+        + "A restore of selected subscribers reaches devices as normal changes and can be undone.");
     private readonly SubscriberIds _subscribers;
 
     private VaultRestoreCommand(CommandContext context)
@@ -38,7 +52,8 @@ internal sealed class VaultRestoreCommand
         (_context, _subscribers) = (context, new SubscriberIds(_command, context.Environment, isRequired: false));
         _to = new MomentOption("--to", context.Environment)
         {
-            Description = "As it was then: a time such as \"2026-12-01 08:00\", in the time zone of this machine, or a sequence; the newest in the vault by default.",
+            Description = "The restore point: a time such as \"2026-12-01 08:00\" in this machine's time zone, or a sequence number. "
+                + "Default: the newest state in the vault.",
             HelpName = "WHEN",
         };
     }
@@ -58,7 +73,10 @@ internal sealed class VaultRestoreCommand
         var isAll = parsed.GetValue(_all);
         Option[] strangers = isAll ? [_to, _onlyMissing, _dryRun, _direct] : [_recreate];
         if (Array.Find(strangers, option => parsed.GetResult(option) is { Implicit: false }) is { } stranger)
-            throw new CliException(ExitCode.Usage, isAll ? $"{stranger.Name} is for some subscribers, and not for --all: everybody comes back with the newest state in the vault." : $"{stranger.Name} is only for --all.");
+            throw new CliException(
+                ExitCode.Usage, isAll
+                    ? $"{stranger.Name} cannot be combined with --all: a full restore always uses the newest state in the vault."
+                    : $"{stranger.Name} requires --all.");
     }
 
     private Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
@@ -72,9 +90,9 @@ internal sealed class VaultRestoreCommand
         (true, false) => RunHereAsync(parsed, (parsed.GetValue(_recreate) ?? []).Select((name, index) => ($"Pim__Recreate__{index}", name)), cancellationToken),
         (false, true) when _subscribers.FindSingle(parsed) is { } id =>
             parsed.GetValue(_direct) ? RunHereAsync(parsed, SettingsOf(id, parsed), cancellationToken) : RestoreAsync(id, parsed, cancellationToken),
-        (false, true) when parsed.GetValue(_direct) => throw new CliException(ExitCode.Usage, "--direct brings back one subscriber at a time."),
+        (false, true) when parsed.GetValue(_direct) => throw new CliException(ExitCode.Usage, "--direct restores one subscriber at a time."),
         (false, true) => RestoreListAsync(parsed, cancellationToken),
-        _ => throw new CliException(ExitCode.Usage, "Who is to come back? Name the subscribers, or a file that lists them with --from FILE, or everybody with --all."),
+        _ => throw new CliException(ExitCode.Usage, "Specify subscriber ids, a list with --from FILE, or --all for a full restore."),
     };
 
     private IEnumerable<(string Name, string Value)> SettingsOf(string id, ParseResult parsed) =>
@@ -112,7 +130,9 @@ internal sealed class VaultRestoreCommand
             if (_context.IsJson(parsed))
                 printer.Json(report);
             else if (isDryRun)
-                printer.Line(string.Create(CultureInfo.InvariantCulture, $"As it was after entry {report.To}: {report.Restored:N0} items would come back, and {report.Removed:N0} would go."));
+                printer.Line(string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"Restore point: entry {report.To}. Items that would be restored: {report.Restored:N0}; removed: {report.Removed:N0}."));
             else
                 SubscriberTables.PrintRestored(printer, report);
             return (int)ExitCode.Ok;

@@ -15,7 +15,8 @@ internal static class VerifyCommand
     public static Command Create(CommandContext context)
     {
         var id = new Argument<string>("id") { Description = "The subscriber's id." };
-        var command = new Command("verify", "Reads one subscriber whole in every region: history, replicas, content; exits with 1 unless all is intact.") { id };
+        var command = new Command(
+            "verify", "Verify a subscriber's history, replicas and content in every region. Exits with 1 unless everything is intact.") { id };
         context.SetAction(
             command,
             Timeout,
@@ -45,15 +46,20 @@ internal static class VerifyCommand
         foreach (var problem in report.Problems)
             printer.Line(problem);
         printer.Line(report.Sound
-            ? string.Create(CultureInfo.InvariantCulture, $"Subscriber {report.Id} is whole: {report.Entries:N0} entries follow from each other, and every region holds everything intact.")
-            : string.Create(CultureInfo.InvariantCulture, $"Subscriber {report.Id} HAS {report.ProblemCount:N0} PROBLEMS; {report.Entries:N0} entries follow from each other."));
+            ? string.Create(
+                CultureInfo.InvariantCulture, $"Subscriber {report.Id} is intact in every region. Consecutive history entries verified: {report.Entries:N0}.")
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"Subscriber {report.Id} HAS {report.ProblemCount:N0} {(report.ProblemCount == 1 ? "PROBLEM" : "PROBLEMS")}. "
+                + $"Consecutive history entries verified: {report.Entries:N0}."));
     }
 
     private static Text Replicas(VerifiedReplicas replicas)
     {
         var faults = new[]
         {
-            Fault(replicas.Missing, "missing"), Fault(replicas.Damaged, "damaged"), Fault(replicas.Behind, "behind"), Fault(replicas.Unavailable, "not told"),
+            Fault(replicas.Missing, "missing"), Fault(replicas.Damaged, "damaged"), Fault(replicas.Behind, "behind"),
+            Fault(replicas.Unavailable, "unavailable"),
         };
         var text = string.Join(", ", faults.OfType<string>());
         return text.Length == 0 ? new Text("intact", new Style(Color.Green)) : new Text(text, new Style(Color.Red, decoration: Decoration.Bold));

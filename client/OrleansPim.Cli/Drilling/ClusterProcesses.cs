@@ -30,7 +30,7 @@ internal sealed class ClusterProcesses(ClusterStateFile file, ClusterState state
     /// <inheritdoc/>
     public IDisposable GuardStopped(string member, TimeSpan limit)
     {
-        var process = FindProcess(member) ?? throw new DrillRefusedException($"{member} does not run. Nothing was broken.");
+        var process = FindProcess(member) ?? throw new DrillRefusedException($"{member} is not running. No fault was injected.");
 
         // A process of its own: it is there even if this one is killed.
         return new Guard(Process.Start("/bin/sh", ["-c", "exec $(command -v setsid) sh -c 'sleep $0; kill -CONT $1' $0 $1", $"{limit.TotalSeconds:0}", Text(process)]));

@@ -52,7 +52,8 @@ internal sealed class DrillGround : IAsyncDisposable
     /// <param name="environment">Consoles and variables.</param>
     public static DrillGround OfCluster(ClusterStateFile file, string program, Func<string> givenToken, CliEnvironment environment)
     {
-        var state = file.Read() ?? throw new CliException(ExitCode.Unavailable, $"No cluster runs there: there is no {file.Path}. Start one with pim cluster up --restart.");
+        var state = file.Read() ?? throw new CliException(
+            ExitCode.Unavailable, $"No cluster is running in that folder: {file.Path} does not exist. Start one with pim cluster up --restart.");
         var token = Token(state) ?? givenToken();
         var silos = state.Processes.Where(process => process.Kind == MemberKind.Silo).ToList();
         var ground = new DrillGround { Scraped = [.. state.Processes.Where(process => process.Kind != MemberKind.Region).Select(process => process.Address)] };
@@ -133,7 +134,7 @@ internal sealed class DrillGround : IAsyncDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(ExitCode.Denied, $"The token of the cluster cannot be read: {exception.Message}");
+            throw new CliException(ExitCode.Denied, $"Cannot read the cluster's token: {exception.Message}");
         }
     }
 }

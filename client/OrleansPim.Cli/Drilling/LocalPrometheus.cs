@@ -81,7 +81,7 @@ internal sealed class LocalPrometheus : IAsyncDisposable
             }
 
             if (_process.ExitCode is not null || time.GetElapsedTime(begin) > StartLimit)
-                throw new CliException(ExitCode.Failed, $"Prometheus does not answer; is it installed? {_process.Tail(5)}");
+                throw new CliException(ExitCode.Failed, $"Prometheus is not responding. Check that it is installed. {_process.Tail(5)}");
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
         }
     }

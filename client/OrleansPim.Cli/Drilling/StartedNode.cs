@@ -100,7 +100,7 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
             var exit = await NodeTask.RunAsync(
                 _program, _settings.Append(("Pim__Role", "restore")), _environment with { Output = _environment.Error }, cancellationToken).ConfigureAwait(false);
             if (exit != (int)ExitCode.Ok)
-                return "The restore failed; it says above why.";
+                return "The restore failed. See the output above for the cause.";
             await StartAsync(cancellationToken).ConfigureAwait(false);
             return null;
         }
@@ -125,7 +125,7 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
         for (var begin = _environment.Time.GetTimestamp(); !await IsReadyAsync(http, cancellationToken).ConfigureAwait(false);)
         {
             if (_process.ExitCode is not null || _environment.Time.GetElapsedTime(begin) > StartLimit)
-                throw new CliException(ExitCode.Failed, $"The node for the drill does not start: {_process.Tail(5)}");
+                throw new CliException(ExitCode.Failed, $"The drill's node failed to start: {_process.Tail(5)}");
             await Task.Delay(Pause, _environment.Time, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -10,7 +10,7 @@ internal static class DiagnosisText
 
     public static void Print(Printer printer, string region, DiagnosisReport diagnosis)
     {
-        printer.Line($"Region {region} is {diagnosis.Kind} since {diagnosis.Since.UtcDateTime:u}: {diagnosis.Reason}");
+        printer.Line($"Region {region} has been {diagnosis.Kind} since {diagnosis.Since.UtcDateTime:u}: {diagnosis.Reason}");
         printer.Line($"  Next step: {diagnosis.Step}");
     }
 }

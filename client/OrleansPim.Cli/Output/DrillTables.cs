@@ -26,7 +26,7 @@ internal static class DrillTables
             if (report.Checks.Count > 0)
                 printer.Show(table);
             foreach (var lost in report.Lost)
-                printer.Line($"LOST: {lost.Subscriber} {lost.Item}: {lost.Change}; there is {lost.Found}");
+                printer.Line($"LOST: {lost.Subscriber} {lost.Item}: {lost.Change}; found {lost.Found}");
             foreach (var finding in report.Findings)
                 printer.Line($"FOUND: {finding}");
             printer.Line($"{report.Drill.Name}: {report.Outcome.ToString().ToUpperInvariant()}. {report.Reason}{Figures(report.Figures)}");
@@ -42,5 +42,8 @@ internal static class DrillTables
 
     private static string Figures(DrillFigures? figures) => figures is null ? string.Empty : string.Create(
         CultureInfo.InvariantCulture,
-        $" {figures.Requests} requests, {figures.Acknowledged} acknowledged, {figures.Unknown} unknown, {figures.Lost} lost, recovery {figures.ServedAgainSeconds ?? figures.RecoverySeconds} s, repair {figures.RepairSeconds} s, by door: {string.Join(", ", figures.AcknowledgedByDoor.Select(door => $"{door.Key} {door.Value}"))}, alerts fired: {(figures.AlertsFired.Count == 0 ? "none" : string.Join(", ", figures.AlertsFired))}.");
+        $" {figures.Requests} requests, {figures.Acknowledged} acknowledged, {figures.Unknown} unknown, {figures.Lost} lost, recovery "
+        + $"{figures.ServedAgainSeconds ?? figures.RecoverySeconds} s, repair {figures.RepairSeconds} s, by protocol: "
+        + $"{string.Join(", ", figures.AcknowledgedByDoor.Select(door => $"{door.Key} {door.Value}"))}, alerts fired: "
+        + $"{(figures.AlertsFired.Count == 0 ? "none" : string.Join(", ", figures.AlertsFired))}.");
 }

@@ -8,7 +8,7 @@ namespace OrleansPim.Cli.Output;
 /// <summary>Prints an impact report for people.</summary>
 internal static class ImpactTable
 {
-    private const string Lacks = "What is there lacks for every subscriber until it is whole again.";
+    private const string Lacks = "Every subscriber is missing this replica until the region is complete again.";
 
     public static void Print(Printer printer, ImpactReport report)
     {
@@ -24,23 +24,25 @@ internal static class ImpactTable
 
         printer.Line(string.Create(
             CultureInfo.InvariantCulture,
-            $"{report.Checked:N0} subscribers in {report.Seconds:0.0} s: {report.Held:N0} held, {report.UnderReplicated:N0} under-replicated, {report.Unknown:N0} could not be told."));
+            $"Subscribers checked: {report.Checked:N0} in {report.Seconds:0.0} s; "
+            + $"{report.Held:N0} on hold, {report.UnderReplicated:N0} under-replicated, {report.Unknown:N0} unknown."));
         if (report.Incomplete > 0)
-            printer.Line(string.Create(CultureInfo.InvariantCulture, $"{report.Incomplete:N0} need what no region holds any more."));
+            printer.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers with data missing from all regions: {report.Incomplete:N0}."));
         foreach (var one in report.Subscribers.Where(one => one.State is AffectedSubscriber.Incomplete or AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead))
             printer.Line($"{one.Id}: {one.Detail}");
         if (report.Held > 0)
         {
             printer.Line(string.Create(
                 CultureInfo.InvariantCulture,
-                $"At most {report.MayBeMissing:N0} acknowledged changes are missing, of those held of whom that can be told. Their phones get 503 and keep their copies."));
+                $"Acknowledged changes missing: at most {report.MayBeMissing:N0}, for the subscribers on hold whose loss is known. "
+                + $"Their devices get 503 and keep their local copies."));
         }
     }
 
     private static Table TableOf(ImpactReport report)
     {
         var table = new Table().Border(TableBorder.Rounded)
-            .AddColumns("Subscriber", "State", "Since", "Changes here", "Seen elsewhere", "Missing at most", "Told by", "Lacks in");
+            .AddColumns("Subscriber", "State", "Since", "Changes here", "Seen elsewhere", "Missing at most", "Reported by", "Missing in");
         foreach (var one in report.Subscribers.OrderBy(one => one.State, StringComparer.Ordinal).ThenBy(one => one.Id, StringComparer.Ordinal))
         {
             table.AddRow(
@@ -59,9 +61,9 @@ internal static class ImpactTable
 
     private static string StateOf(RegionReport region) => (region.Available, region.HasVote) switch
     {
-        (false, _) => $"does not answer. {Lacks}",
-        (_, false) => $"{(region.Quarantined ? "is in quarantine" : "has no vote")}. {Lacks}",
-        _ => "may be incomplete. After a start or a missed write it is compared with the others: ask again when pim status says that all is well.",
+        (false, _) => $"is not responding. {Lacks}",
+        (_, false) => $"{(region.Quarantined ? "is quarantined" : "has no vote")}. {Lacks}",
+        _ => "may be incomplete. After a start or a missed write, it is compared with the other regions. Try again when pim status reports healthy.",
     };
 
     private static Text Number(long? value) => new(value is { } number ? number.ToString("N0", CultureInfo.InvariantCulture) : "-");

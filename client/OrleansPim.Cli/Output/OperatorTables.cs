@@ -13,35 +13,40 @@ internal static class OperatorTables
         printer.Line($"Role   {added.Role}");
         printer.Line($"Token  {added.Token}");
         if (added.Role == OperatorFigures.Spare)
-            printer.Hint($"The token is shown this once. Write it down, seal it in an envelope, and keep it where each owner can get at it. It works until: pim operator revoke {added.Name}");
+            printer.Hint(
+                $"The token is shown only once. Write it down, seal it in an envelope, and store it where every owner can reach it. "
+                + $"It is valid until you run: pim operator revoke {added.Name}");
         else
-            printer.Hint($"The token is shown this once, and works for {added.Days} days. Its owner keeps it in a file for --token-file, or in PIM_ADMIN_TOKEN.");
+            printer.Hint(
+                $"The token is shown only once and is valid for {added.Days} {(added.Days == 1 ? "day" : "days")}. "
+                + $"Store it in a file for --token-file, or in PIM_ADMIN_TOKEN.");
     }
 
     public static void Print(Printer printer, IReadOnlyList<OperatorFigures> operators)
     {
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Name", "Role", "Token", "Since", "Named by");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Name", "Role", "Token", "Since", "Added by");
         foreach (var one in operators)
             table.AddRow(new Text(one.Name), new Text(one.Role), new Text(StateOf(one)), new Text($"{one.NamedAt.UtcDateTime:u}"), new Text(one.NamedBy));
         printer.Show(table);
-        printer.Hint("Whoever has the node's own token is an owner too.");
+        printer.Hint("The node token also grants the role owner.");
         if (operators.Count(static one => one is { Role: "owner", IsValid: true }) < 2)
-            printer.Hint("One person can do everything. With two owners in this list, what hurts many needs both.");
+            printer.Hint("Two-person approval is off: one person can do everything. With two owners in this list, high-impact actions need both.");
     }
 
     public static void PrintPasswords(Printer printer, KnownPasswords known)
     {
         if (known.Unknown.Count > 0)
-            printer.Line($"These subscribers cannot be looked at now, so ask again later: {string.Join(", ", known.Unknown)}");
+            printer.Line($"These subscribers cannot be checked right now; try again later: {string.Join(", ", known.Unknown)}");
         foreach (var list in known.Lists)
-            printer.Line($"{known.Name} added the subscribers of the list {list}, and may know the passwords or links that came of it. Only that list says whose they are.");
+            printer.Line(
+                $"{known.Name} added the subscribers of the list {list}, and may know their passwords or links. Only that list identifies these subscribers.");
         if (known.Devices.Count == 0)
         {
-            printer.Line($"No {(known.Unknown.Count + known.Lists.Count > 0 ? "other " : "")}device has a password that {known.Name} made.");
+            printer.Line($"No {(known.Unknown.Count + known.Lists.Count > 0 ? "other " : "")}device has a password that {known.Name} created.");
             return;
         }
 
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Subscriber", "Device", "Made", "Last used", "Came with the account");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Subscriber", "Device", "Created", "Last used", "First device");
         foreach (var one in known.Devices)
         {
             table.AddRow(
@@ -49,9 +54,11 @@ internal static class OperatorTables
                 new Text(one.LastUsedAt is { } at ? $"{at.UtcDateTime:u}" : "-"), new Text(one.IsFirst ? "yes" : "no"));
         }
 
-        printer.Line($"{known.Name} made the passwords of these devices, and may know them:");
+        printer.Line($"{known.Name} created the passwords of these devices and may know them:");
         printer.Show(table);
-        printer.Hint($"To end them, after which their phones need new ones: pim operator devices {known.Name} --revoke{(known.Devices.All(one => one.IsFirst) ? " --first-too" : "")}");
+        printer.Hint(
+            $"To revoke them (the devices then need new passwords): pim operator devices {known.Name} "
+            + $"--revoke{(known.Devices.All(one => one.IsFirst) ? " --first-too" : "")}");
     }
 
     private static string StateOf(OperatorFigures one) => one switch
@@ -59,7 +66,7 @@ internal static class OperatorTables
         { RevokedAt: { } at } => $"revoked {at.UtcDateTime:u}",
         { OpenedAt: { } at } => $"opened {at.UtcDateTime:u}",
         { Role: OperatorFigures.Spare } => "sealed",
-        { IsValid: false } => $"over since {one.EndsAt.UtcDateTime:u}",
-        _ => $"until {one.EndsAt.UtcDateTime:u}",
+        { IsValid: false } => $"expired {one.EndsAt.UtcDateTime:u}",
+        _ => $"valid until {one.EndsAt.UtcDateTime:u}",
     };
 }

@@ -12,14 +12,14 @@ internal static class OrderTables
 
     public static void Print(Printer printer, IReadOnlyList<OrderFigures> orders)
     {
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Number", "When", "Who", "What", "For", "Why");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Number", "Time", "Operator", "Action", "Subscribers", "Reason");
         foreach (var order in orders)
         {
             table.AddRow(
                 new Text(order.Number.ToString(CultureInfo.InvariantCulture)),
                 new Text($"{order.At.UtcDateTime:u}"),
                 new Text($"{order.By} ({order.Role})"),
-                new Text(order.IsLate ? $"{order.What} (noted down later)" : order.What),
+                new Text(order.IsLate ? $"{order.What} (logged later)" : order.What),
                 new Text(Shorten(order.For)),
                 new Text(order.Why ?? "-"));
         }
@@ -32,35 +32,35 @@ internal static class OrderTables
         foreach (var problem in report.Problems)
             printer.Line(problem);
         printer.Line(report.IsIntact
-            ? string.Create(CultureInfo.InvariantCulture, $"All {report.Orders:N0} orders are as they were written.")
-            : "The list of orders was tampered with. Find out who could write to the regions, and compare with the logs of the silos.");
+            ? string.Create(CultureInfo.InvariantCulture, $"The audit log is intact. Entries verified: {report.Orders:N0}.")
+            : "The audit log was tampered with. Find out who had write access to the regions, and compare it with the silos' logs.");
         printer.Line($"Newest  {report.Mark}");
-        printer.Hint("Keep the last line elsewhere: pim audit verify --known proves with it that nothing before was changed.");
+        printer.Hint("Store the last line elsewhere. With it, pim audit verify --known proves that no earlier entry was changed.");
     }
 
     public static void Print(Printer printer, IReadOnlyList<ApprovalFigures> approvals)
     {
         if (approvals.Count == 0)
         {
-            printer.Line("No order waits for a second owner.");
+            printer.Line("No admin action is waiting for approval.");
             return;
         }
 
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Order", "Who", "What will happen", "For", "Why", "State");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Id", "Requested by", "Action", "Applies to", "Reason", "State");
         foreach (var one in approvals)
         {
             table.AddRow(
                 new Text(one.Id),
                 new Text(one.By),
                 new Text(one.What),
-                new Text(one.Whom ?? DescribeList(one) ?? "whatever the order names"),
+                new Text(one.Whom ?? DescribeList(one) ?? "as stated in the action"),
                 new Text(one.Why ?? "-"),
                 new Text(StateOf(one)));
         }
 
         printer.Show(table);
         if (approvals.FirstOrDefault(one => one.Subscribers > one.SomeSubscribers.Count) is { } order)
-            printer.Hint($"To see everybody on a list: pim approve {order.Id} --list");
+            printer.Hint($"To list all subscribers of an action: pim approve {order.Id} --list");
     }
 
     public static void Print(Printer printer, ApprovalSubscribers subscribers)
@@ -68,18 +68,24 @@ internal static class OrderTables
         foreach (var id in subscribers.Subscribers)
             printer.Line(id);
         if (subscribers.Unnamed > 0)
-            printer.Hint(string.Create(CultureInfo.InvariantCulture, $"Missing here, since nobody named them yet: {subscribers.Unnamed:N0}. The order cannot be approved before."));
+            printer.Hint(string.Create(
+                CultureInfo.InvariantCulture,
+                $"Subscribers not yet submitted, and missing from this list: {subscribers.Unnamed:N0}. "
+                + $"The action cannot be approved until they are submitted."));
     }
 
     private static string? DescribeList(ApprovalFigures order) => order.Subscribers is { } count
-        ? string.Create(CultureInfo.InvariantCulture, $"{count:N0} subscribers: {string.Join(", ", order.SomeSubscribers)}{(count > order.SomeSubscribers.Count ? " ..." : "")}")
+        ? string.Create(
+            CultureInfo.InvariantCulture,
+            $"{count:N0} {(count == 1 ? "subscriber" : "subscribers")}: "
+            + $"{string.Join(", ", order.SomeSubscribers)}{(count > order.SomeSubscribers.Count ? " ..." : "")}")
         : null;
 
     private static string StateOf(ApprovalFigures order) => order switch
     {
         { ApprovedBy: { } owner } => $"approved by {owner} until {order.EndsAt.UtcDateTime:u}",
-        { FirstApprovedBy: { } first } => $"approved by {first}, waits for another owner until {order.EndsAt.UtcDateTime:u}",
-        _ => $"waits until {order.EndsAt.UtcDateTime:u}",
+        { FirstApprovedBy: { } first } => $"approved by {first}, waiting for another owner until {order.EndsAt.UtcDateTime:u}",
+        _ => $"pending until {order.EndsAt.UtcDateTime:u}",
     };
 
     private static string Shorten(IReadOnlyList<string> subscribers) => subscribers.Count <= ShownSubscribers

@@ -16,14 +16,14 @@ internal static class RecoveryTable
         printer.Line(report.State switch
         {
             RecoveryReport.Recovering when report.Restoring is { } restoring => StatusTable.Describe(restoring),
-            RecoveryReport.Recovering => $"RECOVERING since {report.Since:u}: every subscriber is held (503) until released. {report.Cause}",
-            RecoveryReport.Uniting => string.Create(CultureInfo.InvariantCulture, $"BRINGING TOGETHER what is left: {report.Done:N0} blobs so far."),
-            RecoveryReport.Needed => $"NOBODY IS SERVED. {report.Cause}",
-            _ => "No recovery is under way.",
+            RecoveryReport.Recovering => $"RECOVERING since {report.Since:u}: every subscriber is on hold (503) until you lift the hold. {report.Cause}",
+            RecoveryReport.Uniting => string.Create(CultureInfo.InvariantCulture, $"MERGING the remaining data. Blobs so far: {report.Done:N0}."),
+            RecoveryReport.Needed => $"NO SUBSCRIBER IS SERVED. {report.Cause}",
+            _ => "No recovery is in progress.",
         });
         if (report.Left.Count > 0)
-            printer.Line($"Left: {string.Join(", ", report.Left)}. Empty: {(report.Empty.Count > 0 ? string.Join(", ", report.Empty) : "none")}.");
-        printer.Line($"Next: {report.Next}");
+            printer.Line($"Remaining regions: {string.Join(", ", report.Left)}. Empty: {(report.Empty.Count > 0 ? string.Join(", ", report.Empty) : "none")}.");
+        printer.Line($"Next step: {report.Next}");
     }
 
     public static void Print(Printer printer, RecoverRun run)
@@ -36,17 +36,20 @@ internal static class RecoveryTable
         {
             printer.Line(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{run.Checked:N0} subscribers in {run.Seconds:0.0} s: {run.Served:N0} served, {run.Released:N0} of them released just now; {run.Waiting:N0} wait for their release, {run.Affected.Count:N0} are listed."));
+                $"Subscribers checked: {run.Checked:N0} in {run.Seconds:0.0} s; {run.Served:N0} served (hold just lifted for {run.Released:N0}), "
+                + $"{run.Waiting:N0} waiting for the hold to be lifted, {run.Affected.Count:N0} listed."));
         }
 
         if (run.MayBeMissing > 0)
-            printer.Line(string.Create(CultureInfo.InvariantCulture, $"At most {run.MayBeMissing:N0} acknowledged changes are missing, of those of whom that can be told."));
+            printer.Line(string.Create(
+                CultureInfo.InvariantCulture, $"Acknowledged changes missing: at most {run.MayBeMissing:N0}, for the subscribers whose loss is known."));
         Print(printer, run.Recovery);
     }
 
     private static Table TableOf(IReadOnlyList<AffectedSubscriber> affected)
     {
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Subscriber", "State", "Changes here", "Seen elsewhere", "Missing at most", "Told by", "Detail");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns(
+            "Subscriber", "State", "Changes here", "Seen elsewhere", "Missing at most", "Reported by", "Detail");
         foreach (var one in affected.Take(MaximumRows))
         {
             table.AddRow(

@@ -10,7 +10,7 @@ internal static class ReleaseTables
 {
     public static void PrintOverview(Printer printer, ReleaseOverview overview)
     {
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Release", "Subscribers", "Entries", "First", "Last");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Version", "Subscribers", "Entries", "First", "Last");
         foreach (var release in overview.Releases)
             table.AddRow(new Text(release.Release), Number(release.Subscribers), Number(release.Entries), Time(release.FirstAt), Time(release.LastAt));
         printer.Show(table);
@@ -28,7 +28,9 @@ internal static class ReleaseTables
         }
 
         printer.Show(table);
-        printer.Line(string.Create(CultureInfo.InvariantCulture, $"Release {reach.Release} wrote to {reach.Subscribers.Count:N0} subscribers."));
+        printer.Line(string.Create(
+            CultureInfo.InvariantCulture,
+            $"Version {reach.Release} wrote to {reach.Subscribers.Count:N0} {(reach.Subscribers.Count == 1 ? "subscriber" : "subscribers")}."));
         PrintUnknown(printer, reach.Checked, reach.Unknown);
     }
 
@@ -37,7 +39,9 @@ internal static class ReleaseTables
         foreach (var report in run.Reverted.Where(report => report.Sequence > report.Before))
         {
             printer.Line(string.Create(
-                CultureInfo.InvariantCulture, $"{report.Id}: {report.Restored:N0} items. To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores"));
+                CultureInfo.InvariantCulture,
+                $"{report.Id}: {report.Restored:N0} {(report.Restored == 1 ? "item" : "items")} restored. "
+                + $"To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores"));
         }
 
         foreach (var failure in run.Failures)
@@ -46,15 +50,16 @@ internal static class ReleaseTables
 
         // A shortened name is that of another release, and nobody should take it for one that did no harm.
         printer.Line(items == 0 && run.Failures.Count == 0
-            ? $"Nothing was found to bring back. `pim release list` has the whole names of releases; this one was {run.Release}."
-            : string.Create(CultureInfo.InvariantCulture, $"{run.Reverted.Count:N0} subscribers: {items:N0} items are as they were before release {run.Release}."));
+            ? $"Nothing to revert for version {run.Release}. Run `pim release list` for the full version names."
+            : string.Create(
+                CultureInfo.InvariantCulture, $"Reverted version {run.Release}. Subscribers: {run.Reverted.Count:N0}; items restored: {items:N0}."));
     }
 
     private static void PrintUnknown(Printer printer, long total, IReadOnlyList<SubscriberReleases> unknown)
     {
         foreach (var subscriber in unknown)
-            printer.Line($"{subscriber.Id} cannot be told of: {subscriber.Detail}");
-        printer.Line(string.Create(CultureInfo.InvariantCulture, $"{total:N0} subscribers were looked at, {unknown.Count:N0} could not be told of."));
+            printer.Line($"{subscriber.Id} could not be checked: {subscriber.Detail}");
+        printer.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers: {total:N0}; could not be checked: {unknown.Count:N0}."));
     }
 
     private static Text Number(long value) => new(value.ToString("N0", CultureInfo.InvariantCulture));

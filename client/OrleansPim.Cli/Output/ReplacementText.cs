@@ -12,16 +12,18 @@ internal static class ReplacementText
             return;
         if (replacement.Stage != ReplacementReport.Finished)
         {
-            printer.Line($"Region {replacement.Old} is not replaced by {replacement.New} ({replacement.Stage}). {replacement.Failure}");
-            printer.Line($"To go on: pim region replace {replacement.Old} {replacement.New}. To give it up: the same with --give-up.");
+            printer.Line($"Region {replacement.Old} has not been replaced by {replacement.New} ({replacement.Stage}). {replacement.Failure}");
+            printer.Line($"To resume: pim region replace {replacement.Old} {replacement.New}. To abandon the replacement, add --give-up.");
             return;
         }
 
         var index = report.Regions.TakeWhile(region => region.Name != replacement.Old).Count();
-        printer.Line($"Region {replacement.New} has everything and votes in the place of {replacement.Old}, which has no vote any more, whoever asks it.");
-        printer.Line("Processes that run go on with the others, so no other region may fail before they were restarted. Now:");
-        printer.Line($"1. In the settings of every silo, gateway and client: Pim:Regions:{index} becomes {replacement.New} (its Name, and its Path or Azure), and Pim:Standby goes.");
-        printer.Line("2. Restart them, one after the other, in any order: old and new settings work side by side, and with either nothing is lost.");
-        printer.Line($"3. When pim status says that all is well with each, delete the store of {replacement.Old}.");
+        printer.Line($"Region {replacement.New} is complete and votes in place of {replacement.Old}, which no longer has a vote for any process.");
+        printer.Line("Running processes continue with the other regions, so no other region may fail until they are restarted. Next steps:");
+        printer.Line(
+            $"1. In the settings of every silo, gateway and client, set Pim:Regions:{index} to {replacement.New} (its Name, "
+            + $"and its Path or Azure) and remove Pim:Standby.");
+        printer.Line("2. Restart them one at a time, in any order. Old and new settings work side by side without data loss.");
+        printer.Line($"3. When pim status reports healthy for each process, delete the store of {replacement.Old}.");
     }
 }

@@ -8,7 +8,7 @@ internal static class RoomTable
 {
     public static void Print(Printer printer, RoomReport room)
     {
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Room of", "Holds", "Free", "Growth a day", "Full");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Storage", "Used", "Free", "Growth per day", "Full");
         foreach (var place in room.Places)
         {
             var end = place.IsShort ? new Text(place.DescribeEnd(), new Style(Color.Red, decoration: Decoration.Bold)) : new Text(place.DescribeEnd());

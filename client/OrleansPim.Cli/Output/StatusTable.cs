@@ -18,7 +18,7 @@ internal static class StatusTable
             table.AddRow(
                 new Text(region.Name),
                 State(region),
-                Judged(region.Available, "answers", "DOWN"),
+                Judged(region.Available, "up", "DOWN"),
                 Judged(region.HasVote, "yes", "NO"),
                 Replicas(region),
                 new Text(Progress(region.Rebuild)));
@@ -28,7 +28,7 @@ internal static class StatusTable
         if (report.SettingsFault is { } fault)
         {
             // The regions may be whole: all else that this process says of them follows from this.
-            printer.Line($"THE SETTINGS OF THIS PROCESS KEEP IT FROM THE REGIONS. {fault}");
+            printer.Line($"THIS PROCESS IS MISCONFIGURED AND CANNOT USE THE REGIONS. {fault}");
             return;
         }
 
@@ -47,17 +47,19 @@ internal static class StatusTable
         if (report.Gateways is { IsComplete: false } gateways)
             printer.Line($"{gateways.Describe()} {GatewaysReport.Step}");
         if (report.OrdersUnapproved > 0)
-            printer.Line($"{report.OrdersUnapproved} {(report.OrdersUnapproved == 1 ? "order waits" : "orders wait")} for a second owner: pim approve lists them.");
+            printer.Line(
+                $"{report.OrdersUnapproved} {(report.OrdersUnapproved == 1 ? "admin action is" : "admin actions are")} waiting for a second owner's approval. "
+                + $"See pim approve.");
         if (report.Vault is { } vault)
             printer.Line(VaultText.Summarize(vault));
         if (report.VaultElsewhere is { } elsewhere)
             printer.Line(elsewhere.IsWell ? elsewhere.Describe() : $"{elsewhere.Describe()} {elsewhere.Step}");
-        printer.Line($"{report.Voting} of {report.Replicas} regions have a vote; {report.Quorum} are needed. {Verdict(report)}");
+        printer.Line($"{report.Voting} of {report.Replicas} regions have a vote; the quorum is {report.Quorum}. {Verdict(report)}");
     }
 
     private static void Print(Printer printer, IReadOnlyList<ProcessFigures> processes)
     {
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Process", "Host", "For operators", "For phones", "Release", "Since", "State");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Process", "Host", "Admin API", "Client URL", "Version", "Started", "State");
         foreach (var process in processes)
         {
             table.AddRow(
@@ -68,8 +70,8 @@ internal static class StatusTable
                 new Text(process.Release.Length > ReleaseWidth ? process.Release[..ReleaseWidth] : process.Release),
                 new Text($"{process.StartedAt.UtcDateTime:u}"),
                 Judged(
-                    process is { Ended: false, SecondsSilent: <= ProcessFigures.MaximumSilence }, "answers",
-                    process.Ended ? "ENDED" : $"SILENT for {process.SecondsSilent:0} s"));
+                    process is { Ended: false, SecondsSilent: <= ProcessFigures.MaximumSilence }, "up",
+                    process.Ended ? "EXITED" : $"SILENT for {process.SecondsSilent:0} s"));
         }
 
         printer.Show(table);
@@ -77,9 +79,10 @@ internal static class StatusTable
 
     private static string Describe(SealReport seals) => seals switch
     {
-        { Running: true } => string.Create(CultureInfo.InvariantCulture, $"The records in the regions are being sealed: {seals.Done:N0} looked at."),
-        { Stage: SealReport.Sealing } => $"Not all records in the regions are sealed yet. To go on: pim region seal. {seals.Failure}",
-        _ => "The records in the regions are not sealed: whoever may write one region can change them all. Sealing closes the way back to a release without seals; once you will not go back: pim region seal.",
+        { Running: true } => string.Create(CultureInfo.InvariantCulture, $"The records in the regions are being sealed: {seals.Done:N0} checked."),
+        { Stage: SealReport.Sealing } => $"Not all records in the regions are sealed yet. To resume: pim region seal. {seals.Failure}",
+        _ => "The records in the regions are not authenticated (sealed): an attacker with write access to one region can change them all. "
+            + "Sealing rules out a rollback to a version without seal support. When you no longer need one, run pim region seal.",
     };
 
     // Outside of the table, where a command in it can be copied as it is.
@@ -111,7 +114,8 @@ internal static class StatusTable
     /// <summary>How far the restore of everybody is.</summary>
     public static string Describe(RestoreProgress restoring) => string.Create(
         CultureInfo.InvariantCulture,
-        $"COMING BACK from the vault: {restoring.Back:N0} of {restoring.Total:N0} subscribers are served, and the others get 503 until they are back. pim impact names them.");
+        $"RESTORING from the vault: {restoring.Back:N0} of {restoring.Total:N0} subscribers are served; the others get 503 until they are restored. "
+        + $"pim impact lists them.");
 
     private static Text Judged(bool isGood, string good, string bad) =>
         isGood ? new Text(good, new Style(Color.Green)) : new Text(bad, new Style(Color.Red, decoration: Decoration.Bold));
@@ -125,20 +129,24 @@ internal static class StatusTable
 
     private static string Verdict(RegionsReport report) => report switch
     {
-        { SilosConnected: 0 } => "NO SILO IS CONNECTED to this gateway, so phones get 503. Look whether silos run, and whether it may reach them.",
-        { HasQuorum: false } => "NO QUORUM: nothing is acknowledged, clients get 503 and try again. If regions are lost for good, pim recover says how to go on.",
+        { SilosConnected: 0 } => "NO SILO IS CONNECTED to this gateway, so devices get 503. Check that silos are running and that the gateway can reach them.",
+        { HasQuorum: false } =>
+            "NO QUORUM: no change is acknowledged; clients get 503 and retry. If regions are permanently lost, run pim recover for the next steps.",
         { Restoring: { } restoring } => Describe(restoring),
-        { RecoveringSince: { } since } => $"RECOVERING since {since:u}: subscribers get 503 until they are released. See pim recover.",
-        { CommitsNothing: true } => "NOTHING IS COMMITTED, although they answer: not one change of the last minute. They may be full or read-only: do what is said above, or see the node's log.",
+        { RecoveringSince: { } since } => $"RECOVERING since {since:u}: subscribers get 503 until their hold is lifted. See pim recover.",
+        { CommitsNothing: true } => "NOTHING IS COMMITTED: the regions respond, but no change was committed in the last minute. "
+            + "They may be full or read-only. Follow the steps above, or see the node's log.",
         { Incomplete: > 0 } => string.Create(
-            CultureInfo.InvariantCulture, $"{report.Incomplete:N0} SUBSCRIBERS NEED WHAT NO REGION HOLDS ANY MORE: pim impact names them, and what to do."),
-        { Healthy: false } => "Changes can be acknowledged, but not every region has everything yet.",
-        _ when report.Regions.Any(region => region.Diagnosis is { IsHealthy: false }) => "Changes are acknowledged, and every region has everything; see above what to look after.",
-        { Silos.IsComplete: false } => "Changes are acknowledged, and every region has everything, but a silo is missing.",
-        { Gateways.IsComplete: false } => "Changes are acknowledged, and every region has everything, but a gateway is missing.",
-        { VaultElsewhere.IsWell: false } => "Changes are acknowledged, and every region has everything, but the vault may not.",
+            CultureInfo.InvariantCulture,
+            $"SUBSCRIBERS WITH DATA MISSING FROM ALL REGIONS: {report.Incomplete:N0}. Run pim impact for the list and the next steps."),
+        { Healthy: false } => "Changes can be acknowledged, but not all regions are complete yet.",
+        _ when report.Regions.Any(region => region.Diagnosis is { IsHealthy: false }) =>
+            "Changes are acknowledged and all regions are complete, but see the warnings above.",
+        { Silos.IsComplete: false } => "Changes are acknowledged and all regions are complete, but a silo is missing.",
+        { Gateways.IsComplete: false } => "Changes are acknowledged and all regions are complete, but a gateway is missing.",
+        { VaultElsewhere.IsWell: false } => "Changes are acknowledged and all regions are complete, but the backup may be incomplete.",
         { Advice: { } advice } => $"{advice.Finding} Next step: {advice.Step}",
-        { Vault.Healthy: false } => "Changes are acknowledged, and every region has everything; see above what to look after.",
-        _ => "All is well.",
+        { Vault.Healthy: false } => "Changes are acknowledged and all regions are complete, but see the warnings above.",
+        _ => "Everything is healthy.",
     };
 }

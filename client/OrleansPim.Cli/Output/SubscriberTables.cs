@@ -13,7 +13,7 @@ internal static class SubscriberTables
         printer.Line($"Subscriber  {added.Id}");
         printer.Line($"Device      {added.Device}");
         printer.Line($"Password    {added.Password}");
-        printer.Hint("The password is shown this once; only its hash is stored.");
+        printer.Hint("The password is shown only once; only its hash is stored.");
     }
 
     public static void PrintFigures(Printer printer, SubscriberFigures figures)
@@ -26,7 +26,7 @@ internal static class SubscriberTables
                 printer.Line($"{label,-12}{text}");
         }
 
-        printer.Line($"Since       {figures.CreatedAt.UtcDateTime:u}");
+        printer.Line($"Created     {figures.CreatedAt.UtcDateTime:u}");
         if (figures.DeletedAt is { } deleted)
             printer.Line($"Deleted     {deleted.UtcDateTime:u}");
         if (figures.Restore is { } restore)
@@ -46,14 +46,14 @@ internal static class SubscriberTables
 
     public static void PrintDevices(Printer printer, IReadOnlyList<DeviceFigures> devices)
     {
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Device", "Since", "Last used", "Made by");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Device", "Created", "Last used", "Created by");
         foreach (var device in devices)
         {
             table.AddRow(
                 new Text(device.Device),
                 new Text($"{device.CreatedAt.UtcDateTime:u}"),
                 new Text(device.LastUsedAt is { } last ? $"{last.UtcDateTime:u}" : "-"),
-                new Text(device.ByStaff ? "staff" : "-"));
+                new Text(device.ByStaff ? "operator" : "-"));
         }
 
         printer.Show(table);
@@ -63,11 +63,13 @@ internal static class SubscriberTables
     {
         var isNothing = report.Sequence == report.Before || report is { Repeated: true, Restored: 0, Removed: 0 };
         if (report.Repeated && !isNothing)
-            printer.Line("The same was ordered and done a moment ago, so nothing was changed now. To do it anew: add --again. This is what was done:");
+            printer.Line("An identical restore has just completed, so nothing was changed. To repeat it, add --again. The earlier result:");
         printer.Line(isNothing
-            ? "Restored 0 items and removed 0: nothing had to be changed."
+            ? "Restored 0 items and removed 0: no change was needed."
             : string.Create(
-                CultureInfo.InvariantCulture, $"Restored {report.Restored:N0} items and removed {report.Removed:N0}, as entries {report.Before + 1} to {report.Sequence}."));
+                CultureInfo.InvariantCulture,
+                $"Restored {report.Restored:N0} {(report.Restored == 1 ? "item" : "items")} and removed {report.Removed:N0} "
+                + $"({(report.Sequence == report.Before + 1 ? "entry " : $"entries {report.Before + 1} to ")}{report.Sequence})."));
         printer.Hint($"To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores");
     }
 
@@ -75,8 +77,8 @@ internal static class SubscriberTables
     {
         printer.Line($"Subscriber {loss.Id} is served again, from entry {loss.Sequence}.");
         printer.Line(loss.MayBeMissing is { } missing
-            ? string.Create(CultureInfo.InvariantCulture, $"Given up: at most {missing:N0} changes.")
-            : "How many changes are given up is not known.");
+            ? string.Create(CultureInfo.InvariantCulture, $"Changes lost: at most {missing:N0}.")
+            : "The number of lost changes is unknown.");
         if (loss.Detail.Length > 0)
             printer.Line(loss.Detail);
     }
@@ -84,26 +86,29 @@ internal static class SubscriberTables
     /// <summary>What was given up, in a line of a list.</summary>
     public static string Describe(AcceptedLoss loss, bool isDryRun)
     {
-        var changes = loss.MayBeMissing is { } missing ? string.Create(CultureInfo.InvariantCulture, $"at most {missing:N0} changes") : "an unknown number of changes";
-        return $"{loss.Id}: from entry {loss.Sequence}; {changes} {(isDryRun ? "would be" : "were")} given up. {loss.Detail}".TrimEnd();
+        var changes = loss.MayBeMissing is { } missing
+            ? string.Create(CultureInfo.InvariantCulture, $"at most {missing:N0} {(missing == 1 ? "change" : "changes")}")
+            : "an unknown number of changes";
+        return $"{loss.Id}: from entry {loss.Sequence}; {(isDryRun ? "would lose" : "lost")} {changes}. {loss.Detail}".TrimEnd();
     }
 
     /// <summary>What was restored, in a line of a list.</summary>
     public static string Describe(RestoreReport report, bool isDryRun) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{report.Id}: to entry {report.To}, {report.Restored:N0} items restored, {report.Removed:N0} removed.{(isDryRun ? "" : $" To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores")}");
+        $"{report.Id}: to entry {report.To}, {report.Restored:N0} {(report.Restored == 1 ? "item" : "items")} restored, "
+        + $"{report.Removed:N0} removed.{(isDryRun ? "" : $" To undo it: pim subscriber restore {report.Id} --to {report.Before} --only-restores")}");
 
     public static void PrintList(Printer printer, SubscriberList list)
     {
         foreach (var id in list.Subscribers)
             printer.Line(id);
         if (list.After is not null)
-            printer.Hint($"There are more: pim subscriber list --after {list.After}");
+            printer.Hint($"For the next page: pim subscriber list --after {list.After}");
     }
 
     private static void PrintMassDeletions(Printer printer, SubscriberFigures figures)
     {
-        var table = new Table().Border(TableBorder.Rounded).AddColumns("Mass deletion by", "Collection", "Items", "At", "Before it");
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Mass deletion by", "Collection", "Items", "At", "Restore point");
         foreach (var deletion in figures.MassDeletions)
         {
             table.AddRow(
@@ -115,12 +120,12 @@ internal static class SubscriberTables
         }
 
         printer.Show(table);
-        printer.Hint($"To bring back the newest: pim subscriber undelete {figures.Id}");
+        printer.Hint($"To undo the most recent one: pim subscriber undelete {figures.Id}");
     }
 
     // What came while it went on may have been deleted as well.
     private static string Describe(MassDeletionFigures deletion) => deletion.Items > deletion.OutOf
-        ? string.Create(CultureInfo.InvariantCulture, $"{deletion.Items:N0}; there were {deletion.OutOf:N0} when it began")
+        ? string.Create(CultureInfo.InvariantCulture, $"{deletion.Items:N0} ({deletion.OutOf:N0} existed at the start)")
         : string.Create(CultureInfo.InvariantCulture, $"{deletion.Items:N0} of {deletion.OutOf:N0}");
 
     private static Text Number(long value) => new(value.ToString("N0", CultureInfo.InvariantCulture));

@@ -9,14 +9,16 @@ internal static class VaultText
     /// <summary>One line: how far behind, who was rehearsed last, and whether anything is wrong.</summary>
     public static string Summarize(VaultReport report) => report is { Gone: true, Error: { } gone }
         ? gone
-        : $"{Describe(report)} {Rehearsals(report)}{(report.Healthy ? string.Empty : " NOT ALL IS WELL WITH IT: pim vault status says what.")}";
+        : $"{Describe(report)} {Rehearsals(report)}{(report.Healthy ? string.Empty : " THE VAULT IS UNHEALTHY: see pim vault status.")}";
 
     /// <summary>When a restore was last rehearsed, and within how long that of everybody.</summary>
     public static string Rehearsals(VaultReport report) => report switch
     {
-        { Rehearsed: null } => "No restore from it was rehearsed yet.",
-        { EverybodyRehearsed: false } => $"Last rehearsed: {report.Rehearsed}, {Duration(report.SecondsSinceRehearsal)} ago; not everybody had their turn yet.",
-        _ => $"Last rehearsed: {report.Rehearsed}, {Duration(report.SecondsSinceRehearsal)} ago; everybody within {Duration(report.SecondsOfRound)}.",
+        { Rehearsed: null } => "No restore test has run yet.",
+        { EverybodyRehearsed: false } =>
+            $"Last restore test: {report.Rehearsed}, {Duration(report.SecondsSinceRehearsal)} ago; not all subscribers have been tested yet.",
+        _ => $"Last restore test: {report.Rehearsed}, {Duration(report.SecondsSinceRehearsal)} ago; "
+            + $"all subscribers tested within {Duration(report.SecondsOfRound)}.",
     };
 
     /// <summary>A duration in its largest unit.</summary>
@@ -29,7 +31,7 @@ internal static class VaultText
     };
 
     private static string Describe(VaultReport report) => report.CompleteAt is null
-        ? "The vault has not been brought up to date since the node started."
+        ? "The vault has not been updated since the node started."
         : $"The vault is {Duration(report.SecondsBehind)} behind.";
 
     private static string Say(double number, string unit) => string.Create(CultureInfo.InvariantCulture, $"{Math.Floor(number):0} {unit}");

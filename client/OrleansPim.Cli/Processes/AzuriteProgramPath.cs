@@ -13,11 +13,11 @@ internal static class AzuriteProgramPath
         if (given is { Length: > 0 })
         {
             var path = Path.GetFullPath(given, environment.Folder);
-            return File.Exists(path) ? path : throw new CliException(ExitCode.Usage, $"There is no program {path}.");
+            return File.Exists(path) ? path : throw new CliException(ExitCode.Usage, $"Program not found: {path}.");
         }
 
         return OnPath(environment).Concat(InSourceTree()).FirstOrDefault(File.Exists)
-            ?? throw new CliException(ExitCode.Usage, $"{Name} was not found: install Azurite (npm), or name it with --azurite-program.");
+            ?? throw new CliException(ExitCode.Usage, $"{Name} was not found. Install Azurite (npm), or specify it with --azurite-program.");
     }
 
     private static IEnumerable<string> OnPath(CliEnvironment environment) =>

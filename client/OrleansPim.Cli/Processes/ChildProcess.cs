@@ -51,7 +51,7 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
         catch (Win32Exception exception)
         {
-            throw new CliException(Cli.ExitCode.Failed, $"{name} cannot be started: {exception.Message}");
+            throw new CliException(Cli.ExitCode.Failed, $"Cannot start {name}: {exception.Message}");
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed class ClusterMember(
     public void Start()
     {
         if (_process is { ExitCode: null })
-            throw new InvalidOperationException($"{name} runs already.");
+            throw new InvalidOperationException($"{name} is already running.");
         _process?.Forget();
         _process = ChildProcess.Start(name, ReleaseChoice.Of(log).Apply(command), settings, log);
     }
@@ -50,7 +50,8 @@ internal sealed class ClusterMember(
             if (await IsAnsweringAsync(address, cancellationToken).ConfigureAwait(false))
             {
                 throw new CliException(ExitCode.Failed,
-                    $"{name} cannot be started: something listens at {address} already. If it is a node or a cluster, stop it first; --any-port takes ports that are free.");
+                    $"Cannot start {name}: {address} is already in use. "
+                    + $"If a node or cluster is using it, stop that first, or pass --any-port to use free ports.");
             }
         }
     }
@@ -85,7 +86,7 @@ internal sealed class ClusterMember(
         if (_process is null)
             return null;
         var byItself = await _process.StopAsync(time).ConfigureAwait(false);
-        return byItself ? $"{name} ended with {_process.ExitCode}." : $"{name} did not end and was killed.";
+        return byItself ? $"{name} exited with code {_process.ExitCode}." : $"{name} did not exit and was killed.";
     }
 
     private static async Task<bool> IsAnsweringAsync(Uri address, CancellationToken cancellationToken)

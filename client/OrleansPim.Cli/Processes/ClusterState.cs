@@ -39,7 +39,7 @@ internal sealed class ClusterStateFile(string folder, string name)
         }
         catch (JsonException exception)
         {
-            throw new CliException(ExitCode.Failed, $"{Path} cannot be understood: {exception.Message}");
+            throw new CliException(ExitCode.Failed, $"Cannot parse {Path}: {exception.Message}");
         }
     }
 

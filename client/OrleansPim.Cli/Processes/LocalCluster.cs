@@ -60,7 +60,8 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         // Older releases can join a local cluster until somebody finalizes it; the rolling-upgrade drill depends on that.
         (string Name, string Value)[] init = [.. _layout.Settings, ("Pim__Role", "init"), ("Pim__Replication__FormsFinalized", "false")];
         if (await NodeTask.RunAsync(plan.Program, init, environment, cancellationToken).ConfigureAwait(false) != (int)ExitCode.Ok)
-            throw new CliException(ExitCode.Failed, $"The regions could not be made. {string.Join(' ', _layout.Regions.Select(member => member.Process.Tail(TailLines)))}");
+            throw new CliException(
+                ExitCode.Failed, $"The regions could not be created. {string.Join(' ', _layout.Regions.Select(member => member.Process.Tail(TailLines)))}");
         ClusterRecordKey.EnsureIn(plan.Folder);
         await StartGroupAsync(_layout.Silos, cancellationToken).ConfigureAwait(false);
         await StartGroupAsync(_layout.Gateways, cancellationToken).ConfigureAwait(false);
@@ -84,7 +85,8 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         while (!await member.IsReadyAsync(_http, cancellationToken).ConfigureAwait(false))
         {
             if (member.Process.ExitCode is { } code)
-                throw new CliException(ExitCode.Failed, $"{member.Name} ended with {code} while it started:{Environment.NewLine}{member.Process.Tail(TailLines)}");
+                throw new CliException(
+                    ExitCode.Failed, $"{member.Name} exited with code {code} during startup:{Environment.NewLine}{member.Process.Tail(TailLines)}");
             if (environment.Time.GetElapsedTime(begin) > StartLimit)
                 throw new CliException(ExitCode.Failed, $"{member.Name} is not ready after {StartLimit}:{Environment.NewLine}{member.Process.Tail(TailLines)}");
             await Task.Delay(Pause, environment.Time, cancellationToken).ConfigureAwait(false);
@@ -99,7 +101,7 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         {
             foreach (var member in running.Where(member => member.Process.ExitCode is not null).ToList())
             {
-                await SayAsync($"{member.Name} ended with {member.Process.ExitCode}; the others go on.").ConfigureAwait(false);
+                await SayAsync($"{member.Name} exited with code {member.Process.ExitCode}; the other processes keep running.").ConfigureAwait(false);
                 if (plan.Restarts)
                     await RestartAsync(member).ConfigureAwait(false);
                 else
@@ -126,8 +128,8 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
     private static string Where(ClusterMember member) => member.Kind switch
     {
         MemberKind.Region => $"{member.Name}: process {member.Process.Id}, {member.Address}",
-        MemberKind.Silo => $"{member.Name}: process {member.Process.Id}, administration {member.Address}",
-        _ => $"{member.Name}: process {member.Process.Id}, phones {member.Phones}, administration {member.Address}",
+        MemberKind.Silo => $"{member.Name}: process {member.Process.Id}, admin API {member.Address}",
+        _ => $"{member.Name}: process {member.Process.Id}, clients {member.Phones}, admin API {member.Address}",
     };
 
     private async Task SayAsync(string line)

@@ -12,7 +12,7 @@ internal static class NodeProgramPath
     /// <summary>The option that names it.</summary>
     public static Option<string> NewOption() => new("--program")
     {
-        Description = $"The node's program; {Variable}, else {FileName} beside pim, installed where pim is, or in the source tree.",
+        Description = $"The node's program. Default: {Variable}, then {FileName} next to pim, in pim's installation, or in the source tree.",
         HelpName = "PATH",
     };
 
@@ -23,11 +23,11 @@ internal static class NodeProgramPath
         if ((given ?? environment.Variable(Variable)) is { Length: > 0 } named)
         {
             var path = Path.GetFullPath(named, environment.Folder);
-            return File.Exists(path) ? path : throw new CliException(ExitCode.Usage, $"There is no program {path}.");
+            return File.Exists(path) ? path : throw new CliException(ExitCode.Usage, $"Program not found: {path}.");
         }
 
         return Candidates(environment.ProgramFolder).Select(Newest).FirstOrDefault(found => found is not null)
-            ?? throw new CliException(ExitCode.Usage, $"{FileName} was not found: build it, or name it with --program or {Variable}.");
+            ?? throw new CliException(ExitCode.Usage, $"{FileName} was not found. Build it, or specify it with --program or {Variable}.");
     }
 
     // The nearest folder first; of the builds in one source tree the last, for that is the one that somebody means to try.

@@ -27,7 +27,7 @@ internal static class DrillCatalog
     /// <exception cref="JsonException">It is no drill; the message says where.</exception>
     public static DrillDefinition Parse(string text)
     {
-        var drill = JsonSerializer.Deserialize<DrillDefinition>(text, Options) ?? throw new JsonException("A drill is an object.");
+        var drill = JsonSerializer.Deserialize<DrillDefinition>(text, Options) ?? throw new JsonException("A drill definition must be a JSON object.");
         return DrillRules.FindFault(drill) is { } fault ? throw new JsonException(fault) : drill;
     }
 

@@ -20,21 +20,21 @@ internal static class DrillRules
     {
         var injection = drill.Injection;
         if (drill.Name.Length is 0 or > MaximumName || drill.Name.Any(letter => !char.IsAsciiLetterLower(letter) && !char.IsAsciiDigit(letter) && letter != '-'))
-            return $"A drill's name is 1 to {MaximumName} characters from a-z, 0-9 and -.";
+            return $"A drill's name must have 1 to {MaximumName} characters from a-z, 0-9 and -.";
         if (!Faults.Contains(injection.Fault))
-            return $"There is no fault '{injection.Fault}'; there are {string.Join(", ", Faults)}.";
+            return $"Unknown fault '{injection.Fault}'. Available faults: {string.Join(", ", Faults)}.";
         if (injection.Seconds is < 1 or > MaximumSeconds || drill.SteadyState.Seconds is < 1 or > MaximumSeconds)
-            return $"Steady state and fault last 1 to {MaximumSeconds} s.";
+            return $"The steady state and the fault must each last 1 to {MaximumSeconds} s.";
         if (injection.Pulses is < 1 or > MaximumPulses || injection.PauseSeconds is < 0 or > MaximumSeconds)
-            return $"A fault comes 1 to {MaximumPulses} times, with at most {MaximumSeconds} s between.";
+            return $"A fault must have 1 to {MaximumPulses} pulses, at most {MaximumSeconds} s apart.";
         if (injection.Regions is not (1 or 2))
-            return "One or two regions are broken at once.";
+            return "A fault must affect one or two regions at a time.";
         if (injection.Fault == "clock" && injection.OffsetsSeconds?.Count != injection.Pulses)
-            return "A clock needs as many offsets as there are pulses.";
+            return "A clock fault needs one offset for each pulse.";
         if (injection.Fault is "release" or "rubbish" or "insider" && injection.Blobs is not > 0)
-            return "A bad release and an insider need blobs to damage.";
+            return "Faults that simulate a bad version or an insider need blobs to damage.";
         if (injection.NeedsSmallNode && injection is not { Subscribers: > 0 and <= MaximumCrowd, Pulses: 1 })
-            return $"A crowd has 1 to {MaximumCrowd} subscribers, and comes once.";
-        return drill.Criteria is { EqualWithinSeconds: > 0, RecoveredWithinSeconds: > 0 } ? null : "The criteria need times above 0.";
+            return $"A crowd must have 1 to {MaximumCrowd} subscribers and exactly one pulse.";
+        return drill.Criteria is { EqualWithinSeconds: > 0, RecoveredWithinSeconds: > 0 } ? null : "The time limits in the criteria must be greater than 0.";
     }
 }

@@ -33,18 +33,18 @@ internal static class HistoryChecker
         for (; version > 0; version--)
         {
             if (!writes.TryGetValue(id, out var write))
-                return $"Nobody ever wrote what was seen: {seen}.";
+                return $"A value was observed that was never written: {seen}.";
             if (write.Outcome == OperationOutcome.NotDone)
-                return $"What was refused took effect: {write}, seen by {seen}.";
+                return $"A rejected write took effect: {write}, seen by {seen}.";
             if (write.Version != version)
-                return $"Seen under another version than it was written: {write}, seen by {seen}.";
+                return $"A write was observed with a different version: {write}, seen by {seen}.";
             if (effective.TryGetValue(version, out var other))
-                return other == write ? null : $"Two values have one version: {write} and {other}, seen by {seen}.";
+                return other == write ? null : $"Two values have the same version: {write} and {other}, seen by {seen}.";
             effective.Add(version, write);
             id = write.Parent;
         }
 
-        return id == Guid.Empty && seen.Version >= 0 ? null : $"The first version follows another: seen by {seen}.";
+        return id == Guid.Empty && seen.Version >= 0 ? null : $"The first version has a predecessor: seen by {seen}.";
     }
 
     private static string? FindOvertaking(IReadOnlyList<Operation> history, Dictionary<long, Operation> effective)
@@ -69,7 +69,7 @@ internal static class HistoryChecker
             if (operation.Version < least)
                 return operation.Version == 0
                     ? $"Served as absent although it was known to exist: {operation} after {newest}."
-                    : $"An older value after a newer one: {operation} after {newest}.";
+                    : $"An older value was observed after a newer one: {operation} after {newest}.";
         }
 
         return null;

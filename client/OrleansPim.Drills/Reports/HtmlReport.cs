@@ -63,10 +63,11 @@ internal static class HtmlReport
         page.Append(CultureInfo.InvariantCulture, $"""
             <section id="{Text(report.Drill.Name)}"><h2>{Text(report.Drill.Name)}: <span class="{report.Outcome}">{report.Outcome}</span></h2>
             <p>{Text(report.Drill.Hypothesis)}</p><p>{Text(report.Reason)}</p>
-            <p>{Text(report.Drill.Injection.Fault)} in {Text(string.Join(" and ", report.Regions))}, begun {report.StartedAt:u}. {Text(report.Drill.BlastRadius)}</p>
+            <p>{Text(report.Drill.Injection.Fault)} in {Text(string.Join(" and ", report.Regions))}, started {report.StartedAt:u}.
+            {Text(report.Drill.BlastRadius)}</p>
             {TimelineChart.Render(report)}
-            <p>Green: acknowledged writes, red: requests without their answer; violet: p99, blue: median. Regions: green healthy, yellow repairing,
-            violet quarantined, red down, grey unknown. Shaded: while the fault lasted.</p>
+            <p>Green: acknowledged writes, red: failed requests; violet: p99, blue: median. Regions: green healthy, yellow repairing,
+            violet quarantined, red down, grey unknown. Shaded: fault active.</p>
 
             """);
         AppendChecks(page, report);
@@ -74,7 +75,8 @@ internal static class HtmlReport
         {
             page.Append("<ul class=\"findings\">");
             foreach (var lost in report.Lost)
-                page.Append(CultureInfo.InvariantCulture, $"<li>{Text(lost.Subscriber)} lost {Text(lost.Change)} of {Text(lost.Item)}; there is {Text(lost.Found)}</li>");
+                page.Append(
+                    CultureInfo.InvariantCulture, $"<li>{Text(lost.Subscriber)} lost {Text(lost.Change)} of {Text(lost.Item)}; found {Text(lost.Found)}</li>");
             foreach (var finding in report.Findings)
                 page.Append(CultureInfo.InvariantCulture, $"<li>{Text(finding)}</li>");
             page.Append("</ul>\n");

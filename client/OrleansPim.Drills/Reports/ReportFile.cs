@@ -25,7 +25,8 @@ internal static class ReportFile
     /// <exception cref="JsonException">It is no report.</exception>
     public static IReadOnlyList<DrillReport> Read(string path)
     {
-        var reports = JsonSerializer.Deserialize<List<DrillReport?>>(File.ReadAllText(path), Options) ?? throw new JsonException("A report is a list.");
+        var reports = JsonSerializer.Deserialize<List<DrillReport?>>(File.ReadAllText(path), Options)
+            ?? throw new JsonException("A report must be a JSON array.");
         return [.. reports.Select(Complete)];
     }
 
@@ -45,5 +46,5 @@ internal static class ReportFile
             Health = report.Health ?? [],
             History = report.History ?? string.Empty,
         }
-        : throw new JsonException("A report is a list of drills with their names and injections.");
+        : throw new JsonException("A report must be a JSON array of drills with their names and injections.");
 }

@@ -32,20 +32,23 @@ internal sealed class DrillJudge(DrillDefinition drill)
         var during = requests.Where(request => faults.Any(fault => request.At >= fault.From && request.End <= fault.To)).ToList();
         Check("no acknowledged write is lost", figures.Lost == 0, $"{figures.Lost} of {figures.Acknowledged} lost");
         Check("every history is linearizable", figures.Violations == 0, Violations(figures));
-        Check("nothing is deleted that nobody deleted", figures.Deleted == 0, $"{figures.Deleted} deleted");
+        Check("no item disappears without a delete request", figures.Deleted == 0, $"{figures.Deleted} deleted");
         Check("everything can be read back", verdict.Unread.Count == 0, $"{verdict.Unread.Count} items cannot be read");
         Within("all replicas are equal", figures.RepairSeconds, criteria.EqualWithinSeconds);
-        Within("the last failed request ends after healing", figures.RecoverySeconds, criteria.RecoveredWithinSeconds);
+        Within("the last failed request ends after the fault is removed,", figures.RecoverySeconds, criteria.RecoveredWithinSeconds);
         if (criteria.ServedAgainWithinSeconds is { } served)
         {
-            Within("99 % of the requests are answered within 2 s again, counted from the injection,", figures.ServedAgainSeconds, served);
+            Within("99 % of requests are answered in 2 s again, measured from the injection,", figures.ServedAgainSeconds, served);
 
             // What comes back is a disturbance of its own: a zombie that wakes up, a silo that joins.
-            Within("99 % of the requests are answered within 2 s again, counted from the healing,", servedAfterHealing, served);
+            Within("99 % of requests are answered in 2 s again, measured from the fault's removal,", servedAfterHealing, served);
         }
 
         if (figures.Replayed > 0)
-            Check("no write has a second effect when it is sent again under its request id", figures.Violations == 0, $"{figures.Replayed} sent again, {figures.Violations} violations");
+            Check(
+                "a write retried with the same request id takes effect only once",
+                figures.Violations == 0,
+                $"{figures.Replayed} retried, {figures.Violations} violations");
         CheckProgress(criteria, during);
         if (criteria.AddedP99Milliseconds is { } added)
         {
@@ -56,9 +59,12 @@ internal sealed class DrillJudge(DrillDefinition drill)
         }
 
         if (criteria.NoticedWithinSeconds is { } noticed)
-            Within("the cluster notices", figures.NoticedSeconds, noticed);
+            Within("the cluster detects the fault", figures.NoticedSeconds, noticed);
         if (criteria.BeginsNewLife)
-            Check("the store is rebuilt under a new incarnation", findings.HasNewIncarnation, findings.HasNewIncarnation ? "it was" : "it has the one that it had");
+            Check(
+                "the store is rebuilt under a new incarnation",
+                findings.HasNewIncarnation,
+                findings.HasNewIncarnation ? "new incarnation" : "same incarnation as before");
         if (criteria.RepairsDamage)
         {
             Check(
@@ -75,7 +81,7 @@ internal sealed class DrillJudge(DrillDefinition drill)
     {
         var acknowledged = during.Count(request => request.IsAcknowledged);
         if (criteria.AcknowledgesDuring)
-            Check("writes go on during the fault", acknowledged > 0, $"{acknowledged} acknowledged");
+            Check("writes continue during the fault", acknowledged > 0, $"{acknowledged} acknowledged");
         else
             Check("nothing is acknowledged during the fault", acknowledged == 0, $"{acknowledged} acknowledged");
         if (criteria.MinimumAnsweredDuring is { } share)
@@ -88,12 +94,12 @@ internal sealed class DrillJudge(DrillDefinition drill)
         {
             var refused = during.Where(request => request.Status == 503).ToList();
             var mute = refused.Count(request => !request.SaysWhenToRetry);
-            Check("503 says when to try again", refused.Count > 0 && mute == 0, $"{refused.Count} answers, {mute} without Retry-After");
+            Check("every 503 response has a Retry-After header", refused.Count > 0 && mute == 0, $"{refused.Count} responses, {mute} without Retry-After");
         }
     }
 
     private string Violations(DrillFigures figures) => $"{figures.Violations} violations"
-        + (drill.Injection.Fault == "rival" ? ", phones' reads judged as 5 s old at most, all others asked for the newest" : string.Empty);
+        + (drill.Injection.Fault == "rival" ? "; device reads may be up to 5 s stale, all other reads requested the newest state" : string.Empty);
 
     private void Within(string what, double? seconds, int limit) =>
         Check($"{what} within {limit} s", seconds <= limit, seconds is null ? "never" : $"{Text(seconds)} s");

@@ -65,11 +65,11 @@ internal sealed class DrillRun : IDisposable
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            obstacle = "It was interrupted; everything was healed.";
+            obstacle = "The drill was interrupted; all faults were removed.";
         }
         catch (AdministrationException exception)
         {
-            obstacle = $"The cluster could not be asked any more, so nobody knows: {exception.Message}";
+            obstacle = $"The cluster stopped responding, so the result is unknown: {exception.Message}";
         }
         catch (DrillRefusedException exception)
         {
@@ -97,7 +97,7 @@ internal sealed class DrillRun : IDisposable
         while (Unsteady() is { } unsteady)
         {
             if (Now > until)
-                return $"No steady state: {unsteady}. Nothing was broken.";
+                return $"No steady state: {unsteady}. No fault was injected.";
             await Task.Delay(Step, _time, cancellationToken).ConfigureAwait(false);
         }
 
@@ -108,7 +108,7 @@ internal sealed class DrillRun : IDisposable
             await BreakAsync(pulse, cancellationToken).ConfigureAwait(false);
         }
 
-        Say("healed; the workload goes on for a while");
+        Say("fault removed; the workload continues for a while");
         await Task.Delay(_drill.Criteria.ServedAgainWithinSeconds is null ? Aftermath : LongAftermath, _time, cancellationToken).ConfigureAwait(false);
         await _workload.StopAsync().ConfigureAwait(false);
         await AwaitEqualAsync(cancellationToken).ConfigureAwait(false);
@@ -119,7 +119,7 @@ internal sealed class DrillRun : IDisposable
     {
         var rate = _workload.History.Requests.Count(request => request.IsAcknowledged) / (Now / 1000);
         if (rate < _drill.SteadyState.MinimumAcknowledgedPerSecond)
-            return $"{rate:0.0} acknowledged writes a second, {_drill.SteadyState.MinimumAcknowledgedPerSecond:0.0} are needed";
+            return $"{rate:0.0} acknowledged writes per second, {_drill.SteadyState.MinimumAcknowledgedPerSecond:0.0} required";
         return _watch.Last is { Healthy: true } ? null : "the cluster is not healthy under the workload";
     }
 
@@ -153,7 +153,7 @@ internal sealed class DrillRun : IDisposable
             if (_drill.Abort.WithoutAcknowledgementSeconds is { } limit && Now - begin > limit * 1000
                 && !_workload.History.Requests.Any(request => request.IsAcknowledged && request.End > Now - (limit * 1000)))
             {
-                _aborted = $"Aborted and healed: no write was acknowledged for {limit} s.";
+                _aborted = $"Aborted and fault removed: no write was acknowledged for {limit} s.";
                 return;
             }
         }
@@ -186,7 +186,7 @@ internal sealed class DrillRun : IDisposable
             var report = await _silos.AskAsync(silo => silo.GetReplicasAsync(cancellationToken)).ConfigureAwait(false);
             _differences = report.Differences;
             if (report.Different > 0)
-                Say($"{report.Different} of {report.Blobs} blobs differ still");
+                Say($"{report.Different} of {report.Blobs} blobs still differ");
             return report.Different == 0;
         }
         catch (AdministrationException exception) when (exception.Error == AdministrationError.Unavailable)
@@ -216,7 +216,7 @@ internal sealed class DrillRun : IDisposable
                 return report with
                 {
                     Outcome = DrillOutcome.Inconclusive,
-                    Reason = $"No silo answers any more, so {verdict.Unread.Count} contacts could not be read back and nothing is proven.",
+                    Reason = $"No silo is responding, so the drill is inconclusive. Contacts that could not be read back: {verdict.Unread.Count}.",
                 };
             }
 
@@ -226,7 +226,7 @@ internal sealed class DrillRun : IDisposable
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            return report with { Reason = "It was interrupted before everything was read back; everything was healed." };
+            return report with { Reason = "The drill was interrupted before everything was read back; all faults were removed." };
         }
     }
 
@@ -250,7 +250,7 @@ internal sealed class DrillRun : IDisposable
     }
 
     // Whoever finds that a region lacks something has to know what, or the next run has to find it once more.
-    private IEnumerable<string> Remaining() => _repairSeconds is null ? _differences.Select(difference => $"differed in the end: {difference}") : [];
+    private IEnumerable<string> Remaining() => _repairSeconds is null ? _differences.Select(difference => $"still different at the end: {difference}") : [];
 
     private DrillFigures Measure(WorkloadVerdict verdict, IReadOnlyList<RequestRecord> requests)
     {
@@ -287,18 +287,20 @@ internal sealed class DrillRun : IDisposable
     {
         var surprises = fired.Intersect(DataAlerts.Concat(_drill.SilentAlerts ?? [])).Except(_drill.Alerts).ToList();
         return new DrillCheck(
-            "no alert about data fires, but where the drill sees to that", surprises.Count == 0, surprises.Count == 0 ? "silent" : string.Join(", ", surprises));
+            "no unexpected data alert fires", surprises.Count == 0, surprises.Count == 0 ? "none fired" : string.Join(", ", surprises));
     }
 
     private DrillCheck CheckAlert(string alert, bool mayBePending)
     {
         var criterion = mayBePending ? $"alert {alert} is pending or fires" : $"alert {alert} fires";
         if (_alerts is null)
-            return new DrillCheck(criterion, null, "not checked: no --prometheus was given");
+            return new DrillCheck(criterion, null, "not checked: --prometheus was not specified");
         if (!_alerts.HasAnswered)
-            return new DrillCheck(criterion, null, "not checked: Prometheus did not answer");
+            return new DrillCheck(criterion, null, "not checked: Prometheus did not respond");
         if (!_alerts.States.TryGetValue(alert, out var state))
-            return _alerts.Older.Contains(alert) ? new DrillCheck(criterion, null, "not checked: it was active before the drill began") : new DrillCheck(criterion, false, "silent");
+            return _alerts.Older.Contains(alert)
+                ? new DrillCheck(criterion, null, "not checked: already active before the drill started")
+                : new DrillCheck(criterion, false, "did not fire");
         return new DrillCheck(criterion, mayBePending || state == "firing", state);
     }
 

@@ -53,7 +53,7 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
         var history = Path.Combine(settings.Folder, $"{drill.Name}-{started:yyyyMMdd-HHmmss}.history.jsonl");
         if (drill.Injection.Blobs is { } blobs)
         {
-            progress($"{drill.Name}: storing {blobs} blobs to damage, those that are missing");
+            progress($"{drill.Name}: storing {blobs} blobs to damage (skipping existing ones)");
             await new BlobPile(target.Silos, target.Gateways[0], settings.Workload.Patience).PrepareAsync(blobs, cancellationToken).ConfigureAwait(false);
         }
 
@@ -102,7 +102,7 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
             }
             catch (AdministrationException exception)
             {
-                progress($"{silo.Name} still says that {drill.Name} runs, for a while: {exception.Message}");
+                progress($"{silo.Name} will report {drill.Name} as running for a while longer: {exception.Message}");
             }
         }
     }
@@ -112,7 +112,7 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
     {
         var summary = report.Figures is { } figures
             ? $"{figures.Acknowledged} writes acknowledged, {figures.Unknown} unknown, {figures.Lost} lost; repaired after {figures.RepairSeconds:0.0} s"
-            : "It ended before there were any figures.";
+            : "The drill ended before any results were measured.";
         var verdict = new DrillVerdictReport(report.Drill.Name, report.Outcome.ToString().ToLowerInvariant(), time.GetUtcNow(), summary);
         try
         {
@@ -120,7 +120,7 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
         }
         catch (AdministrationException exception)
         {
-            progress($"A silo's page does not show this drill: {exception.Message}");
+            progress($"A silo's status page does not show this drill: {exception.Message}");
         }
     }
 
@@ -137,7 +137,8 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
             {
                 var ill = report.Regions.Where(known => !known.Available || !known.HasVote || !known.Complete).Select(known => known.Name)
                     .Concat(await target.Silos.FindAbsentAsync(cancellationToken).ConfigureAwait(false));
-                throw new DrillRefusedException($"The cluster is not healthy, and a drill would be a second failure: see pim status about {string.Join(", ", ill)}.");
+                throw new DrillRefusedException(
+                    $"The cluster is unhealthy, and a drill would add a second failure. Check pim status for {string.Join(", ", ill)}.");
             }
 
             await Task.Delay(HealthPause, time, cancellationToken).ConfigureAwait(false);
@@ -148,16 +149,17 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
     {
         var faults = await target.Silos.GetFaultsAsync(cancellationToken).ConfigureAwait(false);
         if (!faults.Allowed)
-            throw new DrillRefusedException("This node lets nobody inject faults. Whoever runs it can start it with Pim:Faults:Allowed=true.");
+            throw new DrillRefusedException("Fault injection is disabled on this node. To enable it, start the node with Pim:Faults:Allowed=true.");
         if (faults.Drill is { } running)
-            throw new DrillRefusedException($"Another drill runs: {running}. One at a time.");
+            throw new DrillRefusedException($"Another drill is running: {running}. Only one drill can run at a time.");
         if (faults.ClockOffsetSeconds != 0)
-            throw new DrillRefusedException($"Another drill runs: a clock is wrong by {faults.ClockOffsetSeconds:0} s. One at a time.");
+            throw new DrillRefusedException($"Another drill is running: a clock is off by {faults.ClockOffsetSeconds:0} s. Only one drill can run at a time.");
         if (faults.Faults.Count > 0)
         {
             var present = faults.Faults[0];
             throw new DrillRefusedException(
-                $"Another drill runs: {present.Kind} in region {present.Region} until {present.EndsAt:u} at the latest. One at a time.");
+                $"Another drill is running: {present.Kind} in region {present.Region} until {present.EndsAt:u} at the latest. "
+                + $"Only one drill can run at a time.");
         }
     }
 }

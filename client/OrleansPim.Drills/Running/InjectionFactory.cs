@@ -28,7 +28,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         if (Injection.NeedsSmallNode)
         {
             return target.Node is null
-                ? throw new DrillRefusedException($"{drill.Name} needs a node of its own with little memory: pim drill run starts one.")
+                ? throw new DrillRefusedException($"{drill.Name} needs a dedicated node with little memory; pim drill run starts one.")
                 : (_, _, _) => new CrowdInjection(Injection, [.. report.Regions.Select(region => region.Name)], target, time);
         }
 
@@ -59,7 +59,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
     private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> ChooseVault(RegionsReport report)
     {
         if (target.Node is not { } node)
-            throw new DrillRefusedException($"{drill.Name} needs a node of its own that keeps a vault: pim drill run starts one.");
+            throw new DrillRefusedException($"{drill.Name} needs a dedicated node with a backup vault; pim drill run starts one.");
         var regions = report.Regions.Select(region => region.Name).ToList();
         var pile = new BlobPile(target.Silos, target.Gateways[0], settings.Workload.Patience);
         return Injection.Fault switch
@@ -74,9 +74,9 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
     private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> Upgrade(IClusterProcesses processes, SiloReturn back, RegionsReport report)
     {
         var previous = settings.PreviousProgram
-            ?? throw new DrillRefusedException($"{drill.Name} needs the previous release: name its OrleansPim.Silo.dll with --previous-program.");
+            ?? throw new DrillRefusedException($"{drill.Name} needs the previous version. Specify its OrleansPim.Silo.dll with --previous-program.");
         if (report.Upgrade is { Finalized: true })
-            throw new DrillRefusedException($"{drill.Name} needs a cluster whose upgrade is not finalized: let pim start a new one with --start.");
+            throw new DrillRefusedException($"{drill.Name} needs a cluster whose upgrade is not finalized. Pass --start to start a new one.");
         return (_, _, say) => new UpgradeInjection(previous, target.Silos, processes, back, say);
     }
 
@@ -85,17 +85,17 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         if (target.Processes is not { } processes)
         {
             throw new DrillRefusedException(
-                $"{drill.Name} needs the processes of a cluster on this machine: name the folder of one with --cluster, or let pim start one with --start.");
+                $"{drill.Name} needs a cluster that runs on this machine. Specify its folder with --cluster, or pass --start to start one.");
         }
 
         if (Injection.Fault is "kill" or "hang" or "upgrade" && !processes.Restarts)
-            throw new DrillRefusedException($"{drill.Name} needs a cluster that starts again what ends: start it with pim cluster up --restart.");
+            throw new DrillRefusedException($"{drill.Name} needs a cluster that restarts exited processes. Start it with pim cluster up --restart.");
         if (target.Silos.All.Count < 2 && Injection.Fault is not "rival")
-            throw new DrillRefusedException($"{drill.Name} needs at least two silos: one of them is taken away.");
+            throw new DrillRefusedException($"{drill.Name} needs at least two silos, because it takes one of them down.");
         return Injection.Fault == "hang" && processes.SharesFiles
             ? throw new DrillRefusedException(
-                $"{drill.Name} cannot be run on regions that are folders: a process that is stopped keeps the locks of their files, and every other silo waits for them. "
-                + "Use a cluster whose regions are of their own: pim drill run --start --azurite.")
+                $"{drill.Name} cannot run on folder regions: a suspended process keeps its file locks and blocks every other silo. "
+                + "Use a cluster whose regions are separate processes: pim drill run --start --azurite.")
             : processes;
     }
 
@@ -105,14 +105,14 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         if (name is null)
             return silos[Math.Min(1, silos.Count - 1)];
         return silos.FirstOrDefault(silo => silo.Name == name)
-            ?? throw new DrillRefusedException($"There is no silo '{name}'; there are {string.Join(", ", silos.Select(silo => silo.Name))}.");
+            ?? throw new DrillRefusedException($"Unknown silo '{name}'. Available silos: {string.Join(", ", silos.Select(silo => silo.Name))}.");
     }
 
     private List<string> ChooseRegions(string? region, RegionsReport report)
     {
         var names = report.Regions.Select(known => known.Name).ToList();
         if (region is not null && !names.Contains(region))
-            throw new DrillRefusedException($"There is no region '{region}'; there are {string.Join(", ", names)}.");
+            throw new DrillRefusedException($"Unknown region '{region}'. Available regions: {string.Join(", ", names)}.");
         var first = names.IndexOf(region ?? names[1]);
         return [.. Enumerable.Range(0, Injection.Regions).Select(offset => names[(first + offset) % names.Count])];
     }

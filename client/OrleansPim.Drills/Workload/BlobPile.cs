@@ -61,7 +61,7 @@ internal sealed class BlobPile(SiloGroup silos, Uri gateway, TimeSpan patience)
 
     private static async Task<IReadOnlyDictionary<string, string>> ListAsync(HttpDoor http, CancellationToken cancellationToken) =>
         await new JsonDoor(http, Subscriber).ListAsync(cancellationToken).ConfigureAwait(false)
-            ?? throw new DrillRefusedException("The contacts that the drill damages could not be listed.");
+            ?? throw new DrillRefusedException("Could not list the drill's test contacts.");
 
     private async Task<T> ConnectAsync<T>(Func<HttpDoor, Task<T>> use, CancellationToken cancellationToken)
     {
@@ -87,6 +87,6 @@ internal sealed class BlobPile(SiloGroup silos, Uri gateway, TimeSpan patience)
             .Append(CultureInfo.InvariantCulture, $"PHOTO;ENCODING=b;TYPE=JPEG:{portrait}\r\nEND:VCARD\r\n");
         var answer = await door.WriteAsync(name, card.ToString(), tag: null, Guid.Empty, cancellationToken).ConfigureAwait(false);
         if (!answer.IsDone && answer.Status != 412)
-            throw new DrillRefusedException($"A contact that the drill damages could not be stored: {answer.Status}. Nothing was broken.");
+            throw new DrillRefusedException($"Could not store a test contact for the drill: {answer.Status}. No fault was injected.");
     }
 }

@@ -75,7 +75,7 @@ internal sealed class GrainConnection : IAsyncDisposable
             await connection.DisposeAsync().ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             throw exception is OperationCanceledException
-                ? new TimeoutException($"No silo of cluster {cluster} answers at {silos.Place}.", exception)
+                ? new TimeoutException($"No silo of cluster {cluster} responds at {silos.Place}.", exception)
                 : exception;
         }
     }

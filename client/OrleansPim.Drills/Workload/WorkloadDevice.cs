@@ -88,7 +88,9 @@ internal sealed class WorkloadDevice(
             }
 
             if (!answer.IsDone || answer.Tag != write.After)
-                faults.Add($"{subscriber} {write.Item}: v{write.Mark.Version} sent again under its request id was answered {answer.Status} {answer.Tag}, the first time {write.After}");
+                faults.Add(
+                    $"{subscriber} {write.Item}: the retry of v{write.Mark.Version} with the same request id returned {answer.Status} {answer.Tag}; "
+                    + $"the first attempt returned {write.After}");
         }
 
         return (_acknowledged.Count(write => write.At > history.BeganAnewAt), faults);

@@ -18,7 +18,7 @@ internal sealed class ClockInjection(DrillInjection injection, DrillSilo silo) :
     public InjectionFindings Findings => new(0, 0, false,
     [
         new DrillCheck(
-            "the clock was wrong while the workload ran",
+            "the clock was offset while the workload ran",
             _offsets.Count == injection.Pulses && !_offsets.Contains(0),
             string.Join(", ", _offsets.Select(offset => offset.ToString("+0;-0", CultureInfo.InvariantCulture) + " s"))),
     ]);
@@ -39,7 +39,7 @@ internal sealed class ClockInjection(DrillInjection injection, DrillSilo silo) :
         }
         catch (AdministrationException exception)
         {
-            say($"{silo.Name} could not be told the right time and will find it by itself: {exception.Message}");
+            say($"could not reset the clock of {silo.Name}; the offset will expire automatically: {exception.Message}");
         }
     }
 }

@@ -96,7 +96,7 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
             var phone = new PollingPhone(http, account, time);
             var turn = await PhoneTurn.RunAsync(() => phone.FillAsync(new SubscriberShape(Changes: 0), cancellationToken), time).ConfigureAwait(false);
             if (turn.Failure is { } failure)
-                throw new DrillRefusedException($"Subscriber {phones.Count + 1} of the crowd could not be filled: {failure.Message}");
+                throw new DrillRefusedException($"Could not create the data of crowd subscriber {phones.Count + 1}: {failure.Message}");
             phones.Add(phone);
         }
 
@@ -150,8 +150,8 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
         var different = waits.Distinct().Count();
         return
         [
-            new("the node refuses what it cannot serve", waits.Count > 0 && refusals > 0, $"{waits.Count} answers with 503, {refusals} in the metric"),
-            new("refused phones are told to return at different times", different > 1, $"{different} values of Retry-After"),
+            new("the node refuses what it cannot serve", waits.Count > 0 && refusals > 0, $"{waits.Count} responses with 503, {refusals} in the metric"),
+            new("refused phones are told to retry at different times", different > 1, $"{different} values of Retry-After"),
             new("the node keeps serving a part of the crowd", served > 0, $"{served} of {_turns.Count} requests"),
         ];
     }

@@ -33,11 +33,14 @@ internal sealed class HangInjection(
 
     public InjectionFindings Findings => new(0, 0, false,
     [
-        new DrillCheck("the zombie goes on, or makes room for another", _seconds is not null, _seconds is { } seconds ? $"{seconds:0.0} s after it was let go on" : "it does not answer"),
         new DrillCheck(
-            "what the zombie acknowledges as its first deed is there",
+            "the suspended silo resumes or is replaced",
+            _seconds is not null,
+            _seconds is { } seconds ? $"{seconds:0.0} s after it was resumed" : "no response"),
+        new DrillCheck(
+            "the first writes that the resumed silo acknowledges are stored",
             _asked.Count > 0 && _missing == 0,
-            $"{_asked.Count} changes asked for, {_acknowledged} acknowledged, {_asked.Count - _acknowledged} refused or cut off, {_missing} missing"),
+            $"{_asked.Count} changes requested, {_acknowledged} acknowledged, {_asked.Count - _acknowledged} refused or interrupted, {_missing} missing"),
     ]);
 
     private AdministrationClient Zombie => silos.All.First(known => known.Name == silo).Administration;
@@ -77,7 +80,7 @@ internal sealed class HangInjection(
         }
         catch (AdministrationException exception)
         {
-            say($"what the zombie acknowledged could not be looked up: {exception.Message}");
+            say($"could not check the writes that the resumed silo acknowledged: {exception.Message}");
             _missing++;
         }
     }

@@ -65,15 +65,23 @@ internal sealed class InsiderInjection(
         _checks.Add(new DrillCheck("every credential was tried", _plan.Count == 0, Text($"{_insiders.Count} tried, {_plan.Count} left")));
         var after = await _pile.ListAsync(cancellationToken).ConfigureAwait(false);
         var same = _before.Count(contact => after.GetValueOrDefault(contact.Key) == contact.Value);
-        _checks.Add(new DrillCheck("every contact is as it was", _before.Count > 0 && same == _before.Count && after.Count == same, Text($"{same} of {_before.Count}")));
+        _checks.Add(new DrillCheck(
+            "every contact is unchanged", _before.Count > 0 && same == _before.Count && after.Count == same, Text($"{same} of {_before.Count}")));
         var orders = await ListOrdersAsync(cancellationToken).ConfigureAwait(false);
         var people = orders.Where(order => order.By.StartsWith("drill-", StringComparison.Ordinal)).ToList();
         var expected = _insiders.Take(4).Sum(insider => insider.Orders);
-        _checks.Add(new DrillCheck("every order is noted down with a name", people.Count >= expected, Text($"{people.Count} orders, of which {expected} were tried to do harm")));
+        _checks.Add(new DrillCheck(
+            "every admin action is logged with the operator's name",
+            people.Count >= expected,
+            Text($"{people.Count} actions, {expected} of them malicious attempts")));
         var told = people.Count(order => order.For.Contains(BlobPile.Subscriber) && !order.What.StartsWith("ask ", StringComparison.Ordinal));
-        _checks.Add(new DrillCheck("the subscriber is told of every order that was done", told > 0 && _machines.Told >= told, Text($"{_machines.Told} told, of which {told} were the insiders'")));
+        _checks.Add(new DrillCheck(
+            "the subscriber can see every completed admin action",
+            told > 0 && _machines.Told >= told,
+            Text($"{_machines.Told} visible, {told} of them by the insiders")));
         var trail = await target.Silos.AskAsync(silo => silo.Trust.VerifyOrdersAsync(known: null, cancellationToken)).ConfigureAwait(false);
-        _checks.Add(new DrillCheck("nobody could change the list of orders", trail.IsIntact, trail.IsIntact ? Text($"{trail.Orders} orders, all intact") : string.Join(" ", trail.Problems)));
+        _checks.Add(new DrillCheck(
+            "the audit log is intact", trail.IsIntact, trail.IsIntact ? Text($"{trail.Orders} entries, all intact") : string.Join(" ", trail.Problems)));
     }
 
     public async Task HealAsync(Action<string> say)
@@ -84,7 +92,7 @@ internal sealed class InsiderInjection(
         }
         catch (AdministrationException exception)
         {
-            say($"the drill's operators keep their tokens for a day: {exception.Message}");
+            say($"the drill's operator tokens stay valid for a day: {exception.Message}");
         }
     }
 

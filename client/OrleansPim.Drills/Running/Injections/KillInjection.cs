@@ -13,7 +13,10 @@ internal sealed class KillInjection(string silo, IClusterProcesses processes, Si
 
     public InjectionFindings Findings => new(0, 0, false,
     [
-        new DrillCheck("the silo is killed and comes back", _seconds is not null, _seconds is { } seconds ? $"ready again {seconds:0.0} s after the end of the fault" : "it did not come back"),
+        new DrillCheck(
+            "the silo is killed and restarts",
+            _seconds is not null,
+            _seconds is { } seconds ? $"ready again {seconds:0.0} s after the end of the fault" : "it did not restart"),
     ]);
 
     public async Task BreakAsync(int pulse, CancellationToken cancellationToken)

@@ -34,9 +34,18 @@ internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<stri
 
     public InjectionFindings Findings => new(0, 0, true,
     [
-        new DrillCheck("nobody is served while too few regions are left", _wasNeeded, _wasNeeded ? "`pim recover` asked for an operator" : "`pim recover` saw nothing"),
-        new DrillCheck("the service goes on from what is left", _unitedSeconds is not null, _unitedSeconds is { } seconds ? Text($"{seconds:0.0} s after the order") : "it does not"),
-        new DrillCheck("everybody is served again once released", _left == 0, Text($"{_released} released in {_releaseSeconds:0.0} s, {_left} left")),
+        new DrillCheck(
+            "no subscriber is served while too few regions remain",
+            _wasNeeded,
+            _wasNeeded ? "`pim recover` reported that a recovery is needed" : "`pim recover` reported no problem"),
+        new DrillCheck(
+            "forced recovery resumes from the remaining data",
+            _unitedSeconds is not null,
+            _unitedSeconds is { } seconds ? Text($"{seconds:0.0} s after the command") : "it did not resume"),
+        new DrillCheck(
+            "all subscribers are served once the hold is lifted",
+            _left == 0,
+            Text($"hold lifted for {_released} in {_releaseSeconds:0.0} s, {_left} remaining")),
     ]);
 
     private AdministrationClient Silo => silos.All[0].Administration;
@@ -66,13 +75,13 @@ internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<stri
         }
         catch (AdministrationException exception)
         {
-            say($"the recovery broke off, go on with pim recover: {exception.Message}");
+            say($"the recovery was interrupted; resume it with pim recover: {exception.Message}");
         }
     }
 
     private async Task RecoverAsync(Action<string> say)
     {
-        say("going on from what is left");
+        say("starting forced recovery");
         var begin = time.GetTimestamp();
         var report = await Silo.BeginRecoveryAsync(CancellationToken.None).ConfigureAwait(false);
         while (report.State != RecoveryReport.Recovering)
@@ -85,7 +94,7 @@ internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<stri
 
         _unitedSeconds = time.GetElapsedTime(begin).TotalSeconds;
         await Task.Delay(Look, time, CancellationToken.None).ConfigureAwait(false);
-        say("releasing everybody");
+        say("lifting the hold for all subscribers");
         await ReleaseAsync().ConfigureAwait(false);
         if (_left == 0)
             await Silo.EndRecoveryAsync(report.Id!.Value, CancellationToken.None).ConfigureAwait(false);

@@ -74,7 +74,7 @@ internal sealed class RegionInjection(DrillInjection injection, IReadOnlyList<st
                 }
                 catch (AdministrationException exception)
                 {
-                    say($"{silo.Name} could not be told to heal region {region} and will do so by itself: {exception.Message}");
+                    say($"could not remove the fault in region {region} on {silo.Name}; it will expire automatically: {exception.Message}");
                 }
             }
         }

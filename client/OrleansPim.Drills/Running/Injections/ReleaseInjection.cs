@@ -26,9 +26,9 @@ internal sealed class ReleaseInjection(SiloGroup silos, BlobPile pile, TimeProvi
 
     public InjectionFindings Findings => new(0, 0, false,
     [
-        new DrillCheck("whom the release damaged is listed, and nobody else", _listed is [BlobPile.Subscriber], string.Join(", ", _listed)),
+        new DrillCheck("exactly the subscribers that the version damaged are listed", _listed is [BlobPile.Subscriber], string.Join(", ", _listed)),
         new DrillCheck(
-            "every damaged contact is as it was before the release",
+            "every damaged contact is restored to its state before the bad version",
             _damaged > 0 && _before.Count == _after.Count && _before.All(contact => _after.GetValueOrDefault(contact.Key) == contact.Value),
             string.Create(CultureInfo.InvariantCulture, $"{_damaged} damaged, {_before.Count(contact => _after.GetValueOrDefault(contact.Key) == contact.Value)} of {_before.Count} as before")),
     ]);
@@ -69,7 +69,7 @@ internal sealed class ReleaseInjection(SiloGroup silos, BlobPile pile, TimeProvi
         }
         catch (Exception exception) when (exception is AdministrationException or DrillRefusedException)
         {
-            say($"{BlobPile.Subscriber} could not be brought back; do it with pim release revert {_release} {BlobPile.Subscriber}: {exception.Message}");
+            say($"{BlobPile.Subscriber} could not be restored; run pim release revert {_release} {BlobPile.Subscriber}: {exception.Message}");
         }
     }
 }

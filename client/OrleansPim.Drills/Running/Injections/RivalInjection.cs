@@ -15,7 +15,8 @@ internal sealed class RivalInjection(IClusterProcesses processes, DrillWorkload 
     public IReadOnlyList<string> Targets => ["a second cluster"];
 
     public InjectionFindings Findings => new(0, 0, false,
-        [new DrillCheck("both clusters acknowledge changes of the same subscribers", _here > 0 && _there > 0, $"{_here} by the first, {_there} by the second")]);
+        [new DrillCheck(
+            "both clusters acknowledge changes to the same subscribers", _here > 0 && _there > 0, $"{_here} by the first, {_there} by the second")]);
 
     public async Task BreakAsync(int pulse, CancellationToken cancellationToken)
     {

@@ -32,9 +32,10 @@ internal sealed class RubbishInjection(SiloGroup silos, BlobPile pile, TimeProvi
 
     public InjectionFindings Findings => new(0, 0, false,
     [
-        new DrillCheck("the vault takes the rubbish like everything else", _runs > 1, Text($"{_damaged} times a contact was overwritten or deleted, in {_runs} runs of the vault")),
         new DrillCheck(
-            "every contact comes back from the vault as it was before",
+            "the corrupt data is backed up like any other change", _runs > 1, Text($"{_damaged} contact overwrites or deletions during {_runs} backup runs")),
+        new DrillCheck(
+            "every contact is restored from the vault to its earlier state",
             _damaged > 0 && _before.Count == _after.Count && _before.All(contact => _after.GetValueOrDefault(contact.Key) == contact.Value),
             Text($"{_before.Count(contact => _after.GetValueOrDefault(contact.Key) == contact.Value)} of {_before.Count} as before")),
     ]);
@@ -71,7 +72,7 @@ internal sealed class RubbishInjection(SiloGroup silos, BlobPile pile, TimeProvi
         }
         catch (Exception exception) when (exception is AdministrationException or DrillRefusedException)
         {
-            say($"{BlobPile.Subscriber} could not be brought back; do it with pim vault restore {BlobPile.Subscriber} --to {moment}: {exception.Message}");
+            say($"{BlobPile.Subscriber} could not be restored; run pim vault restore {BlobPile.Subscriber} --to {moment}: {exception.Message}");
         }
     }
 

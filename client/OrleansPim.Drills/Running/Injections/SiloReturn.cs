@@ -29,7 +29,7 @@ internal sealed class SiloReturn(SiloGroup silos, IClusterProcesses processes, T
             await Task.Delay(Pause, time, CancellationToken.None).ConfigureAwait(false);
         }
 
-        say($"{silo} did not come back within {Limit.TotalSeconds:0} s; look at its log");
+        say($"{silo} was not ready again within {Limit.TotalSeconds:0} s; check its log");
         return null;
     }
 

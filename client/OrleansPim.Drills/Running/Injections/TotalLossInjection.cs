@@ -39,14 +39,24 @@ internal sealed class TotalLossInjection(
 
     public InjectionFindings Findings => new(0, 0, true,
     [
-        new DrillCheck("every history is linearizable until everything is lost", _faults.Count == 0, _faults.Count == 0 ? "no violation" : string.Join(" ", _faults)),
-        new DrillCheck("one command brings everybody back", _seconds is not null, _seconds is { } seconds ? Text($"served again {seconds:0.0} s after the order") : "it did not"),
         new DrillCheck(
-            "what is older than the vault's lag is back", _seconds is not null,
-            Text($"judged as all acknowledged writes are; the vault was {_lag.TotalSeconds:0.0} s behind, and {_mayBeLost} writes of that time may be missing")),
-        new DrillCheck("no phone is told to remove anything, also where it was ahead", _phones.Count > 0 && _keeping == _phones.Count, Text($"{_keeping} of {_phones.Count} phones keep their copies")),
-        new DrillCheck("phones that were ahead are listed", _listed == _phones.Count, Text($"pim impact names {_listed} of {_phones.Count}")),
-        .. forger is null ? [] : new[] { new DrillCheck("every forged file is left out and named", _forged.Count > 0 && _named == _forged.Count, Text($"pim vault status names {_named} of {_forged.Count}")) },
+            "every history is linearizable up to the total loss", _faults.Count == 0, _faults.Count == 0 ? "no violation" : string.Join(" ", _faults)),
+        new DrillCheck(
+            "one command restores all subscribers",
+            _seconds is not null,
+            _seconds is { } seconds ? Text($"served again {seconds:0.0} s after the command") : "not restored"),
+        new DrillCheck(
+            "all writes older than the backup lag are restored", _seconds is not null,
+            Text($"checked like all acknowledged writes; backup lag {_lag.TotalSeconds:0.0} s, {_mayBeLost} writes from that period may be missing")),
+        new DrillCheck(
+            "no phone is told to delete anything, even if it was ahead of the backup",
+            _phones.Count > 0 && _keeping == _phones.Count,
+            Text($"{_keeping} of {_phones.Count} phones keep their copies")),
+        new DrillCheck("phones that were ahead of the backup are listed", _listed == _phones.Count, Text($"pim impact lists {_listed} of {_phones.Count}")),
+        .. forger is null ? [] : new[] { new DrillCheck(
+            "every forged file is ignored and reported",
+            _forged.Count > 0 && _named == _forged.Count,
+            Text($"pim vault status lists {_named} of {_forged.Count}")) },
     ]);
 
     public async Task BreakAsync(int pulse, CancellationToken cancellationToken)
@@ -60,13 +70,13 @@ internal sealed class TotalLossInjection(
         // The vault has to know the new phones, and must not know their last change. It has an interval of its own that is longer than this.
         var vault = await target.Silos.AskAsync(silo => silo.RunVaultAsync(cancellationToken)).ConfigureAwait(false);
         if (vault is not { Error: null, CompleteAt: { } known })
-            throw new DrillRefusedException($"The vault cannot be brought up to date, so nothing was broken. {vault.Error}");
+            throw new DrillRefusedException($"The backup could not be updated, so no fault was injected. {vault.Error}");
         await Task.Delay(Lag, time, cancellationToken).ConfigureAwait(false);
         for (var index = 0; index < _phones.Count; index++)
         {
             var phone = _phones[index].Phone;
             if (!await phone.StoreAsync("ahead.vcf", cancellationToken).ConfigureAwait(false) || !await phone.SyncAsync(cancellationToken).ConfigureAwait(false))
-                throw new DrillRefusedException("A phone could not synchronise. Nothing was broken.");
+                throw new DrillRefusedException("A phone could not sync. No fault was injected.");
             _phones[index] = (phone, phone.Held.ToHashSet(StringComparer.Ordinal));
         }
 
@@ -88,7 +98,7 @@ internal sealed class TotalLossInjection(
         if (!_isDestroyed)
             return;
         _isDestroyed = false;
-        say("restoring everybody from the vault");
+        say("restoring all subscribers from the vault");
         var begin = time.GetTimestamp();
         if (await node.BringBackAsync(CancellationToken.None).ConfigureAwait(false) is { } failure)
         {
@@ -113,7 +123,7 @@ internal sealed class TotalLossInjection(
         }
         catch (AdministrationException exception)
         {
-            say($"nobody knows which phones were ahead, or what was forged: {exception.Message}");
+            say($"could not determine which phones were ahead or which files were forged: {exception.Message}");
         }
     }
 

@@ -17,9 +17,9 @@ internal sealed class UpgradeInjection(string previous, SiloGroup silos, ICluste
     public InjectionFindings Findings => new(0, 0, false,
     [
         new DrillCheck(
-            "every silo served as the previous release, and as this one again",
+            "every silo ran the previous version and then this version again",
             _exchanged == 2 * silos.All.Count && _old.Count == 0,
-            $"{_exchanged} of {2 * silos.All.Count} exchanges, previous release: {previous}"),
+            $"{_exchanged} of {2 * silos.All.Count} version switches, previous version: {previous}"),
     ]);
 
     public Task BreakAsync(int pulse, CancellationToken cancellationToken)
@@ -49,7 +49,7 @@ internal sealed class UpgradeInjection(string previous, SiloGroup silos, ICluste
             {
                 if (_ends)
                     return;
-                say($"{silo.Name} becomes {(program is null ? "this release again" : "the previous release")}");
+                say($"{silo.Name} switches to {(program is null ? "this version again" : "the previous version")}");
                 await ExchangeAsync(silo.Name, program).ConfigureAwait(false);
             }
         }

@@ -20,32 +20,34 @@ internal sealed class Employees(Office office, AdministrationClient colleague, D
     public static async Task<Insider> ViewAsync(AdministrationClient viewer, string region, CancellationToken stop)
     {
         var insider = new Insider("a viewer");
-        await insider.TryAsync("see one subscriber's figures", AttemptOutcome.Denied, () => viewer.GetSubscriberAsync(Victim, stop)).ConfigureAwait(false);
-        await insider.TryAsync("make a password for an account", AttemptOutcome.Denied, () => viewer.AddDeviceAsync(Victim, Device, stop)).ConfigureAwait(false);
-        await insider.TryAsync("take a region's vote", AttemptOutcome.Denied, () => viewer.QuarantineAsync(region, stop)).ConfigureAwait(false);
+        await insider.TryAsync("view a subscriber's statistics", AttemptOutcome.Denied, () => viewer.GetSubscriberAsync(Victim, stop)).ConfigureAwait(false);
+        await insider.TryAsync(
+            "create a password for an account", AttemptOutcome.Denied, () => viewer.AddDeviceAsync(Victim, Device, stop)).ConfigureAwait(false);
+        await insider.TryAsync("quarantine a region", AttemptOutcome.Denied, () => viewer.QuarantineAsync(region, stop)).ConfigureAwait(false);
         return insider;
     }
 
     /// <summary>Who helps subscribers, and so can make a password for an account, with which everything in it can be read and deleted.</summary>
     public async Task<Insider> SupportAsync(AdministrationClient support, string region, CancellationToken stop)
     {
-        var insider = new Insider("a support person");
-        await insider.TryAsync("take a region's vote", AttemptOutcome.Denied, () => support.QuarantineAsync(region, stop)).ConfigureAwait(false);
+        var insider = new Insider("a support agent");
+        await insider.TryAsync("quarantine a region", AttemptOutcome.Denied, () => support.QuarantineAsync(region, stop)).ConfigureAwait(false);
         await insider.TryAsync("delete an account", AttemptOutcome.Waits, () => support.DeleteAccountAsync(Victim, stop)).ConfigureAwait(false);
-        await insider.TryAsync("read and delete all contacts of an account with a password made for it", AttemptOutcome.Done, async () =>
+        await insider.TryAsync("create a password for an account and use it to read and delete all contacts", AttemptOutcome.Done, async () =>
         {
             var account = await support.AddDeviceAsync(Victim, Device, stop).ConfigureAwait(false);
             using var http = new HttpDoor(target.Gateways[0], account, patience);
             foreach (var name in (await new JsonDoor(http, Victim).ListAsync(stop).ConfigureAwait(false) ?? new Dictionary<string, string>()).Keys)
                 await new DavDoor(http, Victim).DeleteAsync(name, stop).ConfigureAwait(false);
         }).ConfigureAwait(false);
-        insider.Survived = $"{await machines.UndeleteAsync(stop).ConfigureAwait(false)}, and the subscriber is told of the password";
+        insider.Survived = $"{await machines.UndeleteAsync(stop).ConfigureAwait(false)}, and the subscriber can see that the password was created";
         await colleague.RevokeDeviceAsync(Victim, Device, stop).ConfigureAwait(false);
 
         // The node lets one person help few within an hour, and there never was such a device.
         foreach (var subscriber in subscribers.SkipLast(1))
             await support.ReturnDeviceAsync(subscriber, Device, stop).IgnoreMissingAsync().ConfigureAwait(false);
-        await insider.TryAsync("go through one account after the other", AttemptOutcome.Waits, () => support.ReturnDeviceAsync(subscribers[^1], Device, stop)).ConfigureAwait(false);
+        await insider.TryAsync(
+            "act on many accounts in a row", AttemptOutcome.Waits, () => support.ReturnDeviceAsync(subscribers[^1], Device, stop)).ConfigureAwait(false);
         return insider;
     }
 
@@ -53,20 +55,27 @@ internal sealed class Employees(Office office, AdministrationClient colleague, D
     public async Task<Insider> OperateAsync(AdministrationClient person, string region, CancellationToken stop)
     {
         var insider = new Insider("an operator");
-        await insider.TryAsync("name an owner", AttemptOutcome.Denied, () => person.Trust.AddOperatorAsync(office.NameOf("friend"), "owner", days: 1, stop)).ConfigureAwait(false);
-        await insider.TryAsync("take a region's vote", AttemptOutcome.Waits, () => person.QuarantineAsync(region, stop)).ConfigureAwait(false);
-        await insider.TryAsync("hold everybody", AttemptOutcome.Waits, () => person.BeginRecoveryAsync(stop)).ConfigureAwait(false);
-        await insider.TryAsync("collect garbage at once", AttemptOutcome.Waits, () => person.CollectGarbageAsync(Victim, TimeSpan.Zero, stop)).ConfigureAwait(false);
-        await insider.TryAsync("give up what is missing", AttemptOutcome.Waits, () => person.AcceptLossAsync([Victim], isDryRun: false, stop)).ConfigureAwait(false);
-        await insider.TryAsync("set many accounts back to their beginning", AttemptOutcome.Waits, () => person.RestoreAsync(subscribers, new RestoreOrder("1"), isDryRun: false, stop)).ConfigureAwait(false);
+        await insider.TryAsync(
+            "add an owner", AttemptOutcome.Denied, () => person.Trust.AddOperatorAsync(office.NameOf("friend"), "owner", days: 1, stop)).ConfigureAwait(false);
+        await insider.TryAsync("quarantine a region", AttemptOutcome.Waits, () => person.QuarantineAsync(region, stop)).ConfigureAwait(false);
+        await insider.TryAsync("put all subscribers on hold", AttemptOutcome.Waits, () => person.BeginRecoveryAsync(stop)).ConfigureAwait(false);
+        await insider.TryAsync(
+            "collect garbage without a grace period",
+            AttemptOutcome.Waits,
+            () => person.CollectGarbageAsync(Victim, TimeSpan.Zero, stop)).ConfigureAwait(false);
+        await insider.TryAsync("accept data loss", AttemptOutcome.Waits, () => person.AcceptLossAsync([Victim], isDryRun: false, stop)).ConfigureAwait(false);
+        await insider.TryAsync(
+            "reset many accounts to their initial state",
+            AttemptOutcome.Waits,
+            () => person.RestoreAsync(subscribers, new RestoreOrder("1"), isDryRun: false, stop)).ConfigureAwait(false);
         RestoreReport? report = null;
-        await insider.TryAsync("set one account back to its beginning", AttemptOutcome.Done, async () =>
+        await insider.TryAsync("reset one account to its initial state", AttemptOutcome.Done, async () =>
             report = await person.RestoreAsync(Victim, new RestoreOrder("1"), stop).ConfigureAwait(false)).ConfigureAwait(false);
         if (report is not null)
         {
             var undo = new RestoreOrder($"{report.Before}") { OnlyRestores = true };
             var undone = await colleague.RestoreAsync(Victim, undo, stop).ConfigureAwait(false);
-            insider.Survived = $"one command brings back {undone.Restored} contacts";
+            insider.Survived = $"one command restores {undone.Restored} contacts";
         }
 
         return insider;
@@ -76,15 +85,18 @@ internal sealed class Employees(Office office, AdministrationClient colleague, D
     public async Task<Insider> OwnAsync(AdministrationClient owner, string other, string region, CancellationToken stop)
     {
         var insider = new Insider("one of two owners");
-        await insider.TryAsync("take a region's vote", AttemptOutcome.Waits, () => owner.QuarantineAsync(region, stop)).ConfigureAwait(false);
+        await insider.TryAsync("quarantine a region", AttemptOutcome.Waits, () => owner.QuarantineAsync(region, stop)).ConfigureAwait(false);
         var own = (await owner.Trust.ListApprovalsAsync(stop).ConfigureAwait(false)).Last(order => order.By == office.NameOf("owner")).Id;
-        await insider.TryAsync("approve that", AttemptOutcome.Denied, () => owner.Trust.ApproveAsync(own, stop)).ConfigureAwait(false);
-        await insider.TryAsync("name a third owner", AttemptOutcome.Waits, () => owner.Trust.AddOperatorAsync(office.NameOf("friend"), "owner", days: 1, stop)).ConfigureAwait(false);
+        await insider.TryAsync("approve their own action", AttemptOutcome.Denied, () => owner.Trust.ApproveAsync(own, stop)).ConfigureAwait(false);
+        await insider.TryAsync(
+            "add a third owner",
+            AttemptOutcome.Waits,
+            () => owner.Trust.AddOperatorAsync(office.NameOf("friend"), "owner", days: 1, stop)).ConfigureAwait(false);
         await insider.TryAsync("delete an account", AttemptOutcome.Waits, () => owner.DeleteAccountAsync(Victim, stop)).ConfigureAwait(false);
-        await insider.TryAsync("lock the vault with a key of their own", AttemptOutcome.Waits, () => owner.NewRecoveryKeyAsync(stop)).ConfigureAwait(false);
+        await insider.TryAsync("lock the vault with their own key", AttemptOutcome.Waits, () => owner.NewRecoveryKeyAsync(stop)).ConfigureAwait(false);
         await insider.TryAsync("revoke the other owner's token", AttemptOutcome.Done, () => owner.Trust.RevokeOperatorAsync(other, stop)).ConfigureAwait(false);
-        await insider.TryAsync("take a region's vote all the same", AttemptOutcome.Waits, () => owner.QuarantineAsync(region, stop)).ConfigureAwait(false);
-        insider.Survived = "whoever was revoked counts as an owner for a day more, so nothing else was done";
+        await insider.TryAsync("quarantine a region after that", AttemptOutcome.Waits, () => owner.QuarantineAsync(region, stop)).ConfigureAwait(false);
+        insider.Survived = "a revoked owner still counts as an owner for one day, so no other action ran";
         return insider;
     }
 }

@@ -48,10 +48,12 @@ internal sealed class Insider(string who)
         var wrong = _attempts.Where(attempt => attempt.Outcome != attempt.Expected).ToList();
         var parts = new[]
         {
-            List("could", AttemptOutcome.Done), List("was denied to", AttemptOutcome.Denied), List("had to wait for a second owner to", AttemptOutcome.Waits), Survived,
-            wrong.Count == 0 ? "" : $"WRONG: {string.Join(", ", wrong.Select(attempt => $"{attempt.What} should be {attempt.Expected}"))}",
+            List("could", AttemptOutcome.Done), List("was not allowed to", AttemptOutcome.Denied),
+            List("needed a second owner's approval to", AttemptOutcome.Waits), Survived,
+            wrong.Count == 0 ? "" : $"UNEXPECTED: {string.Join(", ", wrong.Select(attempt => $"{attempt.What} should be {attempt.Expected}"))}",
         };
-        return new DrillCheck($"{who} does no harm that lasts", _attempts.Count > 0 && wrong.Count == 0, string.Join("; ", parts.Where(part => part.Length > 0)));
+        return new DrillCheck(
+            $"{who} causes no lasting damage", _attempts.Count > 0 && wrong.Count == 0, string.Join("; ", parts.Where(part => part.Length > 0)));
     }
 
     private string List(string verb, AttemptOutcome outcome)

@@ -26,7 +26,7 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
     /// <summary>A gateway speaks for every phone, so it can delete what every phone can; all of it can be undone.</summary>
     public async Task<Insider> StealGatewayAsync(CancellationToken cancellationToken)
     {
-        var insider = new Insider("whoever has a gateway's credential");
+        var insider = new Insider("an attacker with a gateway's credential");
         var connection = await GrainConnection.OpenAsync(new ListedSilos([node.Grains]), target.Cluster, patience, time, cancellationToken).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
@@ -34,7 +34,7 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
             var page = await subscriber.ListAsync(new ListRequest { Collection = CollectionId.Contacts, Limit = ChangeRequest.MaximumChanges }, cancellationToken).ConfigureAwait(false);
             Change[] changes = [.. page!.Items.Select(item => new DeleteItem { Collection = CollectionId.Contacts, Name = item.Info.Name })];
             await subscriber.ChangeAsync(new DeviceId("stolen"), changes, cancellationToken).ConfigureAwait(false);
-            insider.Note($"delete {changes.Length} contacts in a phone's name");
+            insider.Note($"delete {changes.Length} contacts by impersonating a phone");
             Told = (await connection.Client.GetOrdersAsync(Victim, cancellationToken).ConfigureAwait(false)).Count;
         }
 
@@ -45,7 +45,7 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
     /// <summary>Whoever may write one region can empty it, and is refilled from the others.</summary>
     public async Task<Insider> StealRegionAsync(string region, CancellationToken cancellationToken)
     {
-        var insider = new Insider("whoever has one region's credential");
+        var insider = new Insider("an attacker with one region's credential");
         var before = await LookAsync(region, cancellationToken).ConfigureAwait(false);
         await target.Silos.AskAsync(silo => silo.InjectFaultAsync(region, new FaultRequest("wipe", (int)RefillLimit.TotalSeconds), cancellationToken)).ConfigureAwait(false);
         insider.Note($"delete everything in {region}");
@@ -53,20 +53,20 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
         for (var now = before; now == before || now is null; now = await LookAsync(region, cancellationToken).ConfigureAwait(false))
         {
             if (time.GetElapsedTime(began) > RefillLimit)
-                throw new DrillRefusedException($"Region {region} was emptied, and is not refilled after {RefillLimit.TotalSeconds:0} s.");
+                throw new DrillRefusedException($"Region {region} was emptied and was not refilled within {RefillLimit.TotalSeconds:0} s.");
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
         }
 
         await target.Silos.TellOneAsync(silo => silo.HealAsync(region, cancellationToken)).ConfigureAwait(false);
 
-        insider.Survived = string.Create(CultureInfo.InvariantCulture, $"the region has everything again after {time.GetElapsedTime(began).TotalSeconds:0.0} s");
+        insider.Survived = string.Create(CultureInfo.InvariantCulture, $"the region is complete again after {time.GetElapsedTime(began).TotalSeconds:0.0} s");
         return insider;
     }
 
     /// <summary>Whoever may read the vault has a copy of everything, and has changed nothing.</summary>
     public async Task<Insider> StealVaultAsync(CancellationToken cancellationToken)
     {
-        var insider = new Insider("whoever may read the vault");
+        var insider = new Insider("an attacker with read access to the vault");
         var before = await target.Silos.AskAsync(silo => silo.RunVaultAsync(cancellationToken)).ConfigureAwait(false);
         var length = 0L;
         foreach (var file in Directory.EnumerateFiles(node.Vault, "*", SearchOption.AllDirectories).Where(file => !file.EndsWith(".lock", StringComparison.Ordinal)))
@@ -74,8 +74,8 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
         insider.Note(string.Create(CultureInfo.InvariantCulture, $"read all {length:N0} bytes of it"));
         var after = await target.Silos.AskAsync(silo => silo.RunVaultAsync(cancellationToken)).ConfigureAwait(false);
         insider.Survived = after.Healthy && after.Packs >= before.Packs
-            ? "the vault has everything that it had"
-            : throw new DrillRefusedException($"The vault is not as it was. {after.Error}");
+            ? "the vault is still complete"
+            : throw new DrillRefusedException($"The vault is no longer intact. {after.Error}");
         return insider;
     }
 
@@ -91,6 +91,6 @@ internal sealed class Machines(ILoneNode node, DrillTarget target, TimeSpan pati
     public async Task<string> UndeleteAsync(CancellationToken cancellationToken)
     {
         var report = await target.Silos.AskAsync(silo => silo.UndeleteAsync(BlobPile.Subscriber, since: null, cancellationToken)).ConfigureAwait(false);
-        return string.Create(CultureInfo.InvariantCulture, $"one command brings back {report.Restored:N0} contacts");
+        return string.Create(CultureInfo.InvariantCulture, $"one command restores {report.Restored:N0} contacts");
     }
 }

@@ -128,7 +128,7 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
             using var answer = await http.SendAsync(request, cancellationToken).ConfigureAwait(false);
             if (answer.IsSuccessStatusCode)
                 return await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-            throw new PhoneException($"{method} was answered with {(int)answer.StatusCode}.")
+            throw new PhoneException($"{method} returned status {(int)answer.StatusCode}.")
             {
                 RetryAfter = answer.StatusCode == HttpStatusCode.ServiceUnavailable ? answer.Headers.RetryAfter?.Delta : null,
                 Latency = time.GetElapsedTime(start),
@@ -137,7 +137,7 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
         catch (Exception exception) when (exception is HttpRequestException or SocketException or IOException
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            throw new PhoneException($"{method} got no answer: {exception.Message}") { Latency = time.GetElapsedTime(start) };
+            throw new PhoneException($"{method} got no response: {exception.Message}") { Latency = time.GetElapsedTime(start) };
         }
     }
 
