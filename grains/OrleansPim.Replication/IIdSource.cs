@@ -1,9 +1,9 @@
 namespace OrleansPim.Replication;
 
-/// <summary>Where unique ids come from; injected, so that a simulation can replay them.</summary>
+/// <summary>Provides unique ids. It is injected so that a simulation can replay them.</summary>
 /// <remarks>Implementations are thread-safe.</remarks>
 public interface IIdSource
 {
-    /// <summary>128 random bits that no other call anywhere returns.</summary>
+    /// <summary>Returns 128 random bits that no other call in any process returns.</summary>
     Guid NextId();
 }

@@ -11,7 +11,8 @@ internal static class OneScheduler
         if (TaskScheduler.Current == TaskScheduler.Default && SynchronizationContext.Current is null)
         {
             throw new InvalidOperationException(
-                "A ledger is used on one scheduler, as by a grain: on the thread pool, a call and a commit that ends can miss each other, and the call waits for ever.");
+                "A ledger must be used on a single scheduler, such as a grain's. "
+                + "On the thread pool, a call can race with a finishing commit and wait forever.");
         }
     }
 

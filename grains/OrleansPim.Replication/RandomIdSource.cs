@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace OrleansPim.Replication;
 
-/// <summary>Ids from the operating system's random generator.</summary>
+/// <summary>Provides ids from the operating system's random number generator.</summary>
 public sealed class RandomIdSource : IIdSource
 {
     /// <inheritdoc/>

@@ -118,13 +118,14 @@ internal static class BlobFrame
     {
         var frame = blob.Span;
         if (frame.Length < Length || !frame[..Magic.Length].SequenceEqual(Magic))
-            throw new CorruptReplicasException($"A {kind} blob of {frame.Length} bytes does not begin with the frame of one.");
+            throw new CorruptReplicasException($"A {kind} blob of {frame.Length} bytes does not start with a valid frame header.");
         if (frame[KindOffset] != (byte)kind)
-            throw new CorruptReplicasException($"A {kind} blob was expected, kind {frame[KindOffset]} was found.");
+            throw new CorruptReplicasException($"Expected a {kind} blob, but found kind {frame[KindOffset]}.");
         if (frame[MinimumReaderOffset] > ReaderVersion)
         {
             throw new CorruptReplicasException(
-                $"A {kind} blob of format {frame[FormatOffset]} is too new: it needs reader {frame[MinimumReaderOffset]}, this release is reader {ReaderVersion}.")
+                $"A {kind} blob of format {frame[FormatOffset]} is too new: it requires reader version {frame[MinimumReaderOffset]}, "
+                + $"and this process has reader version {ReaderVersion}.")
             {
                 IsTooNew = true,
             };
@@ -140,10 +141,11 @@ internal static class BlobFrame
         if (codec == BlobCodec.None)
             return blob[Length..];
         if (codec != BlobCodec.Brotli)
-            throw new CorruptReplicasException($"A {kind} blob is too new: this release does not know its codec {frame[CodecOffset]}.") { IsTooNew = true };
+            throw new CorruptReplicasException(
+                $"A {kind} blob is too new: this software version does not support its codec {frame[CodecOffset]}.") { IsTooNew = true };
         return frame.Length >= EncodedLength
             ? Brotli.Inflate(frame[EncodedLength..], BinaryPrimitives.ReadUInt32LittleEndian(frame[Length..]), MaximumLengthOf(kind))
-            : throw new CorruptReplicasException($"A compressed {kind} blob ends before its length.");
+            : throw new CorruptReplicasException($"A compressed {kind} blob is truncated before the end of its length field.");
     }
 
     private static int MaximumLengthOf(BlobKind kind) =>

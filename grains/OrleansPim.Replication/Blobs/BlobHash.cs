@@ -25,7 +25,7 @@ internal readonly record struct BlobHash(ulong First, ulong Second, ulong Third,
     /// <exception cref="Errors.CorruptReplicasException">Not 32 bytes.</exception>
     public static BlobHash Of(ByteString stored) => stored.Length == Length
         ? Read(stored.Span)
-        : throw new Errors.CorruptReplicasException($"A hash of {stored.Length} bytes is stored where {Length} are needed.");
+        : throw new Errors.CorruptReplicasException($"A stored hash has {stored.Length} bytes instead of {Length}.");
 
     /// <summary>The hash that a blob's key ends in.</summary>
     public static BlobHash In(BlobKey key) => TryParse(key.Value[(key.Value.LastIndexOf('/') + 1)..], out var hash)

@@ -75,7 +75,7 @@ internal sealed class BlobRead(RegionSet regions, LedgerOptions options, TimePro
         }
         catch (OperationCanceledException)
         {
-            _unavailable.Add(new RegionAnswer(region.Name, $"No answer within {options.BlobTimeout}."));
+            _unavailable.Add(new RegionAnswer(region.Name, $"No response within {options.BlobTimeout}."));
         }
     }
 

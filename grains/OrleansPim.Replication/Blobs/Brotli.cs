@@ -45,10 +45,10 @@ internal static class Brotli
     public static byte[] Inflate(ReadOnlySpan<byte> compressed, long statedLength, int limit)
     {
         if (statedLength < 0 || statedLength > limit)
-            throw new CorruptReplicasException($"Compressed data states a length of {statedLength} bytes; at most {limit} are allowed.");
+            throw new CorruptReplicasException($"Compressed data declares a length of {statedLength} bytes; the limit is {limit}.");
         var data = GC.AllocateUninitializedArray<byte>((int)statedLength);
         return BrotliDecoder.TryDecompress(compressed, data, out var length) && length == statedLength
             ? data
-            : throw new CorruptReplicasException($"Compressed data is damaged: it does not inflate to its stated length of {statedLength} bytes.");
+            : throw new CorruptReplicasException($"Compressed data is damaged: it does not decompress to its declared length of {statedLength} bytes.");
     }
 }

@@ -75,7 +75,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     private RegionAnswer Skip(Region region, BlobKey key)
     {
         region.MissWrite(key, time.GetTimestamp());
-        return new RegionAnswer(region.Name, "It is late with other blobs.");
+        return new RegionAnswer(region.Name, "The region has a backlog of other blob writes.");
     }
 
     private async Task ReachQuorumAsync(BlobKey key, Func<Region, Task<RegionAnswer>> writeAsync, CancellationToken cancellationToken)
@@ -94,7 +94,8 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
         while (written < regions.Quorum.Size)
         {
             if (written + running.Count < regions.Quorum.Size)
-                throw new QuorumUnavailableException(Describe($"Blob {key} needs {regions.Quorum.Size} regions, {written} took it", failures));
+                throw new QuorumUnavailableException(
+                    Describe($"Blob {key} must be written to {regions.Quorum.Size} regions, but only {written} stored it", failures));
             var done = await Task.WhenAny(running).WaitAsync(cancellationToken);
             running.Remove(done);
             var answer = await done;
@@ -125,7 +126,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     /// <exception cref="QuorumUnavailableException">No region that answered holds it intact; another may.</exception>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(BlobKey key, BlobHash hash, CancellationToken cancellationToken) =>
         await TryReadAsync(key, hash, cancellationToken)
-        ?? throw new CorruptReplicasException($"Blob {key} is named but lost: no region holds it.");
+        ?? throw new CorruptReplicasException($"Blob {key} is referenced but lost: no region has it.");
 
     /// <summary>Reads a blob that may never have been written.</summary>
     /// <returns>The blob, verified; <see langword="null"/> if every region answered and none holds it.</returns>
@@ -199,7 +200,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
             var replaced = await region.Store.TryWriteAsync(key, content, existing?.Version, stop.Token);
             if (replaced is not null)
                 region.Figures.Repairs.Add(RepairReason.Write);
-            return new RegionAnswer(region.Name, replaced is null ? "Another writer repairs the blob." : null);
+            return new RegionAnswer(region.Name, replaced is null ? "Another writer is repairing the blob." : null);
         }
         catch (RegionUnavailableException exception)
         {
@@ -209,7 +210,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
         catch (OperationCanceledException)
         {
             region.MissWrite(key, time.GetTimestamp());
-            return new RegionAnswer(region.Name, $"No answer within {options.BlobTimeout}.");
+            return new RegionAnswer(region.Name, $"No response within {options.BlobTimeout}.");
         }
     }
 
@@ -226,7 +227,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
                     return new RegionAnswer(region.Name, Failure: null);
             }
 
-            return new RegionAnswer(region.Name, "Others write the blob all the time.");
+            return new RegionAnswer(region.Name, "Other writers keep changing the blob.");
         }
         catch (RegionUnavailableException exception)
         {
@@ -236,7 +237,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
         catch (OperationCanceledException)
         {
             region.MissWrite(key, time.GetTimestamp());
-            return new RegionAnswer(region.Name, $"No answer within {options.BlobTimeout}.");
+            return new RegionAnswer(region.Name, $"No response within {options.BlobTimeout}.");
         }
     }
 

@@ -1,10 +1,10 @@
 namespace OrleansPim.Replication.Errors;
 
-/// <summary>Enough replicas answered, but not enough of them with a record that can be trusted. Stop, and call an operator.</summary>
-/// <param name="message">What was needed, what succeeded, and each region's failure.</param>
-/// <param name="innerException">What caused it.</param>
+/// <summary>The exception that is thrown when enough replicas responded, but too few of them have a trustworthy record. Stop and alert an operator.</summary>
+/// <param name="message">A description of what was required, what succeeded, and how each region failed.</param>
+/// <param name="innerException">The exception that caused this one.</param>
 public sealed class CorruptReplicasException(string message, Exception? innerException = null) : ReplicationException(message, innerException)
 {
-    /// <summary>Whether it was written by a newer release, and nothing is lost.</summary>
+    /// <summary>Gets a value indicating whether the data was written by a newer software version, in which case nothing is lost.</summary>
     public bool IsTooNew { get; init; }
 }

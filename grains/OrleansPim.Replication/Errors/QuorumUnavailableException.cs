@@ -1,6 +1,6 @@
 namespace OrleansPim.Replication.Errors;
 
-/// <summary>No quorum of good replicas; nothing was done. Retry later.</summary>
-/// <param name="message">What was needed, what succeeded, and each region's failure.</param>
-/// <param name="innerException">What caused it.</param>
+/// <summary>The exception that is thrown when no quorum of healthy replicas is available. The operation had no effect. Retry later.</summary>
+/// <param name="message">A description of what was required, what succeeded, and how each region failed.</param>
+/// <param name="innerException">The exception that caused this one.</param>
 public sealed class QuorumUnavailableException(string message, Exception? innerException = null) : ReplicationException(message, innerException);

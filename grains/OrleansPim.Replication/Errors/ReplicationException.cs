@@ -1,6 +1,6 @@
 namespace OrleansPim.Replication.Errors;
 
-/// <summary>Why a quorum operation did not succeed; the kinds differ in what the caller does next.</summary>
+/// <summary>The base class for failures of quorum operations. Each derived type calls for a different response from the caller.</summary>
 public abstract class ReplicationException : Exception
 {
     private protected ReplicationException(string message, Exception? innerException = null)

@@ -1,23 +1,23 @@
 namespace OrleansPim.Replication.Figures;
 
-/// <summary>How many blobs there are of a kind that a person should see to, and the names of some.</summary>
-/// <param name="Count">How many.</param>
-/// <param name="Names">At most <see cref="MaximumNames"/> of them, for people; subscribers have aliases there.</param>
+/// <summary>Represents the number of blobs of a kind that needs an operator's attention, with some of their names.</summary>
+/// <param name="Count">The number of blobs.</param>
+/// <param name="Names">At most <see cref="MaximumNames"/> human-readable names, in which subscribers appear as aliases.</param>
 public sealed record BlobSample(long Count, IReadOnlyList<string> Names)
 {
-    /// <summary>So many are named; more are only counted.</summary>
+    /// <summary>The maximum number of names in a sample. Further blobs are only counted.</summary>
     public const int MaximumNames = 3;
 
-    /// <summary>There are none.</summary>
+    /// <summary>Gets the empty sample.</summary>
     public static BlobSample None { get; } = new(0, []);
 
-    /// <summary>Whether it says the same as another one.</summary>
+    /// <summary>Determines whether another sample has the same count and names.</summary>
     public bool Equals(BlobSample? other) => other is not null && Count == other.Count && Names.SequenceEqual(other.Names);
 
     /// <inheritdoc/>
     public override int GetHashCode() => Count.GetHashCode();
 
-    /// <summary>The names, and that there are more.</summary>
+    /// <summary>Returns the names, followed by an ellipsis if there are more blobs.</summary>
     public override string ToString() => string.Join(", ", Names) + (Count > Names.Count ? ", ..." : string.Empty);
 
     /// <summary>The same with one more.</summary>

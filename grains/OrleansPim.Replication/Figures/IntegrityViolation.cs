@@ -1,17 +1,17 @@
 namespace OrleansPim.Replication.Figures;
 
-/// <summary>How something stored contradicted itself. None of it is ever served.</summary>
+/// <summary>Specifies the kind of inconsistency found in stored data. Such data is never served.</summary>
 public enum IntegrityViolation
 {
-    /// <summary>A register's record that its checksum does not prove.</summary>
+    /// <summary>A register record does not match its checksum.</summary>
     Record,
 
-    /// <summary>An immutable blob that its name does not prove.</summary>
+    /// <summary>An immutable blob does not match the hash in its name.</summary>
     Blob,
 
-    /// <summary>A store that went back in time.</summary>
+    /// <summary>A store was rolled back.</summary>
     Rollback,
 
-    /// <summary>A ledger that cannot be read although a quorum answered: nothing intact is left of something that it names.</summary>
+    /// <summary>A ledger is unreadable although a quorum responded, because a blob that it references has no intact copy.</summary>
     Ledger,
 }

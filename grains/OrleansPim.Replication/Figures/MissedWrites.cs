@@ -2,24 +2,24 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Figures;
 
-/// <summary>What one region is known to lack, and since when.</summary>
+/// <summary>Tracks the blobs that one region is known to be missing, and since when.</summary>
 /// <remarks>
-/// Figures for operators and nothing else: what is repaired is decided by lanes and comparisons, which look at the stores.
-/// Thread-safe. Times are timestamps of the process's <see cref="TimeProvider"/>.
+/// These statistics are only for operators. Replication lanes and scrubs decide what to repair by reading the stores. This type is thread-safe. Times are
+/// timestamps of the process's <see cref="TimeProvider"/>.
 /// </remarks>
 public sealed class MissedWrites
 {
-    /// <summary>So many blobs are remembered; with more, the figures are lower bounds.</summary>
+    /// <summary>The maximum number of blobs tracked. Beyond it, the statistics are lower bounds.</summary>
     public const int MaximumCount = 10_000;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<BlobKey, long> _since = [];
     private volatile int _count;
 
-    /// <summary>How many blobs the region is known to lack.</summary>
+    /// <summary>Gets the number of blobs that the region is known to be missing.</summary>
     public int Count => _count;
 
-    /// <summary>Since when the oldest of them is missing; <see langword="null"/> if nothing is.</summary>
+    /// <summary>Gets the timestamp of the oldest missed write, or <see langword="null"/> if nothing is missing.</summary>
     public long? Oldest
     {
         get
@@ -29,7 +29,7 @@ public sealed class MissedWrites
         }
     }
 
-    /// <summary>The ledgers of which something is missing here.</summary>
+    /// <summary>Gets the ledgers that have data missing in this region.</summary>
     public IReadOnlySet<string> Ledgers
     {
         get

@@ -1,7 +1,7 @@
 namespace OrleansPim.Replication.Figures;
 
-/// <summary>What this process has seen and done of one region, for operators.</summary>
-/// <remarks>Thread-safe.</remarks>
+/// <summary>Provides operators with this process's statistics for one region.</summary>
+/// <remarks>This type is thread-safe.</remarks>
 public sealed class RegionFigures
 {
     private volatile BlobSample _strays = BlobSample.None;
@@ -9,28 +9,32 @@ public sealed class RegionFigures
     private long _lastScrubMilliseconds;
     private long _lastDeepScrubMilliseconds;
 
-    /// <summary>Replicas that were given what they lacked.</summary>
+    /// <summary>Gets the number of repaired replicas, by reason.</summary>
     public Tally<RepairReason> Repairs { get; } = new();
 
-    /// <summary>What comparisons found here.</summary>
+    /// <summary>Gets the scrub results for this region, by outcome.</summary>
     public Tally<ScrubOutcome> Scrubbed { get; } = new();
 
-    /// <summary>What the region's store held that cannot be true.</summary>
+    /// <summary>Gets the integrity violations found in the region's store.</summary>
     public Tally<IntegrityViolation> Violations { get; } = new();
 
-    /// <summary>What the region is known to lack.</summary>
+    /// <summary>Gets the writes that the region is known to have missed.</summary>
     public MissedWrites Missed { get; } = new();
 
-    /// <summary>What the last comparison found here that no release put there, or that is nobody's: it is left alone.</summary>
+    /// <summary>
+    /// Gets the unknown blobs that the last scrub found here: no version of the service writes them, or they belong to no subscriber. They are left in place.
+    /// </summary>
     public BlobSample Strays { get => _strays; internal set => _strays = value; }
 
-    /// <summary>The records that it found missing or damaged here, and of which the other regions cannot tell what they were.</summary>
+    /// <summary>Gets the records that the last scrub found missing or damaged here, and whose value the other regions cannot determine.</summary>
     public BlobSample Undecided { get => _undecided; internal set => _undecided = value; }
 
-    /// <summary>When the last comparison ended that left nothing missing here; <see langword="null"/> if none did yet.</summary>
+    /// <summary>Gets the end time of the last scrub that left nothing missing in this region, or <see langword="null"/> if there has been none.</summary>
     public DateTimeOffset? LastScrub => ToTime(ref _lastScrubMilliseconds);
 
-    /// <summary>When the whole content of every blob here was last read and proven or repaired; <see langword="null"/> if it was not yet.</summary>
+    /// <summary>
+    /// Gets the time when every blob in this region was last read in full and verified or repaired, or <see langword="null"/> if that has not happened yet.
+    /// </summary>
     public DateTimeOffset? LastDeepScrub => ToTime(ref _lastDeepScrubMilliseconds);
 
     /// <summary>How fast reads are answered.</summary>

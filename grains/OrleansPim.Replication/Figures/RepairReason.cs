@@ -1,20 +1,20 @@
 namespace OrleansPim.Replication.Figures;
 
-/// <summary>What brought a replica what it lacked.</summary>
+/// <summary>Specifies the mechanism that repaired a replica.</summary>
 public enum RepairReason
 {
-    /// <summary>The rebuild of a store that forgot.</summary>
+    /// <summary>The rebuild of a store that lost data.</summary>
     Rebuild,
 
-    /// <summary>A comparison of all stores.</summary>
+    /// <summary>A scrub, which compares all stores.</summary>
     Scrub,
 
-    /// <summary>A leader's lane, after it had failed to deliver.</summary>
+    /// <summary>A leader's replication lane, after an earlier delivery failed.</summary>
     Lane,
 
-    /// <summary>A read that met a hole, or a copy that its name does not prove.</summary>
+    /// <summary>A read that found a copy missing, or not matching the hash in its name.</summary>
     Read,
 
-    /// <summary>A write that met a damaged copy in its place.</summary>
+    /// <summary>A write that found a damaged copy under its key.</summary>
     Write,
 }

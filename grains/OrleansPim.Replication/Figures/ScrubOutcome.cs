@@ -1,20 +1,20 @@
 namespace OrleansPim.Replication.Figures;
 
-/// <summary>What a comparison of the stores found of one blob in one of them.</summary>
+/// <summary>Specifies the result of a scrub for one blob in one store.</summary>
 public enum ScrubOutcome
 {
-    /// <summary>It was there, like in the others.</summary>
+    /// <summary>The blob was present, as in the other stores.</summary>
     Present,
 
-    /// <summary>It was missing or older, and was brought.</summary>
+    /// <summary>The blob was missing or outdated, and was repaired.</summary>
     Completed,
 
-    /// <summary>It was missing or older, and still is.</summary>
+    /// <summary>The blob was missing or outdated, and could not be repaired.</summary>
     Failed,
 
-    /// <summary>Its whole content was read, and its name proved it.</summary>
+    /// <summary>The blob was read in full and matched the hash in its name.</summary>
     Verified,
 
-    /// <summary>Its whole content was read, and was not what its name says; it counts as completed or failed besides.</summary>
+    /// <summary>The blob was read in full and did not match the hash in its name. It is also counted as completed or failed.</summary>
     Damaged,
 }

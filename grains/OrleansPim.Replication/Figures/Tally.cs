@@ -1,8 +1,8 @@
 namespace OrleansPim.Replication.Figures;
 
-/// <summary>Counts what happened, by kind, since the process began.</summary>
-/// <typeparam name="TKind">The kinds: an enumeration from 0 without gaps, so that what is measured has few series.</typeparam>
-/// <remarks>Thread-safe.</remarks>
+/// <summary>Counts events by kind since the process started.</summary>
+/// <typeparam name="TKind">An enumeration with consecutive values from 0, which keeps the number of metric series small.</typeparam>
+/// <remarks>This type is thread-safe.</remarks>
 public sealed class Tally<TKind>
     where TKind : struct, Enum
 {
@@ -10,10 +10,10 @@ public sealed class Tally<TKind>
 
     private readonly long[] _counts = new long[AllKinds.Length];
 
-    /// <summary>Every kind with its count, those that never happened too.</summary>
+    /// <summary>Gets every kind with its count, including kinds with a count of zero.</summary>
     public IEnumerable<(TKind Kind, long Count)> Counts => AllKinds.Select((kind, index) => (kind, Interlocked.Read(ref _counts[index])));
 
-    /// <summary>How often one kind happened.</summary>
+    /// <summary>Gets the number of events of the specified kind.</summary>
     public long this[TKind kind] => Interlocked.Read(ref _counts[Array.IndexOf(AllKinds, kind)]);
 
     /// <summary>It happened.</summary>

@@ -122,7 +122,7 @@ internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
             await heads.ConfirmAsync(cancellationToken);
         var next = head.Condemning(condemned.Order(), settings.Time.GetUtcNow());
         if (next.CalculateLength() > LedgerHead.MaximumLength)
-            throw new QuorumUnavailableException($"The head of ledger {id} has no room for condemned blobs before its tail is folded.");
+            throw new QuorumUnavailableException($"The head of ledger {id} has no space to list condemned blobs until its tail is folded into a segment.");
         _result.Condemned += condemned.Count - left.Count;
         return await CommitAsync(heads, next);
     }
@@ -130,7 +130,7 @@ internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
     private async Task<LedgerHead> CommitAsync(HeadRegister heads, LedgerHead next)
     {
         // "Not current" may mean that another writer's head follows: then nothing is known to be condemned.
-        return await heads.WriteAsync(next) ? next : throw new FencedException($"Ledger {id} has another leader than its garbage collector.");
+        return await heads.WriteAsync(next) ? next : throw new FencedException($"Garbage collection of ledger {id} was fenced by another leader.");
     }
 
     private async Task<long> DeleteAsync(LedgerListing listing, HashSet<BlobKey> condemned, CancellationToken cancellationToken)

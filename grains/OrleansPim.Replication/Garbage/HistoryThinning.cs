@@ -53,7 +53,7 @@ internal static class HistoryThinning
 
         return await heads.WriteAsync(await CutAsync(blobs, head, kept, cancellationToken))
             ? true
-            : throw new FencedException($"Ledger {id} has another leader than who gives up its oldest history.");
+            : throw new FencedException($"Trimming the oldest history of ledger {id} was fenced by another leader.");
     }
 
     private static async Task<SnapshotReference> WriteAsync<TState>(LedgerBlobs blobs, TState state, HistoryMark mark, CancellationToken cancellationToken)
@@ -63,7 +63,8 @@ internal static class HistoryThinning
         var read = await SnapshotReader.ReadAsync<TState>(blobs, written.Reference, cancellationToken);
         return state.ToRecords().SequenceEqual(read.ToRecords(), RecordComparer.Instance)
             ? written.Reference
-            : throw new CorruptReplicasException($"The snapshot of entry {mark.Entry.Sequence} of ledger {blobs.Keys.Id} is not what its history adds up to; nothing is given up.");
+            : throw new CorruptReplicasException(
+                $"The snapshot at entry {mark.Entry.Sequence} of ledger {blobs.Keys.Id} does not match its replayed history, so no history is trimmed.");
     }
 
     private static async Task<LedgerHead> CutAsync(LedgerBlobs blobs, LedgerHead head, List<SnapshotReference> kept, CancellationToken cancellationToken)

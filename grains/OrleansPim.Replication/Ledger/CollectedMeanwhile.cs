@@ -12,7 +12,7 @@ internal static class CollectedMeanwhile
         LedgerSettings settings, LedgerKeys keys, LedgerHead head, CorruptReplicasException loss, CancellationToken cancellationToken)
     {
         if (await IsSoAsync(settings, keys, head, cancellationToken))
-            throw new QuorumUnavailableException($"Garbage of ledger {keys.Id} was collected while it was read.", loss);
+            throw new QuorumUnavailableException($"Garbage collection ran on ledger {keys.Id} while it was being read.", loss);
     }
 
     /// <summary>Whether blobs were condemned after <paramref name="head"/>.</summary>

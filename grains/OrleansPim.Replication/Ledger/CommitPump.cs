@@ -65,11 +65,12 @@ internal sealed class CommitPump<TState>(
         ArgumentOutOfRangeException.ThrowIfGreaterThan(draft.Content.Length, Entry.MaximumContentLength);
         OneScheduler.Demand();
         if (Dropped is not null)
-            throw new FencedException("The memory of this ledger was dropped.", Dropped);
+            throw new FencedException("The in-memory state of this ledger was discarded.", Dropped);
         if (draft.CondemnationsSeen is { } condemnationsSeen && condemnationsSeen != Head.Condemnations)
-            throw new QuorumUnavailableException("Blobs were condemned since the content of this change was seen; it has to be looked for again.");
+            throw new QuorumUnavailableException(
+                "Blobs were condemned by garbage collection after the content of this change was checked; the content must be checked again.");
         if (_pending.Count >= MaximumPending)
-            throw new QuorumUnavailableException($"{MaximumPending} changes wait for a commit already.");
+            throw new QuorumUnavailableException($"{MaximumPending} changes are already waiting for a commit.");
         var entry = Entry.Create(draft, _decidedChain.Sequence + 1, _decidedChain.Hash, settings.WriterRelease);
         var pending = new PendingEntry(entry, Decided.Apply(entry));
         (Decided, _decidedChain) = (pending.After, _decidedChain.Next(entry));
@@ -84,7 +85,7 @@ internal sealed class CommitPump<TState>(
     {
         OneScheduler.Demand();
         if (Dropped is not null)
-            throw new FencedException("The memory of this ledger was dropped.", Dropped);
+            throw new FencedException("The in-memory state of this ledger was discarded.", Dropped);
         var reader = new PendingRead(
             _decidedChain.Sequence, new TaskCompletionSource<ReplicationException?>(TaskCreationOptions.RunContinuationsAsynchronously));
         _readers.Add(reader);
@@ -171,7 +172,7 @@ internal sealed class CommitPump<TState>(
             catch (Exception exception)
             {
                 // Nobody awaits the pump, so a fault in it is handed to those who wait instead of being lost.
-                Fail(failure = new OutcomeUnknownException($"A fault while committing to ledger {blobs.Keys.Id}.", exception));
+                Fail(failure = new OutcomeUnknownException($"An unexpected error occurred while committing to ledger {blobs.Keys.Id}.", exception));
             }
 
             foreach (var reader in readers)
@@ -200,7 +201,7 @@ internal sealed class CommitPump<TState>(
         foreach (var pending in committed)
             pending.Outcome.SetResult(null);
         if (!isCurrent)
-            throw new FencedException($"Ledger {blobs.Keys.Id} has newer entries of another writer.");
+            throw new FencedException($"Ledger {blobs.Keys.Id} has newer entries from another writer.");
         upkeep.Settle(head, Committed);
         if (count > 0)
             IdleUpkeep.NoteCommit();
@@ -226,7 +227,8 @@ internal sealed class CommitPump<TState>(
             if (batch.Count > 0)
                 return (head.With(batch, settings.WriterRelease, Summarize(_pending[batch.Count - 1].After, room)), batch.Count);
             if (isFolded)
-                throw new InvalidOperationException($"A folded head of {head.CalculateLength()} bytes has no room for an entry of {_pending[0].Entry.Bytes.Length}.");
+                throw new InvalidOperationException(
+                    $"A folded head of {head.CalculateLength()} bytes has no space for an entry of {_pending[0].Entry.Bytes.Length} bytes.");
             await FoldNowAsync();
         }
     }
@@ -269,7 +271,7 @@ internal sealed class CommitPump<TState>(
             foreach (var blob in named)
             {
                 if (!await blobs.Blobs.RenewAsync(blob, CancellationToken.None))
-                    throw new QuorumUnavailableException($"Blob {blob} was deleted as garbage; what names it has to be done again.");
+                    throw new QuorumUnavailableException($"Blob {blob} was deleted by garbage collection; the operation that references it must be repeated.");
             }
         }
         catch (ReplicationException)

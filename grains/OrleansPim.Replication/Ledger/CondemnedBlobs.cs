@@ -40,7 +40,7 @@ internal static class CondemnedBlobs
             CondemnedKind.Index => keys.Index(hash),
             CondemnedKind.Snapshot => keys.Snapshot(hash),
             CondemnedKind.Content => keys.Content(hash),
-            _ => throw new CorruptReplicasException($"The head of ledger {keys.Id} condemns a blob of kind {(int)stored.Kind}."),
+            _ => throw new CorruptReplicasException($"The head of ledger {keys.Id} condemns a blob of the invalid kind {(int)stored.Kind}."),
         };
     }
 }

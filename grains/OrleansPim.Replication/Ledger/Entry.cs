@@ -80,13 +80,13 @@ internal sealed class Entry
     {
         // Nobody ever wrote a longer one, and what a long one parses to could be very much longer.
         if (bytes.Length > MaximumLength)
-            throw new CorruptReplicasException($"An entry of {bytes.Length} bytes is longer than any that is written.");
+            throw new CorruptReplicasException($"An entry of {bytes.Length} bytes exceeds the maximum entry length.");
         try
         {
             var record = EntryRecord.Parser.ParseFrom(bytes);
             return record is { Sequence: > 0, RequestId.Length: 16, TimeUnixMs: >= EarliestTime and <= LatestTime }
                 ? new Entry(record, bytes)
-                : throw new CorruptReplicasException("An entry has no sequence, no request id or no time.");
+                : throw new CorruptReplicasException("An entry is missing its sequence number, request id or timestamp.");
         }
         catch (InvalidProtocolBufferException exception)
         {
@@ -124,9 +124,9 @@ internal readonly record struct EntryChain(long Sequence, BlobHash Hash)
     public EntryChain Next(Entry entry)
     {
         if (entry.Sequence != Sequence + 1)
-            throw new CorruptReplicasException($"Entry {Sequence + 1} was expected, {entry.Sequence} was found.");
+            throw new CorruptReplicasException($"Expected entry {Sequence + 1}, but found entry {entry.Sequence}.");
         if (entry.PreviousHash != Hash)
-            throw new CorruptReplicasException($"Entry {entry.Sequence} does not follow from the entry before it: the past was rewritten.");
+            throw new CorruptReplicasException($"Entry {entry.Sequence} does not chain to the previous entry: the history was rewritten.");
         return entry.Chain;
     }
 }

@@ -40,7 +40,7 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
     {
         var value = await register.ReadAsync(cancellationToken);
         if (!IsCurrent(value))
-            throw new FencedException($"Ledger {blobs.Keys.Id} is at version {value!.Version}; this memory stands on version {_stamp.Version}.");
+            throw new FencedException($"Ledger {blobs.Keys.Id} is at version {value!.Version}, but the in-memory state is based on version {_stamp.Version}.");
     }
 
     /// <summary>Commits the next head.</summary>
@@ -93,7 +93,7 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
         if (value is null || value.Version <= _stamp.Version)
         {
             throw new CorruptReplicasException(
-                $"The head of ledger {blobs.Keys.Id} went back in time: version {_stamp.Version} was chosen, now it is at {value?.Version ?? 0}.");
+                $"The head of ledger {blobs.Keys.Id} was rolled back: version {_stamp.Version} was chosen, but it is now at version {value?.Version ?? 0}.");
         }
 
         return false;
@@ -105,7 +105,7 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
         var foreign = LedgerHead.Read(blobs.Keys.Id, value.Payload);
         if (mayBeDone && await IsContainedAsync(foreign, chain))
             return false;
-        throw new FencedException($"Ledger {blobs.Keys.Id} is at version {value.Version} by another writer, without entry {chain.Sequence} of this one.");
+        throw new FencedException($"Another writer moved ledger {blobs.Keys.Id} to version {value.Version}, without entry {chain.Sequence} of this writer.");
     }
 
     private async Task<bool> IsContainedAsync(LedgerHead foreign, EntryChain chain)
@@ -116,7 +116,7 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
         }
         catch (ReplicationException exception)
         {
-            throw new OutcomeUnknownException($"Whether ledger {blobs.Keys.Id} holds entry {chain.Sequence} cannot be read now.", exception);
+            throw new OutcomeUnknownException($"Cannot currently determine whether ledger {blobs.Keys.Id} contains entry {chain.Sequence}.", exception);
         }
     }
 }

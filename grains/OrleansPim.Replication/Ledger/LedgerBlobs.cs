@@ -31,7 +31,7 @@ internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
     {
         var (first, last) = (EntryLabel.Read(entries[0]), EntryLabel.Read(entries[^1]));
         if (last.Sequence != end.Sequence)
-            throw new CorruptReplicasException($"A run of entries of ledger {ledger} ends with {last.Sequence}, not with {end.Sequence}.");
+            throw new CorruptReplicasException($"A run of entries of ledger {ledger} ends at entry {last.Sequence} instead of {end.Sequence}.");
         EnsureNoGap(older, first.Sequence, last.Sequence, entries.Count);
         var record = new SegmentRecord();
         record.Entries.AddRange(entries);
@@ -59,7 +59,8 @@ internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
         var entries = BlobFrame.Read(BlobKind.Segment, SegmentRecord.Parser, blob).Entries;
         return entries.Count == segment.LastSequence - segment.FirstSequence + 1
             ? entries
-            : throw new CorruptReplicasException($"Segment {BlobHash.Of(segment.Sha256)} of ledger {ledger} holds {entries.Count} entries, not those its reference names.");
+            : throw new CorruptReplicasException(
+                $"Segment {BlobHash.Of(segment.Sha256)} of ledger {ledger} contains {entries.Count} entries that do not match its reference.");
     }
 
     /// <summary>Writes an index that names segments and the index before it.</summary>
@@ -94,7 +95,7 @@ internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
     /// <exception cref="CorruptReplicasException">It is none.</exception>
     public static SegmentIndexRecord ParseIndex(ReadOnlyMemory<byte> blob) => blob.Length <= MaximumIndexLength
         ? BlobFrame.Read(BlobKind.SegmentIndex, SegmentIndexRecord.Parser, blob)
-        : throw new CorruptReplicasException($"An index of {blob.Length} bytes is longer than any that is written.");
+        : throw new CorruptReplicasException($"An index of {blob.Length} bytes exceeds the maximum index length.");
 
     /// <summary>Whether the history that ends in <paramref name="head"/> leads through <paramref name="entry"/>.</summary>
     public async Task<bool> ContainsAsync(LedgerHead head, EntryChain entry, CancellationToken cancellationToken)
@@ -108,7 +109,7 @@ internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
         var position = segments.Count > 0 ? entry.Sequence - segments[0].FirstSequence : -1;
         return position >= 0 && position < entries.Count
             ? BlobHash.Of(entries[(int)position].Span) == entry.Hash
-            : throw new CorruptReplicasException($"No segment of ledger {ledger} holds entry {entry.Sequence}, which the head has.");
+            : throw new CorruptReplicasException($"No segment of ledger {ledger} contains entry {entry.Sequence}, although the head includes it.");
     }
 
     private Task<ReadOnlyMemory<byte>> ReadBlobAsync(SegmentReference segment, CancellationToken cancellationToken)
@@ -125,7 +126,8 @@ internal sealed class LedgerBlobs(LedgerId ledger, ImmutableBlobs blobs)
         {
             var next = index + 1 < older.Count ? older[index + 1].FirstSequence : first;
             if (older[index].LastSequence + 1 != next)
-                throw new CorruptReplicasException($"After segment {older[index].FirstSequence} to {older[index].LastSequence} of ledger {ledger} comes entry {next}.");
+                throw new CorruptReplicasException(
+                    $"Segment {older[index].FirstSequence} to {older[index].LastSequence} of ledger {ledger} is unexpectedly followed by entry {next}.");
         }
     }
 }

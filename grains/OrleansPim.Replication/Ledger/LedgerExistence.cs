@@ -145,7 +145,7 @@ internal sealed class LedgerExistence(LedgerSettings settings, LedgerId ledger)
         var record = BlobFrame.Read(BlobKind.Existence, ExistenceRecord.Parser, value.Payload);
         return record.LedgerId == ledger.Value && record.Stage != ExistenceStage.None
             ? record
-            : throw new CorruptReplicasException($"The existence record of ledger {ledger} is of another one, or says nothing.");
+            : throw new CorruptReplicasException($"The existence record of ledger {ledger} belongs to another ledger or has no stage.");
     }
 
     /// <summary>Records both stages of a creation with one proposer, which needs no read and no promise before the second.</summary>

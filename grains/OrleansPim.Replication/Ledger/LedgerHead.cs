@@ -140,15 +140,15 @@ internal sealed class LedgerHead
     {
         var record = BlobFrame.Read(BlobKind.Head, HeadRecord.Parser, payload);
         if (record.LedgerId != ledger.Value)
-            throw new CorruptReplicasException($"The head of ledger {ledger} names another ledger.");
+            throw new CorruptReplicasException($"The head of ledger {ledger} has the id of another ledger.");
         EnsureReferences(ledger, record);
         var head = new LedgerHead(record);
         var before = record.Segments.Count > 0 ? record.Segments[^1].LastSequence : 0;
         if (head.Condemned.Count > 0 && head.DirectNames().Any(head.Condemned.Contains))
-            throw new CorruptReplicasException($"The head of ledger {ledger} names what it condemns.");
+            throw new CorruptReplicasException($"The head of ledger {ledger} references a blob that it also condemns.");
         return head.TailStart == before + 1
             ? head
-            : throw new CorruptReplicasException($"The head of ledger {ledger} has a tail from {head.TailStart}, but segments up to {before}.");
+            : throw new CorruptReplicasException($"The tail of ledger {ledger} starts at entry {head.TailStart}, but its segments end at entry {before}.");
     }
 
     // What is computed from these numbers must not overflow, and a gap between segments is known before they are read.
@@ -169,14 +169,14 @@ internal sealed class LedgerHead
         }
 
         if (!isRight)
-            throw new CorruptReplicasException($"The head of ledger {ledger} names segments or snapshots that cannot be.");
+            throw new CorruptReplicasException($"The head of ledger {ledger} has invalid segment or snapshot references.");
     }
 
     /// <exception cref="InvalidOperationException">It names what it condemns.</exception>
     public byte[] Write()
     {
         if (Condemned.Count > 0 && DirectNames().FirstOrDefault(Condemned.Contains) is { Value.Length: > 0 } named)
-            throw new InvalidOperationException($"A head may not name {named}, which it condemns.");
+            throw new InvalidOperationException($"A head must not reference {named}, because it condemns that blob.");
         return BlobFrame.Write(
             BlobKind.Head, _record, _record.Condemnations > 0 ? BlobFrame.MinimumReaderOfCondemned : BlobFrame.MinimumReader);
     }

@@ -45,7 +45,7 @@ internal static class LedgerHistory
             {
                 var entry = Entry.Read(bytes);
                 if (chain is null && since == DateTimeOffset.MinValue && entry.Sequence > after + 1)
-                    throw new CorruptReplicasException($"The history of ledger {blobs.Keys.Id} begins with entry {entry.Sequence} instead of {after + 1}.");
+                    throw new CorruptReplicasException($"The history of ledger {blobs.Keys.Id} starts at entry {entry.Sequence} instead of {after + 1}.");
 
                 // The first one says itself what it follows; the head proves it together with all others.
                 chain = (chain ?? new EntryChain(entry.Sequence - 1, entry.PreviousHash)).Next(entry);

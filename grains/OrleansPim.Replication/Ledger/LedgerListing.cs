@@ -28,7 +28,7 @@ internal sealed class LedgerListing
         foreach (var region in settings.Regions.Regions)
         {
             if (!region.Standing.HasVote)
-                throw new QuorumUnavailableException($"Region {region.Name} has no vote now: {region.Standing.Reason}");
+                throw new QuorumUnavailableException($"Region {region.Name} currently has no vote: {region.Standing.Reason}");
             var blobs = listing._regions[region] = [];
             foreach (var prefix in CondemnedBlobs.Prefixes)
                 await ReadAsync(settings, region, $"{prefix}{id.Value}/", blobs, cancellationToken);
@@ -65,7 +65,7 @@ internal sealed class LedgerListing
         catch (Exception exception) when (exception is RegionUnavailableException
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            throw new QuorumUnavailableException($"Region {region.Name} cannot be listed now: {exception.Message}");
+            throw new QuorumUnavailableException($"Region {region.Name} cannot currently be listed: {exception.Message}");
         }
     }
 }

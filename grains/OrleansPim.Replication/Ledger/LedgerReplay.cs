@@ -68,7 +68,8 @@ internal sealed class LedgerReplay<TState>(LedgerBlobs blobs, LedgerHead head, I
         return head.Beginning is not { } beginning
             ? await ReplayAsync(TState.Empty, EntryChain.Start(blobs.Keys.Id), sequence, cancellationToken)
             : throw new CorruptReplicasException(
-                $"The history of ledger {blobs.Keys.Id} begins with the snapshot of entry {beginning.Sequence}, and none that leads to entry {sequence} can be read.");
+                $"The history of ledger {blobs.Keys.Id} starts with the snapshot at entry {beginning.Sequence}, "
+                + $"and no snapshot that leads to entry {sequence} is readable.");
     }
 
     private Task<TState> ReplayAsync(TState state, EntryChain chain, long until, CancellationToken cancellationToken) =>

@@ -2,8 +2,8 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>Tells the metrics which job sends a request to a region store. It affects nothing else.</summary>
-/// <remarks>Thread-safe. The cause flows with the execution context, and ends with the async method that set it.</remarks>
+/// <summary>Attributes region store requests to the job that sends them. It affects only metrics.</summary>
+/// <remarks>This type is thread-safe. The cause flows with the execution context, and ends with the async method that set it.</remarks>
 public static class RegionTraffic
 {
     private static readonly AsyncLocal<TrafficCause?> Current = new();
@@ -14,7 +14,9 @@ public static class RegionTraffic
         LedgerKeys.ContentPrefix, LedgerKeys.IndexPrefix, LedgerKeys.ExistencePrefix,
     ];
 
-    /// <summary>The cause of a request that is sent now. Outside background jobs the key decides, so serving a phone needs no bookkeeping.</summary>
+    /// <summary>
+    /// Returns the cause of a request that is sent now. Outside background jobs the key determines it, so client requests need no bookkeeping.
+    /// </summary>
     /// <param name="key">The key of the blob, or the prefix of a listing.</param>
     public static TrafficCause CauseOf(string key)
     {

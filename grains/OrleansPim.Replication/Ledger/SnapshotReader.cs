@@ -22,7 +22,8 @@ internal static class SnapshotReader
         var blob = await blobs.Blobs.ReadAsync(blobs.Keys.Snapshot(hash), hash, cancellationToken);
         var snapshot = BlobFrame.Read(BlobKind.Snapshot, SnapshotRecord.Parser, blob);
         if (snapshot.Sequence != reference.Sequence || snapshot.LastHash != reference.LastHash)
-            throw new CorruptReplicasException($"Snapshot {hash} is of entry {snapshot.Sequence}, not of {reference.Sequence} as its reference says.");
+            throw new CorruptReplicasException(
+                $"Snapshot {hash} was taken at entry {snapshot.Sequence}, but its reference specifies entry {reference.Sequence}.");
         if (snapshot.DeferredChunks > snapshot.Chunks.Count)
             throw new CorruptReplicasException($"Snapshot {hash} defers more chunks than it has.");
 

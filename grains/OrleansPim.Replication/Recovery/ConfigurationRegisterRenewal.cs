@@ -38,7 +38,7 @@ internal sealed class ConfigurationRegisterRenewal(RepairContext context)
                 continue;
             var bytes = RegisterRecordCodec.ToBytes(renewed with { Incarnation = member.Standing.Incarnation }, member.Seals.Sealer);
             if (await member.Store.TryWriteAsync(name.Key, bytes, blob?.Version, cancellationToken) is null)
-                throw new Errors.QuorumUnavailableException($"The configuration in region {member.Name} was written by another process meanwhile.");
+                throw new Errors.QuorumUnavailableException($"Another process concurrently wrote the configuration in region {member.Name}.");
         }
     }
 }

@@ -1,18 +1,21 @@
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>How far all regions together were seen to have come, for somebody who keeps it apart from them.</summary>
-/// <param name="Deployment">Which deployment.</param>
+/// <summary>Represents the observed high-water mark of all regions. It is meant to be stored outside the regions, for rollback detection.</summary>
+/// <param name="Deployment">The id of the deployment.</param>
 /// <param name="Version">The version of its configuration.</param>
-/// <param name="Recovery">The newest recovery that this names; <see langword="null"/> if there was none.</param>
-/// <param name="Stores">The stores, by region.</param>
+/// <param name="Recovery">The latest recovery in that configuration, or <see langword="null"/> if there has been none.</param>
+/// <param name="Stores">The high-water marks of the stores, by region.</param>
 public sealed record DeploymentSighting(Guid Deployment, long Version, Guid? Recovery, IReadOnlyDictionary<string, StoreSighting> Stores)
 {
-    /// <summary>Whether all regions have gone back in time since this was seen. One or two of them find each other out.</summary>
-    /// <param name="now">How far they are.</param>
-    /// <param name="quorum">How many of them decide.</param>
+    /// <summary>
+    /// Determines whether all regions have been rolled back since this observation. If only one or two are rolled back, the regions detect that themselves.
+    /// </summary>
+    /// <param name="now">The current high-water mark.</param>
+    /// <param name="quorum">The number of regions in a quorum.</param>
     /// <remarks>
-    /// Pure. A recovery that has begun since explains everything before it, and has raised the version above all that anybody could have seen. So has no
-    /// release that knows no recoveries and forgets to pass them on.
+    /// This method is pure. A recovery that started after this observation accounts for everything before it, and has raised the configuration version above
+    /// any that could have been observed. An older software version that does not support recoveries, and drops them from the configuration, has not raised it
+    /// that way.
     /// </remarks>
     public bool IsAheadOf(DeploymentSighting now, int quorum)
     {

@@ -2,10 +2,11 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>What the beginning of a recovery would do.</summary>
-/// <param name="Refusal">Why it cannot begin; <see langword="null"/> if it can.</param>
+/// <summary>Describes what starting a recovery would do.</summary>
+/// <param name="Refusal">The reason why the recovery cannot start, or <see langword="null"/> if it can.</param>
 /// <param name="Left">
-/// The regions that the service would go on from, where no quorum votes; empty where one does, so that only every subscriber would be held.
+/// The regions from which a forced recovery would continue if no quorum can vote. Empty if a quorum can vote; the recovery then only puts every subscriber on
+/// hold.
 /// </param>
-/// <param name="Empty">The regions that hold nothing, and would be filled from those.</param>
+/// <param name="Empty">The regions that contain no data and would be filled from the remaining regions.</param>
 public sealed record RecoveryPlan(string? Refusal, IReadOnlyList<RegionName> Left, IReadOnlyList<RegionName> Empty);

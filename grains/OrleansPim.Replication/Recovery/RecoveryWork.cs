@@ -1,7 +1,7 @@
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>How far this process is with bringing together what is left.</summary>
-/// <param name="IsRunning">Whether it goes on.</param>
-/// <param name="Done">How many blobs were brought together.</param>
-/// <param name="Failure">Why it broke off; <see langword="null"/> if it did not. It is begun again by the same order.</param>
+/// <summary>Represents the progress of this process in merging the data that remains in the regions.</summary>
+/// <param name="IsRunning">Whether the merge is running.</param>
+/// <param name="Done">The number of blobs merged.</param>
+/// <param name="Failure">The reason why the merge was interrupted, or <see langword="null"/> if it was not. Repeating the command restarts it.</param>
 public sealed record RecoveryWork(bool IsRunning, long Done, string? Failure);

@@ -6,8 +6,8 @@ using OrleansPim.Replication.Repair;
 
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>Begins and ends the recovery of a deployment: while it is under way, every subscriber is held who was not released.</summary>
-/// <remarks>Thread-safe. Where no quorum votes, the service first goes on from what is left: see <see cref="RegionRecovery"/>.</remarks>
+/// <summary>Starts and ends the recovery of a deployment. During a recovery, every subscriber is on hold until their hold is lifted.</summary>
+/// <remarks>This type is thread-safe. If no quorum can vote, a forced recovery first merges the remaining data: see <see cref="RegionRecovery"/>.</remarks>
 public sealed class RegionRecoverer
 {
     private const int LooksForVotes = 50;
@@ -18,14 +18,14 @@ public sealed class RegionRecoverer
     private readonly RepairContext _context;
     private readonly BackgroundOrder<RegionRecovery> _order;
 
-    /// <summary>Makes one; no store is called yet.</summary>
+    /// <summary>Initializes a new instance without accessing any store.</summary>
     /// <param name="regions">The regions.</param>
-    /// <param name="supervisor">Who watches them.</param>
-    /// <param name="ids">Where incarnations come from.</param>
+    /// <param name="supervisor">The supervisor that monitors the regions.</param>
+    /// <param name="ids">The source of incarnation ids.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="options">The replica timeout.</param>
-    /// <param name="logger">Where it reports.</param>
-    /// <param name="stopping">Stops what runs, with the process.</param>
+    /// <param name="options">The options that specify the replica timeout.</param>
+    /// <param name="logger">The logger.</param>
+    /// <param name="stopping">Cancels background work when the process stops.</param>
     public RegionRecoverer(
         RegionSet regions, RegionSupervisor supervisor, IIdSource ids, TimeProvider time, RegisterOptions options, ILogger logger, CancellationToken stopping)
     {
@@ -34,13 +34,13 @@ public sealed class RegionRecoverer
         _context = new RepairContext(ids, time, options, new ReplicaClock(time, options.ReplicaTimeout), logger);
     }
 
-    /// <summary>How far the newest work of this process is; <see langword="null"/> if there was none.</summary>
+    /// <summary>Gets the progress of the latest merge in this process, or <see langword="null"/> if there has been none.</summary>
     public RecoveryWork? Work => _order.State is ({ } recovery, var isRunning, var failure) ? new RecoveryWork(isRunning, recovery.Done, failure) : null;
 
-    /// <summary>Completes when this process brings nothing together.</summary>
+    /// <summary>Returns a task that completes when no merge is running in this process.</summary>
     public Task WaitAsync() => _order.WaitAsync();
 
-    /// <summary>How far the regions have come, as far as this process knows; <see langword="null"/> where no quorum votes.</summary>
+    /// <summary>Returns the high-water mark of the regions as known to this process, or <see langword="null"/> if no quorum can vote.</summary>
     public DeploymentSighting? See()
     {
         if (!_supervisor.HasQuorum || _supervisor.Configuration is not { } known)
@@ -50,7 +50,7 @@ public sealed class RegionRecoverer
         return new DeploymentSighting(known.Deployment, known.Version, known.Recovery?.Id, stores);
     }
 
-    /// <summary>Tells what <see cref="BeginAsync"/> would do, and changes nothing.</summary>
+    /// <summary>Returns what <see cref="BeginAsync"/> would do, without changing anything.</summary>
     public async Task<RecoveryPlan> PlanAsync(CancellationToken cancellationToken)
     {
         if (_supervisor.HasQuorum)
@@ -66,11 +66,11 @@ public sealed class RegionRecoverer
         }
     }
 
-    /// <summary>Begins a recovery: at once where a quorum votes, and otherwise by bringing together what is left, in the background.</summary>
-    /// <param name="cause">Why, where a quorum votes.</param>
-    /// <param name="cancellationToken">Stops the look, and nothing that has begun.</param>
-    /// <returns>Why not; <see langword="null"/> if it was begun.</returns>
-    /// <exception cref="ReplicationException">Where a quorum votes: it was not begun, or it cannot be told.</exception>
+    /// <summary>Starts a recovery: immediately if a quorum can vote, and otherwise by merging the remaining data in the background.</summary>
+    /// <param name="cause">The cause to record if a quorum can vote.</param>
+    /// <param name="cancellationToken">Cancels the initial check, but not work that has started.</param>
+    /// <returns>The reason for refusal, or <see langword="null"/> if the recovery was started.</returns>
+    /// <exception cref="ReplicationException">A quorum can vote, but the recovery was not started or the outcome is unknown.</exception>
     public async Task<string?> BeginAsync(RecoveryCause cause, CancellationToken cancellationToken)
     {
         if (_supervisor.HasQuorum)
@@ -80,7 +80,7 @@ public sealed class RegionRecoverer
             var survivors = await FindAsync(cancellationToken);
             var running = _order.Begin(
                 () => new RegionRecovery(_regions, _context), (recovery, stop) => RunAsync(recovery, survivors, stop), exception => RecoveryLog.Broke(_context.Logger, exception));
-            return running is null ? null : "This process is bringing the regions together already.";
+            return running is null ? null : "This process is already merging the regions.";
         }
         catch (RecoveryRefusedException refused)
         {
@@ -88,10 +88,10 @@ public sealed class RegionRecoverer
         }
     }
 
-    /// <summary>Ends a recovery: everybody was released, or is held for a reason of their own.</summary>
-    /// <param name="id">Which one; another that has begun since goes on.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="ReplicationException">It was not ended, or it cannot be told.</exception>
+    /// <summary>Ends a recovery, once every subscriber's hold has been lifted or has a separate reason.</summary>
+    /// <param name="id">The id of the recovery. A different recovery that has started since continues.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ReplicationException">The recovery was not ended, or the outcome is unknown.</exception>
     public async Task EndAsync(Guid id, CancellationToken cancellationToken)
     {
         var ended = await VersionAfterLoss.ChangeAsync(
@@ -119,7 +119,7 @@ public sealed class RegionRecoverer
             : before,
         cancellationToken);
 
-    private string? UnderWay() => _regions.Recovery is { } recovery ? $"A recovery is under way since {recovery.Since:u}." : null;
+    private string? UnderWay() => _regions.Recovery is { } recovery ? $"A recovery has been in progress since {recovery.Since:u}." : null;
 
     private Task<Survivors> FindAsync(CancellationToken cancellationToken) =>
         new SurvivorSearch(_regions, _context).RunAsync(_supervisor.Configuration?.Version ?? 0, cancellationToken);

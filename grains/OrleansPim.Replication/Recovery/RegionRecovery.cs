@@ -68,7 +68,7 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
         };
         return await region.Store.TryWriteAsync(StoreMarker.Key, marker.ToBytes(region.Seals.Sealer), store.MarkerVersion, cancellationToken) is not null
             ? Join(region, marker.Incarnation)
-            : throw new QuorumUnavailableException($"The marker of region {region.Name} was written by another process meanwhile.");
+            : throw new QuorumUnavailableException($"Another process concurrently wrote the marker of region {region.Name}.");
     }
 
     private Region Join(Region region, StoreIncarnation incarnation)
@@ -81,7 +81,7 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
     private static async Task ConfirmAsync(Region member, CancellationToken cancellationToken)
     {
         if (!await ReplicaReader.HasMarkerAsync(member, member.Standing, cancellationToken))
-            throw new QuorumUnavailableException($"The store of region {member.Name} was made anew, or marked by another process, meanwhile.");
+            throw new QuorumUnavailableException($"The store of region {member.Name} was recreated, or marked by another process, during this operation.");
     }
 
     private async Task UniteAsync(List<Region> members, long version, CancellationToken cancellationToken)
@@ -119,7 +119,8 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
             new RegionSet([.. everybody]) { ConfigurationId = regions.ConfigurationId }, context.Ids, context.Time, context.Options, context.Logger);
         await register.LookAsync(cancellationToken);
         return await register.ChangeAsync(
-            before => before is null ? throw new CorruptReplicasException("The configuration is gone.") : Continue(before, members, recovery), cancellationToken);
+            before => before is null ? throw new CorruptReplicasException("The configuration is missing.") : Continue(before, members, recovery),
+            cancellationToken);
     }
 
     private ClusterConfiguration Continue(ClusterConfiguration before, List<Region> members, ClusterRecovery recovery)

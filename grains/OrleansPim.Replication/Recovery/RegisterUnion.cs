@@ -62,7 +62,9 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
             {
                 // Somebody who may write one region makes up a record there. In several it is honest, and perhaps the newest.
                 if (others.Length > 1)
-                    throw new CorruptReplicasException($"Register {name} is sealed with the key {key} in {others.Length} regions, and this process does not have it. Give it that key, and order this again.");
+                    throw new CorruptReplicasException(
+                        $"Register {name} is authenticated with integrity key {key} in {others.Length} regions, and this process does not have that key. "
+                        + "Add the key to this process and run the command again.");
                 if (!isKeyRight)
                 {
                     Unproven.Add(name, key);
@@ -80,7 +82,8 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
             await context.Clock.DelayAsync(RetryDelay, cancellationToken);
         }
 
-        throw new QuorumUnavailableException($"Register {name} was written by others {MaximumAttempts} times while the regions were brought together: stop those processes.");
+        throw new QuorumUnavailableException(
+            $"Other processes wrote register {name} {MaximumAttempts} times while the regions were being merged. Stop those processes.");
     }
 
     private async Task<Replica> ReadAsync(Region member, RegisterName name, CancellationToken cancellationToken)
@@ -91,7 +94,8 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
         return RegisterRecordCodec.TryRead(found.Content, name, member.Seals, out var record) switch
         {
             RecordDamage.None when record!.ConfigurationId == configurationId => new Replica(member, blob, record),
-            RecordDamage.TooNew => throw new CorruptReplicasException($"Register {name} was written by a newer release: go on with a silo of that release."),
+            RecordDamage.TooNew => throw new CorruptReplicasException(
+                $"Register {name} was written by a newer software version. Continue on a silo that runs that version."),
             RecordDamage.UnknownKey => new Replica(member, blob, null) { OtherKey = RegisterRecordCodec.KeyOf(found.Content.Span) },
             _ => new Replica(member, blob, null),
         };
@@ -189,8 +193,10 @@ internal sealed class UnprovenRegisters
             return [.. _unproven.Keys.OrderBy(name => name.Key)];
         var key = _unproven.Values.CountBy(key => key).MaxBy(line => line.Value).Key;
         throw new CorruptReplicasException(
-            $"Most records ({_unproven.Count:N0} of {_unproven.Count + proven:N0}) are not sealed with the record key of this process, so it has the wrong one; none of them was touched. "
-            + $"Bring key {key} back (record.key in the data folder of the node that made it, or Pim:Replication:RecordKeys), restart, and give this order again. "
-            + $"Only if it is lost for good: set Pim:Replication:LostRecordKeys:0 to {key} (docs/troubleshooting.md, \"A lost record key\").");
+            $"Most records ({_unproven.Count:N0} of {_unproven.Count + proven:N0}) are not authenticated with this process's integrity key, "
+            + "so it has the wrong key. None of them was changed. "
+            + $"Restore key {key} (record.key in the data folder of the node that created it, or Pim:Replication:RecordKeys), restart, "
+            + "and run the command again. "
+            + $"Only if the key is permanently lost, set Pim:Replication:LostRecordKeys:0 to {key} (docs/troubleshooting.md, \"A lost record key\").");
     }
 }

@@ -29,7 +29,8 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         if (await TryReadAsync(register, cancellationToken) is { } chosen && findings.Count(finding => Votes(finding, chosen)) >= regions.Quorum.Size)
         {
             throw new RecoveryRefusedException(
-                "A quorum of regions votes, so nothing has to be gone on from: the others are rebuilt from it. A process that says otherwise has to be restarted.");
+                "A quorum of regions can vote, so no forced recovery is needed: the other regions are rebuilt from that quorum. "
+                + "Restart any process that reports otherwise.");
         }
 
         var configurations = new List<(AcceptedAt Accepted, ClusterConfiguration Configuration)>();
@@ -66,7 +67,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         Region region, MarkerFinding finding, List<(AcceptedAt Accepted, ClusterConfiguration Configuration)> configurations, CancellationToken cancellationToken)
     {
         if (finding.Marker is { } other && other.Region != region.Name)
-            throw new RecoveryRefusedException($"The store of region {region.Name} is that of region {other.Region}: put them right in the settings.");
+            throw new RecoveryRefusedException($"The store configured for region {region.Name} belongs to region {other.Region}. Correct the settings.");
         if (finding.State == MarkerState.Missing)
             return new SurvivingStore(region, null, null, IsEmpty: true);
         try
@@ -84,7 +85,8 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         catch (RegionUnavailableException exception)
         {
             throw new RecoveryRefusedException(
-                $"Region {region.Name} does not answer, and may hold what all others lack: {exception.Message} Bring it back; if it is lost for good, give that region an empty folder or container in the settings.");
+                $"Region {region.Name} is not responding, and may have data that all other regions are missing: {exception.Message} Bring it back online. "
+                + "If it is permanently lost, configure an empty folder or container for that region.");
         }
     }
 
@@ -123,19 +125,23 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         if (configurations.Count == 0)
         {
             throw new RecoveryRefusedException(
-                "No region holds the configuration of its deployment, or a witness that the record keys of this process prove, so it cannot be told which regions belong together. "
-                + "Put copies of them back. If there are none, stop every process, move the regions away, and bring everybody back from the vault: pim vault restore --all");
+                "No region has the deployment's configuration, or a rollback detection record (witness) that this process's integrity keys authenticate, "
+                + "so it is unknown which regions belong together. "
+                + "Restore copies of the regions. If there are none, stop every process, move the regions away, and run a full restore from the backup vault: "
+                + "pim vault restore --all");
         }
 
         var deployments = configurations.Select(line => line.Configuration.Deployment)
             .Concat(stores.Where(store => store.Marker is not null).Select(store => store.Marker!.Deployment)).Distinct().Count();
         if (deployments > 1)
-            throw new RecoveryRefusedException("The regions hold data of different deployments; nothing was changed. Name the right ones in the settings.");
+            throw new RecoveryRefusedException(
+                "The regions contain data from different deployments. Nothing was changed. Configure the correct regions in the settings.");
         var newest = configurations.MaxBy(line => line.Accepted).Configuration;
         return newest.Incarnations.Keys.ToHashSet().SetEquals(regions.Regions.Select(region => region.Name))
             ? newest
             : throw new RecoveryRefusedException(
-                $"The settings name the regions {string.Join(", ", regions.Regions.Select(region => region.Name))}, but the deployment has {string.Join(", ", newest.Incarnations.Keys)}: name those.");
+                $"The settings list the regions {string.Join(", ", regions.Regions.Select(region => region.Name))}, "
+                + $"but the deployment has {string.Join(", ", newest.Incarnations.Keys)}. Configure the deployment's regions.");
     }
 }
 

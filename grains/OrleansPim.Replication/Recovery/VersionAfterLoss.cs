@@ -61,7 +61,7 @@ internal static class VersionAfterLoss
         var register = new ConfigurationRegister(regions, context.Ids, context.Time, context.Options, context.Logger);
         await register.LookAsync(cancellationToken);
         var now = await register.ChangeAsync(
-            before => before is null ? throw new CorruptReplicasException("The configuration is gone.") : change(before), outranked, cancellationToken);
+            before => before is null ? throw new CorruptReplicasException("The configuration is missing.") : change(before), outranked, cancellationToken);
 
         // Not only with the next inspection: whoever asked may look, or write, at once.
         regions.Learn(now.Version);

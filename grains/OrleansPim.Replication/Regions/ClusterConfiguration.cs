@@ -6,9 +6,12 @@ using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>Which regions there are, and which incarnation of each store has a vote.</summary>
-/// <param name="Deployment">Random, made at the first start.</param>
-/// <param name="ConfigurationId">From 1; a replaced region does not change it, since the number of regions stays and each store's incarnation is in its records.</param>
+/// <summary>Describes the regions of a deployment, and which incarnation of each store has a vote.</summary>
+/// <param name="Deployment">The random id of the deployment, created at its first start.</param>
+/// <param name="ConfigurationId">
+/// The id of the configuration, starting at 1. Replacing a region does not change it, because the number of regions stays the same and each store's records
+/// carry its incarnation.
+/// </param>
 /// <param name="Incarnations">The incarnation of each region's store, by region.</param>
 public sealed record ClusterConfiguration(
     Guid Deployment, long ConfigurationId, IReadOnlyDictionary<RegionName, StoreIncarnation> Incarnations)
@@ -23,25 +26,35 @@ public sealed record ClusterConfiguration(
     /// <summary>How many regions that were replaced are remembered.</summary>
     private const int MaximumFormer = 16;
 
-    /// <summary>Which value of the configuration register this is, from 1; 0 before it was written.</summary>
+    /// <summary>Gets the version of this value in the configuration register, starting at 1, or 0 if it has not been written.</summary>
     public long Version { get; init; }
 
-    /// <summary>The region that is being replaced; <see langword="null"/> if none is. A release that does not know of it must not read the rest.</summary>
+    /// <summary>
+    /// Gets the region replacement in progress, or <see langword="null"/> if there is none. A software version that does not support replacements must not read
+    /// the rest of such a configuration.
+    /// </summary>
     public RegionChange? Change { get; init; }
 
-    /// <summary>The newest recovery; <see langword="null"/> if there was none. A release that does not know of one that is under way must not serve anybody.</summary>
+    /// <summary>
+    /// Gets the latest recovery, or <see langword="null"/> if there has been none. While one is in progress, a software version that does not support
+    /// recoveries must not serve any subscriber.
+    /// </summary>
     public ClusterRecovery? Recovery { get; init; }
 
-    /// <summary>Whether what lies in the regions is sealed.</summary>
+    /// <summary>Gets the extent to which the data in the regions is authenticated (sealed).</summary>
     public SealStage SealStage { get; init; }
 
-    /// <summary>Whether blobs may be written in format 3. Releases before 0.3.0 cannot read such a configuration, and so serve nothing.</summary>
+    /// <summary>
+    /// Gets a value indicating whether blobs may be written in format 3. Versions before 0.3.0 cannot read such a configuration, and so serve nothing.
+    /// </summary>
     public bool IsUpgradeFinalized { get; init; }
 
-    /// <summary>Incarnations whose votes an operator took away: until they were rebuilt, or until no quorum would be left without them.</summary>
+    /// <summary>
+    /// Gets the incarnations whose votes an operator has suspended. A suspension lasts until the store is rebuilt, or until no quorum would remain without it.
+    /// </summary>
     public IReadOnlyDictionary<RegionName, StoreIncarnation> Withheld { get; init; } = FrozenDictionary<RegionName, StoreIncarnation>.Empty;
 
-    /// <summary>Regions whose places others took, the newest last.</summary>
+    /// <summary>Gets the regions that have been replaced, with the most recent last.</summary>
     public IReadOnlyList<RegionName> Former { get; init; } = [];
 
     /// <summary>Whether an operator took the vote of the region's present incarnation away.</summary>
@@ -111,7 +124,8 @@ public sealed record ClusterConfiguration(
         }
 
         if (message.MinimumReader > Reader)
-            throw new CorruptReplicasException($"The configuration needs reader {message.MinimumReader}; this release is reader {Reader}.");
+            throw new CorruptReplicasException(
+                $"The configuration requires reader version {message.MinimumReader}, and this process has reader version {Reader}.");
         var incarnations = ReadIncarnations(message.Regions);
         return message.ConfigurationId > 0
             ? new ClusterConfiguration(ReadId(message.Deployment), message.ConfigurationId, incarnations)
@@ -123,7 +137,7 @@ public sealed record ClusterConfiguration(
                 Withheld = ReadIncarnations(message.Withheld),
                 Former = [.. message.Former.Where(RegionName.IsValid).Select(name => new RegionName(name))],
             }
-            : throw new CorruptReplicasException($"The configuration has the id {message.ConfigurationId}; ids count from 1.");
+            : throw new CorruptReplicasException($"The configuration has the invalid id {message.ConfigurationId}; ids start at 1.");
     }
 
     private static Dictionary<RegionName, StoreIncarnation> ReadIncarnations(IEnumerable<RegionMessage> lines)
@@ -132,7 +146,7 @@ public sealed record ClusterConfiguration(
         foreach (var line in lines)
         {
             if (!RegionName.IsValid(line.Name) || !incarnations.TryAdd(new RegionName(line.Name), new StoreIncarnation(ReadId(line.Incarnation))))
-                throw new CorruptReplicasException("The configuration names a region twice, or by what is no name.");
+                throw new CorruptReplicasException("The configuration contains a duplicate or invalid region name.");
         }
 
         return incarnations;
@@ -143,14 +157,14 @@ public sealed record ClusterConfiguration(
         if (message is null)
             return null;
         if (!RegionName.IsValid(message.Old) || !RegionName.IsValid(message.New))
-            throw new CorruptReplicasException("The configuration replaces what is no region.");
+            throw new CorruptReplicasException("The configuration contains a region replacement with an invalid region name.");
         var change = new RegionChange(new RegionName(message.Old), new RegionName(message.New));
         return incarnations.ContainsKey(change.Old) && !incarnations.ContainsKey(change.New)
             ? change
-            : throw new CorruptReplicasException($"The configuration replaces {change.Old} by {change.New}, which contradicts its list.");
+            : throw new CorruptReplicasException($"The configuration replaces {change.Old} with {change.New}, which contradicts its list of regions.");
     }
 
     private static Guid ReadId(ByteString bytes) => bytes.Length == IdLength
         ? new Guid(bytes.Span)
-        : throw new CorruptReplicasException($"The configuration holds an id of {bytes.Length} bytes.");
+        : throw new CorruptReplicasException($"The configuration contains an invalid id of {bytes.Length} bytes.");
 }

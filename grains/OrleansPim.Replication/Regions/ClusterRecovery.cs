@@ -4,10 +4,10 @@ using OrleansPim.Replication.Regions.Wire;
 
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>That acknowledged changes may be missing in all regions together, so that each subscriber is held until that was looked at.</summary>
-/// <param name="Id">Random: the ledger of a subscriber who was released names it.</param>
-/// <param name="Since">Since when; a label for people.</param>
-/// <param name="Cause">Why.</param>
+/// <summary>Records that acknowledged changes may be missing from all regions, so that each subscriber is on hold until reviewed.</summary>
+/// <param name="Id">A random id. It is recorded in a subscriber's ledger when their hold is lifted.</param>
+/// <param name="Since">The start time, for display only.</param>
+/// <param name="Cause">The cause of the recovery.</param>
 public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCause Cause)
 {
     /// <summary>
@@ -18,19 +18,23 @@ public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCaus
 
     private const int IdLength = 16;
 
-    /// <summary>When everybody had been looked at; <see langword="null"/> while it is under way.</summary>
+    /// <summary>Gets the time when all subscribers had been reviewed, or <see langword="null"/> while the recovery is in progress.</summary>
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>How many subscribers are back from the vault, as was last noted down.</summary>
+    /// <summary>Gets the last recorded number of subscribers restored from the backup vault.</summary>
     public long Back { get; init; }
 
-    /// <summary>How many are to come back from the vault; 0 for a recovery without one, and before they are known to exist.</summary>
+    /// <summary>
+    /// Gets the number of subscribers to restore from the backup vault. It is 0 for a recovery without a vault, and until they are known to exist.
+    /// </summary>
     public long Total { get; init; }
 
-    /// <summary>Whether subscribers are held for it.</summary>
+    /// <summary>Gets a value indicating whether the recovery is in progress and keeps subscribers on hold.</summary>
     public bool IsUnderWay => EndedAt is null;
 
-    /// <summary>Whether everybody is being brought back from a vault: who has no ledger yet has lost nothing.</summary>
+    /// <summary>
+    /// Gets a value indicating whether this is a full restore from a backup vault, in which a subscriber who has no ledger yet has lost nothing.
+    /// </summary>
     public bool IsFromVault => Cause is RecoveryCause.Restored or RecoveryCause.Returning;
 
     internal void WriteTo(ConfigurationMessage message)
@@ -48,7 +52,7 @@ public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCaus
         if (message.RecoveryId.IsEmpty)
             return null;
         if (message.RecoveryId.Length != IdLength || !IsTime(message.RecoverySinceUnixMs) || !IsTime(message.RecoveryEndedUnixMs))
-            throw new CorruptReplicasException("The configuration names a recovery that cannot be read.");
+            throw new CorruptReplicasException("The configuration contains an unreadable recovery record.");
         return new ClusterRecovery(
             new Guid(message.RecoveryId.Span), DateTimeOffset.FromUnixTimeMilliseconds(message.RecoverySinceUnixMs), (RecoveryCause)message.RecoveryCause)
         {

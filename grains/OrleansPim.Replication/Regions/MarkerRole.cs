@@ -1,23 +1,23 @@
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>What a store is in the replacement of a region.</summary>
+/// <summary>Specifies the role of a store in a region replacement or a recovery.</summary>
 public enum MarkerRole : byte
 {
     /// <summary>An ordinary store of its region.</summary>
     Member = 0,
 
-    /// <summary>It is to take another region's place. Until the configuration names it, it has no vote on anything, not even on the configuration.</summary>
+    /// <summary>The store is to replace another region. Until the configuration lists it, it has no vote on anything, including the configuration.</summary>
     Newcomer = 1,
 
     /// <summary>
-    /// Another store takes its place: it has no vote, whoever asks it. Its records carry the marker's own incarnation, which no configuration ever
-    /// names, and no rebuild begins another incarnation here while the replacement goes on.
+    /// The store is being replaced, and has no vote in any process. Its records carry the marker's own incarnation, which no configuration ever lists. No
+    /// rebuild starts another incarnation in it while the replacement is in progress.
     /// </summary>
     Retired = 2,
 
     /// <summary>
-    /// It takes part in a recovery: its records are brought together with those of the others under its new incarnation. It has no vote on anything but the
-    /// configuration before that names it, and a release that knows no recoveries gives it none at all.
+    /// The store takes part in a recovery: its records are merged with those of the other stores under its new incarnation. Until the configuration lists it,
+    /// it votes only on the configuration. A software version that does not support recoveries gives it no vote at all.
     /// </summary>
     Survivor = 3,
 }

@@ -1,12 +1,12 @@
 namespace OrleansPim.Replication.Register;
 
-/// <summary>How many good replicas decide; two quorums always share one.</summary>
-/// <param name="Replicas">The configured number of replicas, never the number of those that happen to answer: 3 or 5.</param>
+/// <summary>Represents the number of healthy replicas needed for a decision. Any two quorums share a replica.</summary>
+/// <param name="Replicas">The configured number of replicas, 3 or 5. This is never the number that currently respond.</param>
 public readonly record struct Quorum(int Replicas)
 {
-    /// <summary>floor(N/2) + 1.</summary>
+    /// <summary>Gets the size of a quorum: floor(N/2) + 1.</summary>
     public int Size => (Replicas / 2) + 1;
 
-    /// <summary>How many replicas may fail while a quorum is left.</summary>
+    /// <summary>Gets the number of replicas that can fail without losing the quorum.</summary>
     public int Tolerated => Replicas - Size;
 }

@@ -1,20 +1,22 @@
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>Why a deployment recovers.</summary>
+/// <summary>Specifies the cause of a recovery.</summary>
 public enum RecoveryCause
 {
-    /// <summary>An operator declared it: something beside the regions proved that changes are missing.</summary>
+    /// <summary>An operator declared the recovery, because evidence outside the regions showed that changes are missing.</summary>
     Declared = 1,
 
-    /// <summary>All regions showed less than a process had seen of them before.</summary>
+    /// <summary>All regions were rolled back: they were behind a state that a process had observed earlier.</summary>
     WentBack = 2,
 
-    /// <summary>Too few regions were left to decide, and an operator had the service go on from those.</summary>
+    /// <summary>Too few regions remained for a quorum, and an operator forced a recovery from them.</summary>
     GoneOn = 3,
 
-    /// <summary>All regions were lost, and everybody is being brought back from the vault: silos and gateways wait until everybody is known to exist.</summary>
+    /// <summary>
+    /// All regions were lost, and a full restore from the backup vault is in progress. Silos and gateways wait until all subscribers are known to exist.
+    /// </summary>
     Restored = 4,
 
-    /// <summary>The same later: everybody is known to exist, and whoever is back is served.</summary>
+    /// <summary>The second phase of a full restore: all subscribers are known to exist, and each is served once restored.</summary>
     Returning = 5,
 }

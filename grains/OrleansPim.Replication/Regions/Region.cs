@@ -4,26 +4,26 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>One region as this process knows it: its store, and whether the store has a vote.</summary>
-/// <remarks>Thread-safe: <see cref="Standing"/> is replaced as a whole.</remarks>
+/// <summary>Represents this process's view of one region: its store, and whether the store has a vote.</summary>
+/// <remarks>This type is thread-safe. <see cref="Standing"/> is replaced atomically.</remarks>
 public sealed class Region
 {
     private readonly DistrustedIncarnations _distrusted;
     private RegionStanding _standing = RegionStanding.Unknown;
     private volatile bool _hasMissedWrites;
 
-    /// <summary>Makes a region; its store has no vote yet.</summary>
-    /// <param name="name">The region's name.</param>
-    /// <param name="store">Its store.</param>
+    /// <summary>Initializes a new region whose store has no vote yet.</summary>
+    /// <param name="name">The name of the region.</param>
+    /// <param name="store">The region's store.</param>
     public Region(RegionName name, IRegionStore store)
         : this(name, store, new RecordSeals([]))
     {
     }
 
-    /// <summary>Makes a region whose records this process can seal; its store has no vote yet.</summary>
-    /// <param name="name">The region's name.</param>
-    /// <param name="store">Its store.</param>
-    /// <param name="seals">The same for all regions of the process.</param>
+    /// <summary>Initializes a new region whose records this process can authenticate (seal). Its store has no vote yet.</summary>
+    /// <param name="name">The name of the region.</param>
+    /// <param name="store">The region's store.</param>
+    /// <param name="seals">The authentication state, shared by all regions of the process.</param>
     public Region(RegionName name, IRegionStore store, RecordSeals seals)
         : this(name, store, seals, new DistrustedIncarnations(), new RegionFigures(), new Silence())
     {
@@ -40,19 +40,19 @@ public sealed class Region
         distrusted.Join(this);
     }
 
-    /// <summary>The region's name.</summary>
+    /// <summary>Gets the name of the region.</summary>
     public RegionName Name { get; }
 
-    /// <summary>Its store.</summary>
+    /// <summary>Gets the region's store.</summary>
     public IRegionStore Store { get; }
 
-    /// <summary>Tells who may have written what lies there, and seals what is written.</summary>
+    /// <summary>Gets the object that verifies the MACs of stored records and adds MACs to new ones.</summary>
     public RecordSeals Seals { get; internal set; }
 
-    /// <summary>Whether the store has a vote, and under which incarnation.</summary>
+    /// <summary>Gets whether the store has a vote, and under which incarnation.</summary>
     public RegionStanding Standing => Volatile.Read(ref _standing);
 
-    /// <summary>What this process has seen and done of it, in every view.</summary>
+    /// <summary>Gets this process's statistics for the region, shared by all views of it.</summary>
     public RegionFigures Figures { get; }
 
     /// <summary>Since when the store has failed whatever was asked of it, in every view.</summary>
@@ -61,12 +61,12 @@ public sealed class Region
     /// <summary>Whether a write may be missing here that lies on a quorum of others, so that the stores have to be compared.</summary>
     internal bool HasMissedWrites => _hasMissedWrites;
 
-    /// <summary>Takes the store's vote away at once (rule V3); only a rebuild gives it back.</summary>
+    /// <summary>Removes the store's vote immediately (rule V3). Only a rebuild restores it.</summary>
     /// <param name="incarnation">
-    /// The incarnation that is not trusted, here and in every view, now and whenever its admission is learnt; a store that was admitted
-    /// again meanwhile keeps its vote.
+    /// The incarnation to distrust, in this and every other view of the region, including when its admission only becomes known later. A store that has since
+    /// been readmitted keeps its vote.
     /// </param>
-    /// <param name="reason">What was seen, for operators.</param>
+    /// <param name="reason">A description of the finding, for operators.</param>
     public void Quarantine(StoreIncarnation incarnation, string reason) => _distrusted.Add(incarnation, reason);
 
     /// <summary>

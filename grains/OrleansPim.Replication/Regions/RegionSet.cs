@@ -4,8 +4,8 @@ using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>The configured regions, all of them: the N of every quorum.</summary>
-/// <remarks>Thread-safe.</remarks>
+/// <summary>Represents all configured regions. Their number is the N of every quorum.</summary>
+/// <remarks>This type is thread-safe.</remarks>
 public sealed class RegionSet
 {
     /// <summary>The newest blob format that this release reads, and writes once <see cref="IsUpgradeFinalized"/>.</summary>
@@ -16,13 +16,13 @@ public sealed class RegionSet
     private long _outranking;
     private volatile bool _isUpgradeFinalized;
 
-    /// <summary>Makes the set.</summary>
-    /// <param name="regions">Three or five regions with different names.</param>
-    /// <exception cref="ArgumentException">Another number, or a name twice.</exception>
+    /// <summary>Initializes a new set of regions.</summary>
+    /// <param name="regions">Three or five regions with distinct names.</param>
+    /// <exception cref="ArgumentException">There are not three or five regions, or two have the same name.</exception>
     public RegionSet(IReadOnlyList<Region> regions)
     {
         if (regions.Count is not (3 or 5))
-            throw new ArgumentException($"Three or five regions are needed, not {regions.Count}.", nameof(regions));
+            throw new ArgumentException($"Three or five regions are required, not {regions.Count}.", nameof(regions));
         if (regions.DistinctBy(region => region.Name).Count() != regions.Count)
             throw new ArgumentException("Two regions have the same name.", nameof(regions));
         Regions = [.. regions];
@@ -32,30 +32,34 @@ public sealed class RegionSet
         Quorum = new Quorum(regions.Count);
     }
 
-    /// <summary>The regions, in the order of the configuration.</summary>
+    /// <summary>Gets the regions, in configuration order.</summary>
     public IReadOnlyList<Region> Regions { get; }
 
-    /// <summary>What this process knows of the deployment's seals; all regions that decide together share it.</summary>
+    /// <summary>Gets this process's record authentication state, shared by all regions that vote together.</summary>
     public RecordSeals Seals { get; }
 
-    /// <summary>How many of them decide.</summary>
+    /// <summary>Gets the quorum of these regions.</summary>
     public Quorum Quorum { get; }
 
-    /// <summary>What this process knows of all of them together.</summary>
+    /// <summary>Gets this process's statistics across all regions.</summary>
     public ReplicationFigures Figures => new(this);
 
-    /// <summary>Contradictions in what is stored that are of no single region.</summary>
+    /// <summary>Gets the integrity violations that cannot be attributed to a single region.</summary>
     public Tally<IntegrityViolation> Violations { get; } = new();
 
-    /// <summary>Identifies which regions these are and how many decide; a record of another configuration is no vote.</summary>
+    /// <summary>Gets the id of this set of regions and its quorum. A record from another configuration does not count as a vote.</summary>
     public long ConfigurationId { get; internal set; } = 1;
 
-    /// <summary>The recovery for which subscribers are held, as this process knows it; <see langword="null"/> if there is none.</summary>
-    /// <remarks>Known before any store gets a vote under the configuration that names it.</remarks>
+    /// <summary>Gets the recovery that keeps subscribers on hold, as known to this process, or <see langword="null"/> if there is none.</summary>
+    /// <remarks>The value is set before any store gets a vote under the configuration that contains the recovery.</remarks>
     public ClusterRecovery? Recovery { get; private set; }
 
-    /// <summary>Whether the deployment may write blob format 3, which releases before 0.3.0 cannot read. Reading never depends on it.</summary>
-    /// <remarks>False until this process has read a configuration that says so. It can change at any time: read it once for each decision.</remarks>
+    /// <summary>
+    /// Gets a value indicating whether the deployment may write blob format 3, which versions before 0.3.0 cannot read. Reading never depends on it.
+    /// </summary>
+    /// <remarks>
+    /// The value is false until this process has read a finalized configuration. It can change at any time, so read it once for each decision.
+    /// </remarks>
     public bool IsUpgradeFinalized
     {
         get => _isUpgradeFinalized;

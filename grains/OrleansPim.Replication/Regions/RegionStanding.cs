@@ -1,16 +1,16 @@
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>Whether a region store has a vote.</summary>
-/// <param name="HasVote">Only a store whose marker agrees with the configuration has one (protocol rule V3).</param>
-/// <param name="IsQuarantined">It answered, and what it said cannot be trusted until it was rebuilt.</param>
-/// <param name="Incarnation">The incarnation that the configuration records; records of any other are foreign.</param>
-/// <param name="Reason">Why it has no vote, for operators; empty when it has one.</param>
+/// <summary>Describes whether a region store has a vote.</summary>
+/// <param name="HasVote">Whether the store has a vote, which requires that its marker matches the configuration (protocol rule V3).</param>
+/// <param name="IsQuarantined">Whether the store responded but cannot be trusted until it is rebuilt.</param>
+/// <param name="Incarnation">The incarnation in the configuration. Records of any other incarnation are foreign.</param>
+/// <param name="Reason">The reason why the store has no vote, for operators. Empty if it has a vote.</param>
 public sealed record RegionStanding(bool HasVote, bool IsQuarantined, StoreIncarnation Incarnation, string Reason)
 {
-    /// <summary>Before the configuration was read: no vote.</summary>
+    /// <summary>Gets the standing before the configuration has been read, which has no vote.</summary>
     public static RegionStanding Unknown { get; } = new(false, false, default, "The configuration has not been read yet.");
 
-    /// <summary>Whether it forgot nothing, and has no vote because an operator took it away.</summary>
+    /// <summary>Gets a value indicating whether the store lost no data, and has no vote because an operator suspended it.</summary>
     public bool IsWithheld { get; init; }
 
     /// <summary>
@@ -25,11 +25,12 @@ public sealed record RegionStanding(bool HasVote, bool IsQuarantined, StoreIncar
     /// </summary>
     internal bool IsForgetful { get; init; }
 
-    /// <summary>A store whose marker agrees with the configuration.</summary>
+    /// <summary>Returns the standing of a store whose marker matches the configuration.</summary>
     public static RegionStanding Voting(StoreIncarnation incarnation) => new(true, false, incarnation, string.Empty);
 
-    /// <summary>A store that an operator took the vote from.</summary>
-    public static RegionStanding Withheld(StoreIncarnation incarnation) => new(false, true, incarnation, "An operator took its vote away.") { IsWithheld = true };
+    /// <summary>Returns the standing of a store whose vote an operator has suspended.</summary>
+    public static RegionStanding Withheld(StoreIncarnation incarnation) =>
+        new(false, true, incarnation, "An operator suspended its vote.") { IsWithheld = true };
 
     /// <summary>Whether what was asked under this standing counts under <paramref name="now"/>: the same incarnation, voting then and now.</summary>
     internal bool IsSameVote(RegionStanding now) => HasVote && now.HasVote && Incarnation == now.Incarnation;

@@ -2,34 +2,38 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Figures;
 
-/// <summary>What this process knows of all regions together.</summary>
-/// <remarks>Thread-safe.</remarks>
+/// <summary>Provides this process's statistics across all regions.</summary>
+/// <remarks>This type is thread-safe.</remarks>
 /// <param name="regions">The regions.</param>
 public sealed class ReplicationFigures(RegionSet regions)
 {
     /// <summary>
-    /// Ledgers whose newest head, or a blob that it names, is not in every region, as far as this process wrote it and the
-    /// failure was not followed by a delivery or a comparison.
+    /// Gets the number of ledgers whose latest head, or a blob that it references, is not in every region. Only failed writes of this process are counted,
+    /// until a later delivery or scrub follows them.
     /// </summary>
     public int UnderReplicated => MissingRegions(static missed => missed.Ledgers).Count;
 
-    /// <summary>Those of them that are in fewer regions than a quorum: a value on its way that was not acknowledged, or a second loss.</summary>
+    /// <summary>
+    /// Gets the number of under-replicated ledgers that are in fewer regions than a quorum, because of an unacknowledged write in flight or a second loss.
+    /// </summary>
     public int BelowQuorum => CountBelowQuorum(static missed => missed.Ledgers);
 
-    /// <summary>Those of them that have been so for <see cref="Settling"/>: two writers who take turns leave such values on their way all the time.</summary>
+    /// <summary>
+    /// Returns the number of ledgers that have been below quorum for <see cref="Settling"/>. Shorter periods are normal when two writers alternate.
+    /// </summary>
     public int StayingBelowQuorum(TimeProvider time)
     {
         var before = time.GetTimestamp() - (long)(Settling.TotalSeconds * time.TimestampFrequency);
         return CountBelowQuorum(missed => missed.LedgersBefore(before));
     }
 
-    /// <summary>How long it takes at most until it is known what became of a value on its way: 15 s.</summary>
+    /// <summary>The maximum time until the outcome of a write in flight is known: 15 s.</summary>
     public static readonly TimeSpan Settling = TimeSpan.FromSeconds(15);
 
-    /// <summary>How many replicas are known to lack something.</summary>
+    /// <summary>Gets the number of replicas that are known to be missing data.</summary>
     public long RepairQueueLength => regions.Regions.Sum(region => (long)region.Figures.Missed.Count);
 
-    /// <summary>How long the oldest of them has lacked it; zero if none does.</summary>
+    /// <summary>Returns the age of the oldest pending repair, or zero if there is none.</summary>
     public TimeSpan OldestRepair(TimeProvider time)
     {
         var oldest = regions.Regions.Min(region => region.Figures.Missed.Oldest);

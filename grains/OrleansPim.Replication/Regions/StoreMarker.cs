@@ -5,20 +5,22 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>What a region store carries to tell its present incarnation from any other.</summary>
-/// <param name="Deployment">The deployment that the store belongs to: a store of another one never gets a vote.</param>
-/// <param name="Region">The region that the store belongs to: two stores with swapped addresses are noticed.</param>
+/// <summary>Represents the blob that identifies the current incarnation of a region store.</summary>
+/// <param name="Deployment">The deployment that the store belongs to. A store of another deployment never gets a vote.</param>
+/// <param name="Region">The region that the store belongs to, which reveals stores with swapped addresses.</param>
 /// <param name="Incarnation">The store's incarnation.</param>
 /// <param name="Replaces">
-/// The incarnation that the configuration named when this one was begun: only while it still does is this the marker of a rebuild that
-/// broke off, and not that of an old copy. Nothing for the first incarnation.
+/// The incarnation that the configuration listed when this one started, or the default value for the first incarnation. Only while the configuration still
+/// lists it does this marker indicate an interrupted rebuild rather than an old copy.
 /// </param>
-/// <param name="Since">The <see cref="ClusterConfiguration.Version"/> that named the replaced incarnation when this one was begun; 0 for the first incarnation.</param>
+/// <param name="Since">
+/// The <see cref="ClusterConfiguration.Version"/> that listed the replaced incarnation when this one started, or 0 for the first incarnation.
+/// </param>
 /// <remarks>
-/// Bytes: magic <c>PIMM</c>, format (1 byte), deployment (16), incarnation (16), the replaced one (16), since (8, little endian), length of the region's
-/// name (1), the name in ASCII, and the XxHash128 of all that came before (16). Format 1 lacked "since" and is read as 0. Format 3 has the role
-/// (1) before the name's length, and is written only where a region is replaced: a release that does not know it gives such a store no vote.
-/// Format 4 is format 3 with a seal (<see cref="RecordSealer"/>) before the checksum, of which all before it is the body.
+/// Layout: magic <c>PIMM</c>, format (1 byte), deployment (16), incarnation (16), replaced incarnation (16), since (8, little endian), length of the region
+/// name (1), the name in ASCII, and the XxHash128 of all preceding bytes (16). Format 1 has no "since" field, which is read as 0. Format 3 has the role (1)
+/// before the name length, and is written only when a region is replaced; a software version that does not support it gives such a store no vote. Format 4 is
+/// format 3 with a MAC (<see cref="RecordSealer"/>) before the checksum; the MAC covers all bytes before it.
 /// </remarks>
 public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarnation Incarnation, StoreIncarnation Replaces = default, long Since = 0)
 {
@@ -30,10 +32,10 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     private const int NameAt = SinceAt + SinceLength + 1;
     private const int ChecksumLength = 16;
 
-    /// <summary>Where the marker lies in every store.</summary>
+    /// <summary>Gets the key of the marker in every store.</summary>
     public static BlobKey Key { get; } = new("marker");
 
-    /// <summary>What the store is in a replacement of its region, if there is one.</summary>
+    /// <summary>Gets the role of the store in a replacement of its region, if there is one.</summary>
     public MarkerRole Role { get; init; }
 
     private static ReadOnlySpan<byte> Magic => "PIMM"u8;
@@ -52,7 +54,7 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     /// <summary>Whether this is no incarnation that was over when a version of the configuration named another.</summary>
     internal bool MayFollow(StoreIncarnation named, long version) => Incarnation == named || Replaces == named || Since > version;
 
-    /// <summary>The marker's bytes, without a seal.</summary>
+    /// <summary>Serializes the marker without a MAC.</summary>
     public byte[] ToBytes() => ToBytes(null);
 
     /// <summary>The marker's bytes.</summary>
@@ -79,8 +81,8 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
         return bytes;
     }
 
-    /// <summary>Reads a marker; whoever wrote it is believed.</summary>
-    /// <returns>The marker; <see langword="null"/> if these bytes are none.</returns>
+    /// <summary>Parses a marker without authenticating it.</summary>
+    /// <returns>The marker, or <see langword="null"/> if the bytes are not a valid marker.</returns>
     public static StoreMarker? TryRead(ReadOnlySpan<byte> bytes) => IsWhole(bytes) ? ReadWhole(bytes) : null;
 
     /// <summary>Reads a marker, and believes it only if somebody wrote it who may.</summary>

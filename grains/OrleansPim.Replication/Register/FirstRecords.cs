@@ -36,6 +36,6 @@ internal sealed class FirstRecords(RegionSet regions, ProposerId proposer)
             return;
         var existing = await region.Store.ReadAsync(name.Key, cancellationToken);
         if (existing is not { } blob || !blob.Content.Span.SequenceEqual(bytes))
-            throw new CorruptReplicasException($"Region {region.Name} holds another record of {name} than the one that was to be its first.");
+            throw new CorruptReplicasException($"Region {region.Name} already has a record of {name} that differs from the initial record being written.");
     }
 }

@@ -72,7 +72,7 @@ internal sealed class PatientRegionStore(Region region, RepairContext context) :
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new RegionUnavailableException(RegionFailure.TimedOut, "The store did not list its blobs in time.", exception);
+            throw new RegionUnavailableException(RegionFailure.TimedOut, "The store timed out while listing its blobs.", exception);
         }
     }
 

@@ -8,21 +8,23 @@ using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>A named mutable value, replicated to every region, linearizable.</summary>
+/// <summary>Represents a named, mutable, linearizable value that is replicated to every region.</summary>
 /// <remarks>
 /// <para>
-/// CASPaxos (Rystsov, arXiv:1802.07000) with passive acceptors: a region store runs no code of ours, it only offers conditional
-/// writes, and the proposer does everything else (the idea of Cachin, Junker and Sorniotti, "On limitations of using cloud
-/// storage for data replication", 2012; Disk Paxos of Gafni and Lamport, 2003, is the older relative). A replica's promise and
-/// acceptance are one blob, so "promise if nothing higher was promised" and "accept if nothing higher was promised" both are
-/// "write if the version is still the one I read": a proposer that has not seen a newer promise loses the race.
+/// The protocol is CASPaxos (Rystsov, arXiv:1802.07000) with passive acceptors: a region store runs no protocol code and only offers conditional writes, and
+/// the proposer does everything else. The idea is from Cachin, Junker and Sorniotti, "On limitations of using cloud storage for data replication", 2012; Disk
+/// Paxos (Gafni and Lamport, 2003) is an older relative. A replica's promise and acceptance are stored in one blob, so "promise if nothing higher was promised"
+/// and "accept if nothing higher was promised" both become "write if the version is still the one that was read". A proposer that has not seen a newer promise
+/// loses the race.
 /// </para>
 /// <para>
-/// A leader writes in one round trip to the nearest quorum without reading. Whatever else happens than a quorum of
-/// acknowledgements burns the ballot: the leadership ends, and what became of the value is found out by acquiring a higher one.
-/// Safe whatever the callers do: any number of instances may exist for one name, in any number of processes, alive or undead.
+/// A leader writes in one round trip to the nearest quorum, without reading. Any result other than a quorum of acknowledgements burns the ballot: the
+/// leadership ends, and the outcome of the write is determined by acquiring a higher ballot. Safety does not depend on the callers: any number of instances may
+/// exist for one name, in any number of processes, including processes that are presumed dead.
 /// </para>
-/// <para>Thread-safe; operations of one instance follow one another.</para>
+/// <para>
+/// This type is thread-safe. The operations of one instance run one at a time.
+/// </para>
 /// </remarks>
 public sealed class QuorumRegister : IAsyncDisposable
 {
@@ -36,33 +38,36 @@ public sealed class QuorumRegister : IAsyncDisposable
     // Whoever waited for a write that failed has waited for the stores already: the acquisition that follows it waits for the rest of their time.
     private long? _failedWriteBegan;
 
-    /// <summary>Makes a proposer for one register; no store is called yet.</summary>
-    /// <param name="name">Which register.</param>
-    /// <param name="regions">Where its replicas are.</param>
-    /// <param name="ids">Where proposer ids come from.</param>
-    /// <param name="time">The clock of timeouts; no order depends on it.</param>
-    /// <param name="options">Timeouts and limits.</param>
-    /// <param name="logger">Where integrity events go; <see langword="null"/> for nowhere.</param>
+    /// <summary>Initializes a new proposer for one register, without accessing any store.</summary>
+    /// <param name="name">The name of the register.</param>
+    /// <param name="regions">The regions that store its replicas.</param>
+    /// <param name="ids">The source of proposer ids.</param>
+    /// <param name="time">The clock for timeouts. Ordering never depends on it.</param>
+    /// <param name="options">The timeouts and limits.</param>
+    /// <param name="logger">The logger for integrity events, or <see langword="null"/> to discard them.</param>
     public QuorumRegister(
         RegisterName name, RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options, ILogger? logger = null) =>
         _context = new RegisterContext(name, regions, ids, new ReplicaClock(time, options.ReplicaTimeout), options, logger ?? NullLogger.Instance);
 
-    /// <summary>Which register.</summary>
+    /// <summary>Gets the name of the register.</summary>
     public RegisterName Name => _context.Name;
 
-    /// <summary>Whether the next <see cref="WriteAsync"/> may go out: acquired, neither fenced nor burnt since, and after the last loss (rule B6).</summary>
+    /// <summary>
+    /// Gets a value indicating whether <see cref="WriteAsync"/> may send a write: the register was acquired after the last loss (rule B6), and the ballot has
+    /// been neither fenced nor burnt since.
+    /// </summary>
     public bool IsLeader => _leadership is { IsAlive: true } leadership && leadership.Ballot >= _context.Floor;
 
-    /// <summary>How many replicas lack the newest value of this leader; 0 when it leads nothing.</summary>
+    /// <summary>Gets the number of replicas that are missing this leader's latest value, or 0 if this instance is not the leader.</summary>
     public int Lagging => _leadership?.Lagging ?? 0;
 
     /// <summary>What an acquisition waits for between its reads and its promises, so that many registers send theirs together; no order depends on it.</summary>
     internal Func<Task>? BeforePromises { get; init; }
 
-    /// <summary>Reads the register, linearizably, without writing where the replicas agree.</summary>
-    /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The chosen value; <see langword="null"/> if good stores prove that none was ever chosen.</returns>
-    /// <exception cref="QuorumUnavailableException">Too few replicas answer: nothing is known, least of all that nothing is there.</exception>
+    /// <summary>Performs a linearizable read of the register. Nothing is written if the replicas agree.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The chosen value, or <see langword="null"/> if healthy stores prove that no value was ever chosen.</returns>
+    /// <exception cref="QuorumUnavailableException">Too few replicas responded. The value is unknown, and must not be treated as absent.</exception>
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
     public async ValueTask<RegisterValue?> ReadAsync(CancellationToken cancellationToken)
     {
@@ -86,10 +91,10 @@ public sealed class QuorumRegister : IAsyncDisposable
         }
     }
 
-    /// <summary>Becomes the leader under a new ballot, fencing every other.</summary>
-    /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The chosen value to continue from; <see langword="null"/> if there is none: the first write creates.</returns>
-    /// <exception cref="QuorumUnavailableException">Too few replicas answer, or other proposers were always faster.</exception>
+    /// <summary>Acquires leadership under a new ballot, which fences every other leader.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The chosen value to continue from, or <see langword="null"/> if there is none, in which case the first write creates the register.</returns>
+    /// <exception cref="QuorumUnavailableException">Too few replicas responded, or other proposers won every race.</exception>
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
     public async ValueTask<RegisterValue?> AcquireAsync(CancellationToken cancellationToken)
     {
@@ -138,14 +143,18 @@ public sealed class QuorumRegister : IAsyncDisposable
         };
     }
 
-    /// <summary>Writes the next value; one round trip to the nearest quorum.</summary>
-    /// <param name="payload">At most <see cref="RegisterRecord.MaximumPayloadLength"/>; not to be changed afterwards, since laggards receive it later.</param>
-    /// <param name="writeId">Unique for this attempt: tells later whose value it is.</param>
-    /// <param name="cancellationToken">Checked before anything is sent; a write once sent is judged by its answers.</param>
-    /// <returns>The value's version: durable on a quorum, never to be lost.</returns>
-    /// <exception cref="FencedException">Not the leader any more; nothing was done.</exception>
-    /// <exception cref="QuorumUnavailableException">Too few replicas could be reached; nothing was done.</exception>
-    /// <exception cref="OutcomeUnknownException">Sent, but not acknowledged by a quorum; acquire again to learn what became of it.</exception>
+    /// <summary>Writes the next value, in one round trip to the nearest quorum.</summary>
+    /// <param name="payload">
+    /// The value, of at most <see cref="RegisterRecord.MaximumPayloadLength"/> bytes. Do not modify it afterwards, because lagging replicas receive it later.
+    /// </param>
+    /// <param name="writeId">An id that is unique to this attempt, and later identifies which write produced a value.</param>
+    /// <param name="cancellationToken">Checked before anything is sent. Once a write is sent, only the responses determine its result.</param>
+    /// <returns>The version of the value, which is durable on a quorum and is never lost.</returns>
+    /// <exception cref="FencedException">This instance is no longer the leader. The write had no effect.</exception>
+    /// <exception cref="QuorumUnavailableException">Too few replicas could be reached. The write had no effect.</exception>
+    /// <exception cref="OutcomeUnknownException">
+    /// The write was sent but not acknowledged by a quorum. Acquire the register again to determine the outcome.
+    /// </exception>
     public ValueTask<long> WriteAsync(ReadOnlyMemory<byte> payload, Guid writeId, CancellationToken cancellationToken) =>
         WriteAboveAsync(payload, writeId, atLeast: 0, cancellationToken);
 
@@ -156,7 +165,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         try
         {
             if (_leadership is not { IsAlive: true } leadership)
-                throw new FencedException($"Register {Name} has to be acquired before it is written.");
+                throw new FencedException($"Register {Name} must be acquired before it is written.");
             var version = Math.Max(leadership.Version + 1, atLeast);
             var began = _context.Clock.Timestamp;
             var (outcome, description) = await leadership.WriteAsync(version, writeId, payload);
@@ -238,9 +247,9 @@ public sealed class QuorumRegister : IAsyncDisposable
         return await FlushAsync(patience);
     }
 
-    /// <summary>Waits until every replica that can be reached has the newest value, or the time is over.</summary>
-    /// <param name="timeout">How long to wait at most.</param>
-    /// <returns>Whether all replicas have it.</returns>
+    /// <summary>Waits until every reachable replica has the latest value, or the timeout expires.</summary>
+    /// <param name="timeout">The maximum time to wait.</param>
+    /// <returns>Whether all replicas have the latest value.</returns>
     public async ValueTask<bool> FlushAsync(TimeSpan timeout)
     {
         if (_leadership is not { } leadership)
@@ -249,7 +258,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         return leadership.Lagging == 0;
     }
 
-    /// <summary>Ends the leadership; nothing more is sent.</summary>
+    /// <summary>Ends the leadership. No further requests are sent.</summary>
     public ValueTask DisposeAsync()
     {
         _leadership?.End();
@@ -274,7 +283,7 @@ public sealed class QuorumRegister : IAsyncDisposable
             if (mayWrite && attempt == MaximumLooks)
                 return (answers, ReadDecision.Settle);
             if (!mayWrite && attempt >= _context.Options.MaximumAcquireAttempts)
-                throw new QuorumUnavailableException($"The replicas of register {Name} do not agree now. {RecordSeals.NoKey}");
+                throw new QuorumUnavailableException($"The replicas of register {Name} currently disagree. {RecordSeals.NoKey}");
             if (!mayWrite)
                 await BackOffAsync(attempt, cancellationToken);
         }
@@ -319,7 +328,8 @@ public sealed class QuorumRegister : IAsyncDisposable
 
         if (acquisition.Unanswered is { } unanswered)
             throw new QuorumUnavailableException(unanswered);
-        throw new QuorumUnavailableException($"Register {Name}: other proposers were faster {_context.Options.MaximumAcquireAttempts} times.");
+        throw new QuorumUnavailableException(
+            $"Register {Name} could not be acquired: other proposers won the race {_context.Options.MaximumAcquireAttempts} times.");
     }
 
     // What is returned must be chosen: a value that only a minority holds could vanish after somebody has seen it.

@@ -2,8 +2,8 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>Names one register; its record lies under this very key in every region store.</summary>
-/// <param name="Key">Where its record lies.</param>
+/// <summary>Identifies a register. Its record is stored under the same key in every region store.</summary>
+/// <param name="Key">The key of the record.</param>
 public readonly record struct RegisterName(BlobKey Key)
 {
     /// <inheritdoc cref="BlobKey.ToString"/>

@@ -51,7 +51,7 @@ internal static class RegisterRecordCodec
     public static int Write(RegisterRecord record, Span<byte> destination, RecordSealer? sealer = null, ReadOnlySpan<byte> digest = default)
     {
         if (record.Payload.Length > RegisterRecord.MaximumPayloadLength)
-            throw new ArgumentException($"A payload has at most {RegisterRecord.MaximumPayloadLength} bytes.", nameof(record));
+            throw new ArgumentException($"A payload must not exceed {RegisterRecord.MaximumPayloadLength} bytes.", nameof(record));
         var writer = new SpanCursor(destination);
         writer.Write(Magic);
         writer.Write(sealer is null ? Unsealed : Sealed);

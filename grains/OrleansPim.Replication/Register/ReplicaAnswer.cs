@@ -15,16 +15,16 @@ internal sealed record ReplicaAnswer(AnswerKind Kind, RegisterRecord? Record, Bl
     /// <summary>Whether others may read what is no vote here: a process of a newer release, or one that has another record key.</summary>
     public bool IsForOthers { get; init; }
 
-    public static ReplicaAnswer Pending { get; } = new(AnswerKind.Pending, null, null, "has not answered");
+    public static ReplicaAnswer Pending { get; } = new(AnswerKind.Pending, null, null, "has not responded");
 
-    public static ReplicaAnswer Absent { get; } = new(AnswerKind.Absent, null, null, "holds no record");
+    public static ReplicaAnswer Absent { get; } = new(AnswerKind.Absent, null, null, "has no record");
 
     public static ReplicaAnswer Changed { get; } = new(AnswerKind.Changed, null, null, "was written by another proposer");
 
     public static ReplicaAnswer Of(RegisterRecord record, BlobVersion version) => record switch
     {
-        { IsUndecided: true } => new(AnswerKind.Undecided, record, version, "was rebuilt when nobody could tell what it had held"),
-        { IsBlank: true } => new(AnswerKind.Blank, record, version, "holds a blank record"),
+        { IsUndecided: true } => new(AnswerKind.Undecided, record, version, "was rebuilt while the register's value could not be determined"),
+        { IsBlank: true } => new(AnswerKind.Blank, record, version, "has a blank record"),
         _ => new(AnswerKind.Record, record, version, string.Empty),
     };
 

@@ -29,7 +29,7 @@ internal static class ReplicaReader
                 answer = await ConfirmHoleAsync(region, standing, answer, deadline.Token);
             return standing.IsSameVote(region.Standing)
                 ? answer with { IsForgetful = standing.IsForgetful }
-                : ReplicaAnswer.Unavailable("lost its vote while it answered");
+                : ReplicaAnswer.Unavailable("lost its vote during the request");
         }
         catch (RegionUnavailableException exception)
         {
@@ -39,7 +39,7 @@ internal static class ReplicaReader
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             region.Figures.Latency.Add(clock.ReplicaTimeout);
-            return ReplicaAnswer.Unavailable("did not answer within the replica timeout");
+            return ReplicaAnswer.Unavailable("did not respond within the replica timeout");
         }
     }
 
@@ -58,21 +58,22 @@ internal static class ReplicaReader
     {
         var damage = RegisterRecordCodec.TryRead(blob.Content, name, region.Seals, out var record);
         if (damage == RecordDamage.TooNew)
-            return new ReplicaAnswer(AnswerKind.Foreign, null, blob.Version, "holds a record that only a newer release may read") { IsForOthers = true };
+            return new ReplicaAnswer(AnswerKind.Foreign, null, blob.Version, "has a record that requires a newer software version") { IsForOthers = true };
         if (record is null || damage != RecordDamage.None)
         {
             region.Figures.Violations.Add(IntegrityViolation.Record);
-            return new ReplicaAnswer(AnswerKind.Damaged, null, blob.Version, $"holds a damaged record ({damage})") { IsForOthers = damage == RecordDamage.UnknownKey };
+            return new ReplicaAnswer(AnswerKind.Damaged, null, blob.Version,
+                $"has a damaged record ({damage})") { IsForOthers = damage == RecordDamage.UnknownKey };
         }
 
         if (record.ConfigurationId != configurationId)
-            return new ReplicaAnswer(AnswerKind.Foreign, null, blob.Version, $"holds a record of configuration {record.ConfigurationId}");
+            return new ReplicaAnswer(AnswerKind.Foreign, null, blob.Version, $"has a record from configuration {record.ConfigurationId}");
         if (record.Incarnation != standing.Incarnation)
         {
             // Blanks of a former incarnation land late in the next one, and whether the store is in this one is asked afterwards. A whole
             // record never lands late, so where one is, somebody may know more.
             var kind = standing.IsRenewed || record.IsBlank ? AnswerKind.Damaged : AnswerKind.Foreign;
-            return new ReplicaAnswer(kind, null, blob.Version, $"holds a record of incarnation {record.Incarnation}");
+            return new ReplicaAnswer(kind, null, blob.Version, $"has a record from incarnation {record.Incarnation}");
         }
 
         return ReplicaAnswer.Of(record, blob.Version);
@@ -86,7 +87,7 @@ internal static class ReplicaReader
     {
         if (await HasMarkerAsync(region, standing, cancellationToken))
             return answer;
-        region.Quarantine(standing.Incarnation, "Its marker is missing or of another incarnation.");
+        region.Quarantine(standing.Incarnation, "Its marker is missing or belongs to another incarnation.");
         return ReplicaAnswer.Unavailable("lost its marker");
     }
 }

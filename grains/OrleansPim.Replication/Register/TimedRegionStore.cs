@@ -37,7 +37,7 @@ internal sealed class TimedRegionStore(IRegionStore store, ReplicaClock clock) :
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new RegionUnavailableException(RegionFailure.TimedOut, "The store did not answer within the replica timeout.", exception);
+            throw new RegionUnavailableException(RegionFailure.TimedOut, "The store did not respond within the replica timeout.", exception);
         }
     }
 }

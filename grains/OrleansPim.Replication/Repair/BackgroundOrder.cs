@@ -96,7 +96,7 @@ internal sealed class BackgroundOrder<TWork>(CancellationToken stopping)
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            _failure = "It was stopped.";
+            _failure = "The operation was stopped.";
         }
         catch (Exception exception)
         {

@@ -1,7 +1,7 @@
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>How far the rebuild of a region store is.</summary>
-/// <param name="Total">How many blobs the other stores hold, as far as they were listed.</param>
-/// <param name="Done">How many of them are in the store, verified.</param>
-/// <param name="StartedAt">When it began.</param>
+/// <summary>Represents the progress of a region store's rebuild.</summary>
+/// <param name="Total">The number of blobs listed so far in the other stores.</param>
+/// <param name="Done">The number of those blobs that are in the store and verified.</param>
+/// <param name="StartedAt">The time when the rebuild started.</param>
 public sealed record RebuildProgress(long Total, long Done, DateTimeOffset StartedAt);

@@ -8,8 +8,8 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>Replaces a region by order of an operator, in a process whose settings know the newcomer.</summary>
-/// <remarks>Thread-safe. One replacement at a time; one whose process ended goes on when it is ordered again, here or in another process.</remarks>
+/// <summary>Replaces a region at an operator's request, in a process whose settings include the new region.</summary>
+/// <remarks>This type is thread-safe. Only one replacement runs at a time. If its process exits, repeating the request in any process resumes it.</remarks>
 public sealed class RegionReplacer
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
@@ -19,15 +19,15 @@ public sealed class RegionReplacer
     private readonly RepairContext _context;
     private readonly BackgroundOrder<RegionReplacement> _order;
 
-    /// <summary>Makes one; no store is called yet.</summary>
+    /// <summary>Initializes a new instance without accessing any store.</summary>
     /// <param name="regions">The regions.</param>
-    /// <param name="supervisor">Who watches them.</param>
-    /// <param name="standby">The region that stands by to take another's place; <see langword="null"/> if none does.</param>
-    /// <param name="ids">Where incarnations come from.</param>
+    /// <param name="supervisor">The supervisor that monitors the regions.</param>
+    /// <param name="standby">The standby region that can replace another, or <see langword="null"/> if there is none.</param>
+    /// <param name="ids">The source of incarnation ids.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="options">The replica timeout.</param>
-    /// <param name="logger">Where it reports.</param>
-    /// <param name="stopping">Stops what runs, with the process.</param>
+    /// <param name="options">The options that specify the replica timeout.</param>
+    /// <param name="logger">The logger.</param>
+    /// <param name="stopping">Cancels background work when the process stops.</param>
     public RegionReplacer(
         RegionSet regions,
         RegionSupervisor supervisor,
@@ -43,20 +43,20 @@ public sealed class RegionReplacer
         _context = new RepairContext(ids, time, options, new ReplicaClock(time, options.ReplicaTimeout), logger);
     }
 
-    /// <summary>The region that stands by; <see langword="null"/> if none does.</summary>
+    /// <summary>Gets the standby region, or <see langword="null"/> if there is none.</summary>
     public Region? Standby { get; }
 
-    /// <summary>How far the newest replacement of this process is; <see langword="null"/> if there was none.</summary>
+    /// <summary>Gets the progress of the latest replacement in this process, or <see langword="null"/> if there has been none.</summary>
     public ReplacementStatus? Status =>
         _order.State is ({ } replacement, var isRunning, var failure) ? replacement.Status with { IsRunning = isRunning, Failure = failure } : null;
 
-    /// <summary>Completes when no replacement is running.</summary>
+    /// <summary>Returns a task that completes when no replacement is running.</summary>
     public Task WaitAsync() => _order.WaitAsync();
 
-    /// <summary>Begins a replacement in the background, or goes on with one whose process ended.</summary>
-    /// <param name="change">Which region leaves, and which takes its place.</param>
-    /// <param name="cancellationToken">Stops the look at the newcomer, and nothing that has begun.</param>
-    /// <returns>Why not; <see langword="null"/> if it was begun.</returns>
+    /// <summary>Starts a replacement in the background, or resumes one whose process exited.</summary>
+    /// <param name="change">The outgoing region and its replacement.</param>
+    /// <param name="cancellationToken">Cancels the check of the new region, but not work that has started.</param>
+    /// <returns>The reason for refusal, or <see langword="null"/> if the replacement was started.</returns>
     public async Task<string?> OrderAsync(RegionChange change, CancellationToken cancellationToken)
     {
         if (FindObstacle(change) is { } obstacle)
@@ -65,12 +65,12 @@ public sealed class RegionReplacer
             return full;
         var running = _order.Begin(
             () => NewReplacement(change), (replacement, stop) => RunAsync(replacement, change, stop), exception => RepairLog.ReplacementBroke(_context.Logger, exception, change.Old));
-        return running is null ? null : $"Region {running.Status.Change.Old} is being replaced in this process already.";
+        return running is null ? null : $"This process is already replacing region {running.Status.Change.Old}.";
     }
 
-    /// <summary>Gives up a replacement that is not done: the region that was to leave is rebuilt as after a quarantine.</summary>
-    /// <returns>Why not; <see langword="null"/> if it was given up.</returns>
-    /// <exception cref="ReplicationException">It is done already, or the regions that stay do not suffice now.</exception>
+    /// <summary>Abandons an unfinished replacement. The outgoing region is rebuilt as after a quarantine.</summary>
+    /// <returns>The reason for refusal, or <see langword="null"/> if the replacement was abandoned.</returns>
+    /// <exception cref="ReplicationException">The replacement has already finished, or too few of the remaining regions are available.</exception>
     public async Task<string?> GiveUpAsync(RegionChange change, CancellationToken cancellationToken)
     {
         if (FindStranger(change) is { } stranger)
@@ -99,8 +99,8 @@ public sealed class RegionReplacer
     private string? FindStranger(RegionChange change)
     {
         if (Standby?.Name != change.New)
-            return $"Region {change.New} does not stand by in the settings of this process (Pim:Standby).";
-        return _regions.Regions.Any(region => region.Name == change.Old) ? null : $"No region is called {change.Old}.";
+            return $"Region {change.New} is not configured as the standby region of this process (Pim:Standby).";
+        return _regions.Regions.Any(region => region.Name == change.Old) ? null : $"There is no region named {change.Old}.";
     }
 
     private string? FindObstacle(RegionChange change)
@@ -114,7 +114,7 @@ public sealed class RegionReplacer
         if (IsUnderWay(change))
             return null;
         return known.Change is { } other
-            ? $"Region {other.Old} is being replaced by region {other.New}; one at a time."
+            ? $"Region {other.Old} is being replaced by region {other.New}. Only one replacement can run at a time."
             : FindObstacleInRegions();
     }
 
@@ -124,11 +124,12 @@ public sealed class RegionReplacer
         {
             var standing = status.Region.Standing;
             if (status.Rebuild is not null)
-                return $"Region {status.Region.Name} is being rebuilt: wait until it votes.";
+                return $"Region {status.Region.Name} is being rebuilt. Wait until it can vote again.";
             if (!status.IsAvailable || !standing.HasVote)
-                return $"Region {status.Region.Name} is not healthy: {(status.Reason.Length > 0 ? status.Reason : standing.Reason)} A replacement is one loss, so all the others must be whole.";
+                return $"Region {status.Region.Name} is not healthy: {(status.Reason.Length > 0 ? status.Reason : standing.Reason)} "
+                    + "A replacement counts as the loss of one region, so all other regions must be healthy.";
             if (status.Region.Figures.Missed.Count is > 0 and var missing)
-                return $"Region {status.Region.Name} lacks {missing} blobs: wait until nothing is under-replicated, or ask for a comparison (pim scrub).";
+                return $"Region {status.Region.Name} is missing {missing} blobs. Wait until nothing is under-replicated, or start a scrub (pim scrub).";
         }
 
         return null;
@@ -142,15 +143,16 @@ public sealed class RegionReplacer
         if (finding.State is MarkerState.Missing)
             return null;
         if (finding.State is not MarkerState.Absent)
-            return $"The store of region {newcomer.Name} has to be new: {(finding.Marker is { } other ? $"it is that of region {other.Region}." : finding.Reason)}";
+            return $"The store of region {newcomer.Name} must be new: "
+                + (finding.Marker is { } other ? $"it belongs to region {other.Region}." : finding.Reason);
         try
         {
             var page = await new PatientRegionStore(newcomer, _context).ListAsync(string.Empty, null, 1, cancellationToken);
-            return page.Blobs.Count == 0 ? null : $"The store of region {newcomer.Name} has to be empty, and holds {page.Blobs[0].Key}.";
+            return page.Blobs.Count == 0 ? null : $"The store of region {newcomer.Name} must be empty, but contains {page.Blobs[0].Key}.";
         }
         catch (RegionUnavailableException exception)
         {
-            return $"The store of region {newcomer.Name} does not answer: {exception.Message}";
+            return $"The store of region {newcomer.Name} is not responding: {exception.Message}";
         }
     }
 }

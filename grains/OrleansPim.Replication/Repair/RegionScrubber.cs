@@ -9,8 +9,8 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>Decides when the stores are compared: after a start, after a region came back or missed a write, and regularly.</summary>
-/// <remarks>One for a process; looks one at a time.</remarks>
+/// <summary>Schedules scrubs, which compare the stores: after startup, after a region returns or misses a write, and periodically.</summary>
+/// <remarks>Use one instance per process. Checks run one at a time.</remarks>
 public sealed class RegionScrubber
 {
     /// <summary>The time between the end of one comparison and the next, whatever happens: a comparison lists everything.</summary>
@@ -35,14 +35,14 @@ public sealed class RegionScrubber
     private long? _lastEnd;
     private TimeSpan _gap = MinimumGap;
 
-    /// <summary>Makes a scrubber; no store is called yet.</summary>
+    /// <summary>Initializes a new instance without accessing any store.</summary>
     /// <param name="regions">The regions to compare.</param>
-    /// <param name="supervisor">Knows which of them can be used.</param>
-    /// <param name="ids">Where proposer ids come from.</param>
+    /// <param name="supervisor">The supervisor that determines which regions are usable.</param>
+    /// <param name="ids">The source of proposer ids.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="registerOptions">The replica timeout.</param>
-    /// <param name="options">How often.</param>
-    /// <param name="logger">Where it reports.</param>
+    /// <param name="registerOptions">The options that specify the replica timeout.</param>
+    /// <param name="options">The options that specify the scrub interval.</param>
+    /// <param name="logger">The logger.</param>
     public RegionScrubber(
         RegionSet regions, RegionSupervisor supervisor, IIdSource ids, TimeProvider time, RegisterOptions registerOptions, SupervisorOptions options, ILogger logger)
     {
@@ -56,7 +56,7 @@ public sealed class RegionScrubber
     /// <summary>Looks for what is lost in every region; <see langword="null"/> where nobody knows what ledgers name.</summary>
     internal LossSearch? Losses { get; init; }
 
-    /// <summary>How far the comparison is that was asked for last.</summary>
+    /// <summary>Gets the progress of the most recently requested scrub.</summary>
     public ScrubProgress Progress
     {
         get
@@ -78,8 +78,8 @@ public sealed class RegionScrubber
         }
     }
 
-    /// <summary>Asks for a comparison and a verification of everything at once; one that is under way is the one that was asked for.</summary>
-    /// <remarks>Thread-safe.</remarks>
+    /// <summary>Requests an immediate comparison and verification of all data. Has no effect if a requested scrub is already pending or running.</summary>
+    /// <remarks>This method is thread-safe.</remarks>
     public void Request()
     {
         if (_stage is ScrubStage.Waiting or ScrubStage.Comparing or ScrubStage.Verifying)
@@ -88,11 +88,13 @@ public sealed class RegionScrubber
         _stage = ScrubStage.Waiting;
     }
 
-    /// <summary>Whether a region was compared since it came back and since it missed a write, and can be read: it lacks nothing that is known of.</summary>
-    /// <remarks>Thread-safe. Told of each region by itself: one that is sick does not make the others incomplete.</remarks>
+    /// <summary>
+    /// Determines whether a region has no known missing data: it is readable, and has been scrubbed since it last returned or missed a write.
+    /// </summary>
+    /// <remarks>This method is thread-safe. Each region is evaluated separately, so an unhealthy region does not make the others incomplete.</remarks>
     public bool IsComplete(Region region) => _compared.Contains(region.Name) && !region.HasMissedWrites && !_deep.HasBrokenOff(region);
 
-    /// <summary>Looks for ever, until stopped.</summary>
+    /// <summary>Runs scrubs as they become due, until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         RegionTraffic.AttributeTo(TrafficCause.Scrub);
@@ -122,8 +124,8 @@ public sealed class RegionScrubber
         }
     }
 
-    /// <summary>Compares the stores, if that is due.</summary>
-    /// <returns>How many blobs were completed; <see langword="null"/> if nothing was due.</returns>
+    /// <summary>Compares the stores if a scrub is due.</summary>
+    /// <returns>The number of blobs repaired, or <see langword="null"/> if no scrub was due.</returns>
     public async Task<long?> LookAsync(CancellationToken cancellationToken)
     {
         var usable = Usable();

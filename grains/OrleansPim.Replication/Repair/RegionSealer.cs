@@ -6,8 +6,10 @@ using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>Seals, by order of an operator, what a deployment wrote that was made without a record key, or with one that is to go.</summary>
-/// <remarks>Thread-safe. One that broke off goes on when it is ordered again, here or in another process.</remarks>
+/// <summary>
+/// Adds MACs (seals) to existing records at an operator's request, in a deployment that was created without an integrity key or is retiring a key.
+/// </summary>
+/// <remarks>This type is thread-safe. If a run is interrupted, repeating the request in any process resumes it.</remarks>
 public sealed class RegionSealer
 {
     private readonly RegionSet _regions;
@@ -15,14 +17,14 @@ public sealed class RegionSealer
     private readonly RepairContext _context;
     private readonly BackgroundOrder<SealingRun> _order;
 
-    /// <summary>Makes one; no store is called yet.</summary>
+    /// <summary>Initializes a new instance without accessing any store.</summary>
     /// <param name="regions">The regions.</param>
-    /// <param name="supervisor">Who watches them.</param>
-    /// <param name="ids">Where ids come from.</param>
+    /// <param name="supervisor">The supervisor that monitors the regions.</param>
+    /// <param name="ids">The source of ids.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="options">The replica timeout.</param>
-    /// <param name="logger">Where it reports.</param>
-    /// <param name="stopping">Stops what runs, with the process.</param>
+    /// <param name="options">The options that specify the replica timeout.</param>
+    /// <param name="logger">The logger.</param>
+    /// <param name="stopping">Cancels background work when the process stops.</param>
     public RegionSealer(
         RegionSet regions, RegionSupervisor supervisor, IIdSource ids, TimeProvider time, RegisterOptions options, ILogger logger, CancellationToken stopping)
     {
@@ -31,7 +33,7 @@ public sealed class RegionSealer
         _context = new RepairContext(ids, time, options, new ReplicaClock(time, options.ReplicaTimeout), logger);
     }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>Gets the progress of adding MACs.</summary>
     public SealingStatus Status
     {
         get
@@ -44,9 +46,9 @@ public sealed class RegionSealer
         }
     }
 
-    /// <summary>Begins in the background, or goes on.</summary>
-    /// <param name="olderSilos">Silos that live and cannot read what is sealed.</param>
-    /// <returns>Why not; <see langword="null"/> if it was begun, or runs already.</returns>
+    /// <summary>Starts or resumes adding MACs in the background.</summary>
+    /// <param name="olderSilos">The live silos that cannot read authenticated records.</param>
+    /// <returns>The reason for refusal, or <see langword="null"/> if the run was started or is already in progress.</returns>
     public string? Order(IReadOnlyCollection<string> olderSilos)
     {
         if (FindObstacle(olderSilos) is { } obstacle)
@@ -58,21 +60,23 @@ public sealed class RegionSealer
         return null;
     }
 
-    /// <summary>Completes when nothing runs.</summary>
+    /// <summary>Returns a task that completes when no run is in progress.</summary>
     public Task WaitAsync() => _order.WaitAsync();
 
     private string? FindObstacle(IReadOnlyCollection<string> olderSilos)
     {
         if (_regions.Seals.KeyIds.Count == 0)
-            return "This process has no record key: give all silos the same one (Pim:Replication:RecordKeys), restart them, and order it again.";
+            return "This process has no integrity key. Give all silos the same key (Pim:Replication:RecordKeys), restart them, and run the command again.";
         if (olderSilos.Count > 0)
-            return $"These silos are of a release that cannot read sealed records: {string.Join(", ", olderSilos)}. Upgrade them first; gateways and other programs that ask the regions, too.";
+            return $"These silos run a version that cannot read authenticated (sealed) records: {string.Join(", ", olderSilos)}. "
+                + "Upgrade them first, and also the gateways and other programs that access the regions.";
         if (_supervisor.Configuration is not { } known)
             return "The configuration has not been read yet.";
         if (known.Change is not null || known.Recovery is { IsUnderWay: true })
-            return "A region is being replaced, or the deployment recovers: wait until that is done.";
+            return "A region replacement or a recovery is in progress. Wait until it has finished.";
         return _supervisor.Statuses.FirstOrDefault(status => !status.IsAvailable || !status.Region.Standing.HasVote) is { } sick
-            ? $"Region {sick.Region.Name} is not healthy: {(sick.Reason.Length > 0 ? sick.Reason : sick.Region.Standing.Reason)} Everything is written anew, so all regions must be there."
+            ? $"Region {sick.Region.Name} is not healthy: {(sick.Reason.Length > 0 ? sick.Reason : sick.Region.Standing.Reason)} All records are rewritten, "
+                + "so every region must be available."
             : null;
     }
 

@@ -11,10 +11,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>Watches the region stores of one process: who votes, who is quarantined, who is being rebuilt.</summary>
+/// <summary>Monitors the region stores for one process, and tracks which of them vote, are quarantined or are being rebuilt.</summary>
 /// <remarks>
-/// Gives votes only to stores whose marker names the incarnation that the configuration records (rule V3). A quarantine is never lifted
-/// by looking again, only by a rebuild under a new incarnation. Thread-safe for readers of <see cref="Statuses"/>; inspections one at a time.
+/// A store gets a vote only if its marker has the incarnation that the configuration records (rule V3). A later inspection never lifts a quarantine; only a
+/// rebuild under a new incarnation does. Reading <see cref="Statuses"/> is thread-safe. Inspections run one at a time.
 /// </remarks>
 public sealed class RegionSupervisor
 {
@@ -33,13 +33,13 @@ public sealed class RegionSupervisor
     private volatile MarkerFinding? _keyObstacle;
     private Task _raiseTask = Task.CompletedTask;
 
-    /// <summary>Makes a supervisor; no store is called yet.</summary>
-    /// <param name="regions">The regions whose standings it sets.</param>
-    /// <param name="ids">Where incarnations come from.</param>
+    /// <summary>Initializes a new instance without accessing any store.</summary>
+    /// <param name="regions">The regions whose standings the supervisor sets.</param>
+    /// <param name="ids">The source of incarnation ids.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="registerOptions">The replica timeout.</param>
-    /// <param name="options">How to watch.</param>
-    /// <param name="logger">Where it reports.</param>
+    /// <param name="registerOptions">The options that specify the replica timeout.</param>
+    /// <param name="options">The monitoring options.</param>
+    /// <param name="logger">The logger.</param>
     public RegionSupervisor(
         RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions registerOptions, SupervisorOptions options, ILogger logger)
     {
@@ -56,38 +56,42 @@ public sealed class RegionSupervisor
         _statuses = [.. regions.Regions.Select(region => new RegionStatus(region, false, "Not inspected yet.", null))];
     }
 
-    /// <summary>The regions as of the last inspection, in the order of the configuration.</summary>
+    /// <summary>Gets the status of each region as of the last inspection, in configuration order.</summary>
     public IReadOnlyList<RegionStatus> Statuses => _statuses;
 
-    /// <summary>The configuration as last read; <see langword="null"/> before the first successful inspection.</summary>
+    /// <summary>Gets the configuration as last read, or <see langword="null"/> before the first successful inspection.</summary>
     public ClusterConfiguration? Configuration => _configurationRegister.Known;
 
     /// <summary>How far the stores are known to have come.</summary>
     internal WitnessBook Book => _configurationRegister.Witness.Book;
 
     /// <summary>
-    /// Why nothing can be told because of the record keys of this process, and what to do; <see langword="null"/> unless too few regions vote for that reason.
+    /// Gets a description of the problem with this process's integrity keys and its remedy, or <see langword="null"/> unless too few regions vote for that
+    /// reason.
     /// </summary>
     public string? KeyObstacle => HasQuorum ? null : _keyObstacle?.Reason;
 
     /// <summary>The record key that this process would need; <see langword="null"/> unless <see cref="KeyObstacle"/> says so.</summary>
     internal RecordKeyId? MissingKey => HasQuorum ? null : _keyObstacle?.OtherKey;
 
-    /// <summary>Whether enough stores have a vote for anything to be read or written.</summary>
+    /// <summary>Gets a value indicating whether enough stores have a vote for reads and writes.</summary>
     public bool HasQuorum => _regions.Regions.Count(region => region.Standing.HasVote) >= _regions.Quorum.Size;
 
-    /// <summary>Why the regions of the settings are not those of the deployment, and what to do; nothing is served then. <see langword="null"/> if nothing is known to be wrong.</summary>
+    /// <summary>
+    /// Gets a description of how the configured regions differ from the deployment's, and the remedy, or <see langword="null"/> if no mismatch is known. No
+    /// requests are served during a mismatch.
+    /// </summary>
     public string? SettingsFault { get; private set; }
 
-    /// <summary>Whether any store knows a deployment: then none that is missing is new.</summary>
+    /// <summary>Gets a value indicating whether any store has evidence of a deployment. If so, a missing store is never treated as new.</summary>
     public bool KnowsDeployment => Configuration is not null || _configurationRegister.Evidence.Shown.Count > 0;
 
     /// <summary>
-    /// Makes all stores, marks them and writes the first configuration: only for a deployment that never acknowledged anything.
-    /// Finishes a forming that broke off; leaves a formed deployment as it is.
+    /// Creates all stores, writes their markers, and writes the first configuration. Use it only for a deployment that has never acknowledged a write. It
+    /// completes an interrupted initialization, and leaves an initialized deployment unchanged.
     /// </summary>
-    /// <exception cref="RegionUnavailableException">A store cannot be made.</exception>
-    /// <exception cref="ReplicationException">The configuration cannot be written, or the stores are not of one deployment.</exception>
+    /// <exception cref="RegionUnavailableException">A store cannot be created.</exception>
+    /// <exception cref="ReplicationException">The configuration cannot be written, or the stores do not belong to the same deployment.</exception>
     public Task FormAsync(CancellationToken cancellationToken) => FormAsync(restored: null, recovery: null, cancellationToken);
 
     /// <summary>The same for a deployment whose stores are all gone, and which is brought back into new ones: it keeps its name, and serves nobody before the recovery ends.</summary>
@@ -100,7 +104,7 @@ public sealed class RegionSupervisor
         await InspectAsync(cancellationToken);
     }
 
-    /// <summary>Inspects for ever, until stopped.</summary>
+    /// <summary>Inspects the stores repeatedly until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -125,7 +129,7 @@ public sealed class RegionSupervisor
         await Task.WhenAll(_rebuilds.Running, _raiseTask);
     }
 
-    /// <summary>Looks at every store once, judges it, and starts a rebuild where one is due.</summary>
+    /// <summary>Inspects every store once, evaluates its standing, and starts any rebuild that is due.</summary>
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
         var (known, findings) = await LookAsync(cancellationToken);
@@ -145,22 +149,23 @@ public sealed class RegionSupervisor
         Publish(findings);
     }
 
-    /// <summary>Takes a region's vote away by order of an operator, in every process, and keeps it from being rebuilt until another order.</summary>
+    /// <summary>Suspends a region's vote in every process at an operator's request, and prevents its rebuild until a further request.</summary>
     /// <remarks>
-    /// The order stands in the configuration, and the store stays as it is. It holds as long as a quorum votes without the region: if others forget
-    /// meanwhile, it votes again. A process of a release that does not know such orders goes on counting it.
+    /// The suspension is recorded in the configuration, and the store is left unchanged. It lasts as long as a quorum can vote without the region: if other
+    /// regions lose data in the meantime, the region votes again. A process whose software version does not support suspensions continues to count the region's
+    /// vote.
     /// </remarks>
-    /// <returns>Why not; <see langword="null"/> if it was done.</returns>
-    /// <exception cref="ReplicationException">It cannot be told whether it was done: ask again.</exception>
+    /// <returns>The reason for refusal, or <see langword="null"/> if the vote was suspended.</returns>
+    /// <exception cref="ReplicationException">The outcome is unknown. Repeat the request.</exception>
     public async Task<string?> QuarantineAsync(RegionName name, CancellationToken cancellationToken) =>
         Find(name) is { Standing.HasVote: true } region && Configuration is not null
             ? await _quarantines.WithholdAsync(region, cancellationToken)
-            : $"Region {name} has no vote to take away.";
+            : $"Region {name} has no vote to suspend.";
 
-    /// <summary>Orders the rebuild of a quarantined region; the next inspection begins it, or goes on with it.</summary>
-    /// <param name="name">Which region.</param>
-    /// <param name="admits">Whether it gets its vote once everything in it is verified.</param>
-    /// <returns>Why not; <see langword="null"/> if it was ordered.</returns>
+    /// <summary>Requests the rebuild of a quarantined region. The next inspection starts or resumes it.</summary>
+    /// <param name="name">The name of the region.</param>
+    /// <param name="admits">Whether the region gets its vote once all its data is verified.</param>
+    /// <returns>The reason for refusal, or <see langword="null"/> if the request was accepted.</returns>
     public string? OrderRebuild(RegionName name, bool admits)
     {
         if (!Find(name).Standing.IsQuarantined && Configuration is not null)
@@ -169,15 +174,15 @@ public sealed class RegionSupervisor
         return null;
     }
 
-    /// <summary>Orders that a rebuilt region gets its vote; everything in it is verified once more before.</summary>
-    /// <returns>Why not; <see langword="null"/> if it was ordered.</returns>
+    /// <summary>Requests that a rebuilt region gets its vote. All its data is verified once more first.</summary>
+    /// <returns>The reason for refusal, or <see langword="null"/> if the request was accepted.</returns>
     public string? OrderAdmission(RegionName name)
     {
         if (Find(name).Standing.HasVote)
-            return $"Region {name} has its vote.";
+            return $"Region {name} already has a vote.";
         return _orders.IsVerified(name)
             ? OrderRebuild(name, admits: true)
-            : $"Region {name} gets no vote before it was rebuilt and verified: pim region rebuild {name}";
+            : $"Region {name} cannot vote until it has been rebuilt and verified. Run: pim region rebuild {name}";
     }
 
     /// <summary>Allows blob format 3 in the whole deployment, permanently. The caller has checked that no older process runs.</summary>
@@ -186,13 +191,13 @@ public sealed class RegionSupervisor
     internal async Task FinalizeUpgradeAsync(CancellationToken cancellationToken)
     {
         await _configurationRegister.ChangeAsync(
-            before => before is null ? throw new CorruptReplicasException("The configuration is gone.")
+            before => before is null ? throw new CorruptReplicasException("The configuration is missing.")
                 : before.IsUpgradeFinalized ? before : before with { IsUpgradeFinalized = true },
             cancellationToken);
         _regions.IsUpgradeFinalized = true;
     }
 
-    /// <summary>Completes when no rebuild is running.</summary>
+    /// <summary>Returns a task that completes when no rebuild is running.</summary>
     public Task WaitForRebuildAsync() => _rebuilds.Running;
 
     // A store is judged by a look that is younger than the configuration: only then is an incarnation that is named and not found over. By

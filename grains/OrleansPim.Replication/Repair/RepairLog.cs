@@ -15,84 +15,100 @@ internal static partial class RepairLog
     [LoggerMessage(1100, LogLevel.Error, "Region {Region} is quarantined: {Reason} It has no vote until it is rebuilt from the others.")]
     public static partial void Quarantined(ILogger logger, RegionName region, string reason);
 
-    [LoggerMessage(1101, LogLevel.Warning, "Region {Region} is rebuilt under the new incarnation {Incarnation}.")]
+    [LoggerMessage(1101, LogLevel.Warning, "Rebuilding region {Region} under the new incarnation {Incarnation}.")]
     public static partial void RebuildBegins(ILogger logger, RegionName region, StoreIncarnation incarnation);
 
-    [LoggerMessage(1102, LogLevel.Warning, "Region {Region} is whole again and votes: {Blobs} blobs in {Duration}.")]
+    [LoggerMessage(1102, LogLevel.Warning, "Region {Region} has been rebuilt and votes again: {Blobs} blobs in {Duration}.")]
     public static partial void RebuildEnds(ILogger logger, RegionName region, long blobs, TimeSpan duration);
 
-    [LoggerMessage(1103, LogLevel.Error, "The rebuild of region {Region} broke off and will be resumed: {Reason}")]
+    [LoggerMessage(1103, LogLevel.Error, "The rebuild of region {Region} was interrupted and will resume: {Reason}")]
     public static partial void RebuildBrokeOff(ILogger logger, RegionName region, string reason);
 
-    [LoggerMessage(1104, LogLevel.Warning, "Region {Region} does not answer: {Reason}")]
+    [LoggerMessage(1104, LogLevel.Warning, "Region {Region} is not responding: {Reason}")]
     public static partial void Unavailable(ILogger logger, RegionName region, string reason);
 
-    [LoggerMessage(1105, LogLevel.Information, "Region {Region} answers and votes.")]
+    [LoggerMessage(1105, LogLevel.Information, "Region {Region} is responding and has a vote.")]
     public static partial void Votes(ILogger logger, RegionName region);
 
     [LoggerMessage(1106, LogLevel.Error, "The configuration cannot be read: {Reason}")]
     public static partial void ConfigurationUnreadable(ILogger logger, string reason);
 
-    [LoggerMessage(1107, LogLevel.Critical, "The inspection of the regions failed in a way that it must not; it is tried again.")]
+    [LoggerMessage(1107, LogLevel.Critical, "The inspection of the regions failed with an unexpected error and will be retried.")]
     public static partial void InspectionBroke(ILogger logger, Exception exception);
 
-    [LoggerMessage(1108, LogLevel.Information, "{Regions} regions were compared, and {Blobs} blobs completed.")]
+    [LoggerMessage(1108, LogLevel.Information, "Scrub compared {Regions} regions and repaired {Blobs} blobs.")]
     public static partial void Scrubbed(ILogger logger, int regions, long blobs);
 
-    [LoggerMessage(1109, LogLevel.Warning, "The comparison of the regions broke off and will be begun again: {Reason}")]
+    [LoggerMessage(1109, LogLevel.Warning, "The scrub was interrupted and will restart: {Reason}")]
     public static partial void ScrubBrokeOff(ILogger logger, string reason);
 
-    [LoggerMessage(1122, LogLevel.Warning, "Region {Region} failed while the regions were compared. The others are compared without it, and all of them again once it answers: {Reason}")]
+    [LoggerMessage(1122, LogLevel.Warning,
+        "Region {Region} failed during the scrub. The scrub continues without it, and is repeated for all regions once it responds: {Reason}")]
     public static partial void LeftOut(ILogger logger, RegionName region, string reason);
 
-    [LoggerMessage(1110, LogLevel.Critical, "The comparison of the regions failed in a way that it must not; it is tried again.")]
+    [LoggerMessage(1110, LogLevel.Critical, "The scrub failed with an unexpected error and will be retried.")]
     public static partial void ScrubBroke(ILogger logger, Exception exception);
 
-    [LoggerMessage(1111, LogLevel.Warning, "Blob {Key} lies on a quorum only and could not be completed: {Reason}")]
+    [LoggerMessage(1111, LogLevel.Warning, "Blob {Key} is stored on only a quorum of regions and could not be copied to the rest: {Reason}")]
     public static partial void NotCompleted(ILogger logger, BlobKey key, string reason);
 
-    [LoggerMessage(WentBackId, LogLevel.Error, "Region {Region} is not what it was: {Reason} An older copy of its store was put back, of incarnation {Incarnation}.")]
+    [LoggerMessage(WentBackId, LogLevel.Error,
+        "Rollback detected in region {Region}: {Reason} Its store was replaced with an older copy, of incarnation {Incarnation}.")]
     public static partial void WentBack(ILogger logger, RegionName region, string reason, StoreIncarnation incarnation);
 
-    [LoggerMessage(1113, LogLevel.Warning, "Region {Region} took another's place, and is not a whole member yet; it is tried again: {Reason}")]
+    [LoggerMessage(1113, LogLevel.Warning, "Region {Region} has replaced another region but is not a full member yet; its promotion will be retried: {Reason}")]
     public static partial void NotPromoted(ILogger logger, RegionName region, string reason);
 
     [LoggerMessage(1114, LogLevel.Warning, "Region {Old} is being replaced by {New}: {Stage}.")]
     public static partial void Replacing(ILogger logger, RegionName old, RegionName @new, ReplacementStage stage);
 
-    [LoggerMessage(1115, LogLevel.Error, "The replacement of region {Old} by {New} broke off; once it is begun it goes on by itself: {Reason}")]
+    [LoggerMessage(1115, LogLevel.Error,
+        "The replacement of region {Old} by {New} was interrupted; if it had already started, it resumes automatically: {Reason}")]
     public static partial void ReplacementBrokeOff(ILogger logger, RegionName old, RegionName @new, string reason);
 
-    [LoggerMessage(1116, LogLevel.Critical, "The replacement of region {Old} failed in a way that it must not; it has to be ordered again.")]
+    [LoggerMessage(1116, LogLevel.Critical, "The replacement of region {Old} failed with an unexpected error. Run the command again.")]
     public static partial void ReplacementBroke(ILogger logger, Exception exception, RegionName old);
 
-    [LoggerMessage(1140, LogLevel.Error, "Ledger {Ledger} names what no region holds any more: {Needed} blobs that it needs, {Past} of its past, such as {Key}. Look for whoever deletes from the regions; pim impact says what to do.")]
+    [LoggerMessage(1140, LogLevel.Error,
+        "Ledger {Ledger} references blobs that no region has any more: {Needed} that it needs and {Past} from its history, such as {Key}. "
+        + "Find out what is deleting from the regions, and run pim impact for the next steps.")]
     public static partial void LostEverywhere(ILogger logger, LedgerId ledger, int needed, int past, BlobKey key);
 
-    [LoggerMessage(1141, LogLevel.Warning, "Whether ledger {Ledger} lacks anything in every region cannot be told now: {Reason}")]
+    [LoggerMessage(1141, LogLevel.Warning, "Cannot currently determine whether ledger {Ledger} has blobs that are missing from all regions: {Reason}")]
     public static partial void NotSearched(ILogger logger, LedgerId ledger, string reason);
 
-    [LoggerMessage(1117, LogLevel.Error, "Region {Region} is rebuilt without blob {Key}, which nobody holds intact: {Reason} If a subscriber's history names it, pim verify says so.")]
+    [LoggerMessage(1117, LogLevel.Error,
+        "Region {Region} is being rebuilt without blob {Key}, because no region has an intact copy: {Reason} If a subscriber's history references it, "
+        + "pim verify reports that.")]
     public static partial void RebuiltWithout(ILogger logger, RegionName region, BlobKey key, string reason);
 
-    [LoggerMessage(1120, LogLevel.Warning, "An operator had taken the vote of {Regions} away. So many others were lost since that nothing could be stored without it: it votes again.")]
+    [LoggerMessage(1120, LogLevel.Warning,
+        "An operator had suspended the vote of {Regions}. "
+        + "The vote is reinstated, because so many other regions have since been lost that nothing could be stored without it.")]
     public static partial void Yielded(ILogger logger, string regions);
 
-    [LoggerMessage(1121, LogLevel.Error, "The settings do not fit the deployment. {Fault}")]
+    [LoggerMessage(1121, LogLevel.Error, "The settings do not match the deployment. {Fault}")]
     public static partial void SettingsWrong(ILogger logger, string fault);
 
-    [LoggerMessage(1118, LogLevel.Information, "All records in the regions are sealed ({Records} were looked at); nothing without a seal counts any more.")]
+    [LoggerMessage(1118, LogLevel.Information,
+        "All records in the regions are authenticated (sealed); {Records} were checked. Records without a MAC are no longer accepted.")]
     public static partial void Sealed(ILogger logger, long records);
 
-    [LoggerMessage(1119, LogLevel.Warning, "The records in the regions are not all sealed yet. Order it again: pim region seal. {Reason}")]
+    [LoggerMessage(1119, LogLevel.Warning, "Not all records in the regions are authenticated (sealed) yet. Run pim region seal again. {Reason}")]
     public static partial void SealingBrokeOff(ILogger logger, string reason);
 
-    [LoggerMessage(1123, LogLevel.Warning, "Region {Region} holds {Count} blobs that no release puts there, or that are nobody's: {Names}. They are left alone and disturb nobody; find out who writes into that region.")]
+    [LoggerMessage(1123, LogLevel.Warning,
+        "Region {Region} contains {Count} unknown blobs, which no version of the service writes or which belong to no subscriber: {Names}. "
+        + "They are left in place and do no harm. Find out what is writing to that region.")]
     public static partial void Strays(ILogger logger, RegionName region, long count, BlobSample names);
 
-    [LoggerMessage(1124, LogLevel.Error, "The regions cannot tell what register {Key} holds: what is left of it is kept, and nobody takes it for empty. Whose it is, and what to do, says pim impact. {Reason}")]
+    [LoggerMessage(1124, LogLevel.Error,
+        "The regions cannot determine the value of register {Key}. Its remaining records are kept, and it is never treated as empty. "
+        + "Run pim impact to see its owner and the next steps. {Reason}")]
     public static partial void Undecided(ILogger logger, BlobKey key, string reason);
 
-    [LoggerMessage(1125, LogLevel.Error, "Region {Region} is rebuilt without register {Key}, of which the other regions cannot tell what was stored last. It stays undecided there, and is never taken for empty: pim impact says whose it is, and what to do. {Reason}")]
+    [LoggerMessage(1125, LogLevel.Error,
+        "Region {Region} is being rebuilt without register {Key}, because the other regions cannot determine its latest value. "
+        + "The register stays undecided in that region and is never treated as empty. Run pim impact to see its owner and the next steps. {Reason}")]
     public static partial void LeftUndecided(ILogger logger, RegionName region, BlobKey key, string reason);
 }

@@ -1,23 +1,23 @@
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>How far the replacement of a region is.</summary>
+/// <summary>Specifies the stage of a region replacement.</summary>
 public enum ReplacementStage
 {
-    /// <summary>All stores are compared: nothing may be under-replicated when one of them leaves.</summary>
+    /// <summary>All stores are being compared, because nothing may be under-replicated when one of them leaves.</summary>
     Comparing,
 
-    /// <summary>The configuration says that the region leaves, and its marker is retired.</summary>
+    /// <summary>The configuration records that the region is leaving, and its marker is retired.</summary>
     Retiring,
 
-    /// <summary>Every record in the store that leaves is relabelled to an incarnation that nobody names.</summary>
+    /// <summary>Every record in the outgoing store is being relabelled with an incarnation that no configuration lists.</summary>
     Relabelling,
 
-    /// <summary>The newcomer is filled from the others, and compared with a listing.</summary>
+    /// <summary>The new store is being filled from the others and checked against a listing.</summary>
     Filling,
 
-    /// <summary>The configuration names the newcomer in the place of the other.</summary>
+    /// <summary>The new region is taking the place of the outgoing one in the configuration.</summary>
     Admitting,
 
-    /// <summary>It is done; the settings of every process may name the newcomer now.</summary>
+    /// <summary>The replacement is complete. The settings of every process may now list the new region.</summary>
     Done,
 }

@@ -2,17 +2,17 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>How far the replacement of a region is, in this process.</summary>
-/// <param name="Change">Which region leaves, and which takes its place.</param>
-/// <param name="Stage">What is done now, or was done last.</param>
-/// <param name="Relabelled">How many records of the store that leaves were looked at.</param>
-/// <param name="Rebuild">How far the newcomer is filled; <see langword="null"/> before that began.</param>
-/// <param name="Failure">Why it broke off the last time; <see langword="null"/> if it did not.</param>
+/// <summary>Represents the progress of a region replacement in this process.</summary>
+/// <param name="Change">The outgoing region and its replacement.</param>
+/// <param name="Stage">The current or most recent stage.</param>
+/// <param name="Relabelled">The number of records processed in the outgoing store.</param>
+/// <param name="Rebuild">The progress of filling the new store, or <see langword="null"/> if that has not started.</param>
+/// <param name="Failure">The reason for the last interruption, or <see langword="null"/> if there was none.</param>
 public sealed record ReplacementStatus(RegionChange Change, ReplacementStage Stage, long Relabelled, RebuildProgress? Rebuild, string? Failure)
 {
-    /// <summary>How many records there are in the store that leaves, once they were listed.</summary>
+    /// <summary>Gets the number of records in the outgoing store, once they have been listed.</summary>
     public long Records { get; init; }
 
-    /// <summary>Whether it goes on; one that broke off after it was begun does so by itself.</summary>
+    /// <summary>Gets a value indicating whether the replacement is running. One that is interrupted after it has started resumes automatically.</summary>
     public bool IsRunning { get; init; }
 }

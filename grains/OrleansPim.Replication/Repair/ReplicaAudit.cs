@@ -7,27 +7,27 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>Compares what all regions hold, contents included, and changes nothing.</summary>
-/// <param name="regions">All regions; those without a vote are compared too.</param>
+/// <summary>Compares the data in all regions, including blob contents, without changing anything.</summary>
+/// <param name="regions">All regions. Regions without a vote are also compared.</param>
 /// <param name="time">The clock.</param>
-/// <param name="options">The replica timeout.</param>
+/// <param name="options">The options that specify the replica timeout.</param>
 /// <remarks>
-/// Of a register the accepted value has to be equal, of any other blob every byte; promises and incarnations are each replica's own.
-/// While somebody writes, what is on its way is a difference as well. Reads everything: for drills and doubts, not for every minute.
+/// For a register, the accepted value must be equal; promises and incarnations are specific to each replica. For any other blob, every byte must be equal.
+/// Writes in flight also appear as differences. The audit reads all data, so use it for drills and investigations, not for routine monitoring.
 /// </remarks>
 public sealed class ReplicaAudit(RegionSet regions, TimeProvider time, RegisterOptions options)
 {
-    /// <summary>The most differences that are told one by one.</summary>
+    /// <summary>The maximum number of differences that are reported individually.</summary>
     public const int MaximumShown = 100;
 
-    /// <summary>Keys that are read at a time, each in all regions.</summary>
+    /// <summary>The number of keys that are read concurrently, each in all regions.</summary>
     public const int ReadConcurrency = 16;
 
     private readonly RepairContext _context = new(new RandomIdSource(), time, options, new ReplicaClock(time, options.ReplicaTimeout), NullLogger.Instance);
 
-    /// <summary>Compares.</summary>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <exception cref="RegionUnavailableException">A region did not answer, so nobody knows whether it is equal.</exception>
+    /// <summary>Runs the comparison.</summary>
+    /// <param name="cancellationToken">Cancels the comparison.</param>
+    /// <exception cref="RegionUnavailableException">A region did not respond, so it is unknown whether it matches the others.</exception>
     public async Task<ReplicaAuditResult> RunAsync(CancellationToken cancellationToken)
     {
         var stores = regions.Regions.Select(region => (IRegionStore)new PatientRegionStore(region, _context)).ToList();

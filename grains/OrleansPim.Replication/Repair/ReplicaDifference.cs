@@ -1,6 +1,6 @@
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>One blob that is not the same in all regions.</summary>
-/// <param name="Key">Which blob, its owner as an alias.</param>
-/// <param name="What">What differs, for operators.</param>
+/// <summary>Describes a blob that differs between regions.</summary>
+/// <param name="Key">The key of the blob, with its owner shown as an alias.</param>
+/// <param name="What">A description of the difference, for operators.</param>
 public sealed record ReplicaDifference(string Key, string What);

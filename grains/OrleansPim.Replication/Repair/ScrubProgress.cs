@@ -1,15 +1,15 @@
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>How far a comparison that an operator asked for is.</summary>
-/// <param name="Stage">What it does now.</param>
-/// <param name="Done">How many replicas of blobs were read whole.</param>
-/// <param name="Total">How many there are, as far as anybody knows.</param>
-/// <param name="Completed">How many blobs were missing or old somewhere.</param>
-/// <param name="Damaged">How many replicas were damaged.</param>
-/// <param name="Failed">How many of those still are.</param>
-/// <param name="Elapsed">For how long it has run.</param>
+/// <summary>Represents the progress of a scrub that an operator requested.</summary>
+/// <param name="Stage">The current stage.</param>
+/// <param name="Done">The number of blob replicas read in full.</param>
+/// <param name="Total">The known total number of blob replicas.</param>
+/// <param name="Completed">The number of blobs that were missing or outdated in some region.</param>
+/// <param name="Damaged">The number of replicas found damaged.</param>
+/// <param name="Failed">The number of those that remain unrepaired.</param>
+/// <param name="Elapsed">The time that the scrub has been running.</param>
 public sealed record ScrubProgress(ScrubStage Stage, long Done, long Total, long Completed, long Damaged, long Failed, TimeSpan Elapsed)
 {
-    /// <summary>How many ledgers need what no region holds any more.</summary>
+    /// <summary>Gets the number of ledgers that need a blob that no region has any more.</summary>
     public int Incomplete { get; init; }
 }

@@ -1,23 +1,23 @@
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>How far a comparison that an operator asked for has come.</summary>
+/// <summary>Specifies the stage of a scrub that an operator requested.</summary>
 public enum ScrubStage
 {
-    /// <summary>None was asked for since the process began.</summary>
+    /// <summary>No scrub has been requested since the process started.</summary>
     None,
 
-    /// <summary>It will begin with the next look.</summary>
+    /// <summary>The scrub starts at the next check.</summary>
     Waiting,
 
-    /// <summary>The stores' listings and records are compared.</summary>
+    /// <summary>The stores' listings and records are being compared.</summary>
     Comparing,
 
-    /// <summary>Whole contents are read.</summary>
+    /// <summary>Blob contents are being read in full.</summary>
     Verifying,
 
-    /// <summary>It is over, and nothing is missing or damaged any more.</summary>
+    /// <summary>The scrub has finished, and nothing remains missing or damaged.</summary>
     Done,
 
-    /// <summary>It is over, and something could not be looked at or repaired.</summary>
+    /// <summary>The scrub has finished, but some data could not be checked or repaired.</summary>
     Incomplete,
 }

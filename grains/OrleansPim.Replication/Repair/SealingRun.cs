@@ -42,7 +42,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
             if (await SealWitnessesAsync(cancellationToken) + await SealAllAsync(cancellationToken) == 0)
                 break;
             if (pass == MaximumPasses)
-                throw new QuorumUnavailableException($"After {MaximumPasses} rounds there are records without a seal; it goes on when it is ordered again.");
+                throw new QuorumUnavailableException($"Some records still have no MAC after {MaximumPasses} passes. Run the command again to continue.");
         }
 
         await RaiseAsync(SealStage.Demanded, cancellationToken);
@@ -53,7 +53,7 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
     {
         await configuration.LookAsync(cancellationToken);
         await configuration.ChangeAsync(
-            before => before is null ? throw new CorruptReplicasException("The configuration is gone.")
+            before => before is null ? throw new CorruptReplicasException("The configuration is missing.")
                 : before.SealStage >= stage ? before : before with { SealStage = stage },
             cancellationToken);
 
@@ -68,10 +68,10 @@ internal sealed class SealingRun(RegionSet regions, ConfigurationRegister config
         {
             var store = new TimedRegionStore(region.Store, context.Clock);
             if (await store.ReadAsync(StoreMarker.Key, cancellationToken) is not { } found || StoreMarker.TryRead(found.Content.Span, region.Seals) is not { } marker)
-                throw new QuorumUnavailableException($"Region {region.Name} has lost its marker: wait until it is rebuilt.");
+                throw new QuorumUnavailableException($"Region {region.Name} has lost its marker. Wait until it is rebuilt.");
             var bytes = marker.ToBytes(region.Seals.Sealer);
             if (!bytes.AsSpan().SequenceEqual(found.Content.Span) && await store.TryWriteAsync(StoreMarker.Key, bytes, found.Version, cancellationToken) is null)
-                throw new QuorumUnavailableException($"The marker of region {region.Name} was written by another process meanwhile.");
+                throw new QuorumUnavailableException($"Another process concurrently wrote the marker of region {region.Name}.");
         }
     }
 

@@ -1,23 +1,31 @@
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>How regions are watched and repaired.</summary>
+/// <summary>Specifies how regions are monitored and repaired.</summary>
 public sealed class SupervisorOptions
 {
-    /// <summary>The time between two inspections of all markers; 100 ms to 60 s, default 1 s.</summary>
+    /// <summary>Gets or sets the interval between inspections of all markers. The range is 100 ms to 60 s; the default is 1 s.</summary>
     public TimeSpan InspectionInterval { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long the counters stay as they are by which a store is recognised that went back in time; 100 ms to 60 s, default 2 s. A copy
-    /// that is younger than two intervals and two inspections may go unseen.
+    /// Gets or sets the interval at which the rollback detection counters advance. The range is 100 ms to 60 s; the default is 2 s. A rollback to a copy that
+    /// is younger than two intervals plus two inspections may go undetected.
     /// </summary>
     public TimeSpan WitnessInterval { get; set; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Whether a quarantined store is remade and rebuilt by itself; default true, as embedded stores need nobody's consent.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a quarantined store is recreated and rebuilt automatically. The default is true, because embedded stores need no
+    /// operator approval.
+    /// </summary>
     public bool RebuildsByItself { get; set; } = true;
 
-    /// <summary>The time between two comparisons of all stores, besides those that have a cause; 1 min to 30 d, default 24 h.</summary>
+    /// <summary>
+    /// Gets or sets the interval between periodic scrubs, which run in addition to those triggered by events. The range is 1 min to 30 d; the default is 24 h.
+    /// </summary>
     public TimeSpan ScrubInterval { get; set; } = TimeSpan.FromHours(24);
 
-    /// <summary>Whether a new deployment writes the newest format from the start. If not, older releases can use it until it is finalized.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether a new deployment writes the newest format from the start. If not, older versions can use the deployment until it
+    /// is finalized.
+    /// </summary>
     public bool FormsFinalized { get; set; } = true;
 }

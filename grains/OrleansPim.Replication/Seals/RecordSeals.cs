@@ -2,16 +2,17 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Replication.Seals;
 
-/// <summary>What one process knows of the seals of its deployment: its keys, and whether anything has to be sealed.</summary>
+/// <summary>Represents the record authentication state of one process: its integrity keys, and whether the deployment requires MACs (seals).</summary>
 /// <remarks>
 /// <para>
-/// Whoever may write one region could otherwise make up a record with a ballot above all others, and it would be adopted and copied to the rest. A
-/// sealed blob is its own proof: as soon as one says that seals are demanded, nothing unsealed counts here any more, whatever else is read. Before that, who
-/// has seen anything sealed seals what it writes, so a process that slept through the order to seal loses nothing.
+/// Without MACs, an attacker with write access to one region could forge a record with a ballot above all others, which would be adopted and copied to the
+/// other regions. An authenticated blob is proof in itself: as soon as one states that MACs are required, this process accepts no unauthenticated data,
+/// regardless of what else it reads. Before that, a process that has seen any authenticated data authenticates its own writes, so a process that missed the
+/// command to add MACs loses nothing.
 /// </para>
 /// <para>
-/// Without any key everything whole is believed, as its checksum says, and nothing is written where seals are: that is enough to look for silos.
-/// Thread-safe; <see cref="Stage"/> only ever goes up.
+/// A process without any key trusts all data with a valid checksum, and writes nothing to a deployment that uses MACs. That is sufficient to discover silos.
+/// This type is thread-safe. <see cref="Stage"/> never decreases.
 /// </para>
 /// </remarks>
 public sealed class RecordSeals
@@ -21,9 +22,13 @@ public sealed class RecordSeals
     private volatile RecordSealer[] _sealers;
     private int _stage;
 
-    /// <summary>Makes the seals of a process.</summary>
-    /// <param name="keys">The first one seals, all of them prove; none for a process that only looks, or a deployment without seals.</param>
-    /// <param name="lost">Keys that are lost for good: what names them is believed by its checksum, until everything was sealed anew.</param>
+    /// <summary>Initializes the authentication state of a process.</summary>
+    /// <param name="keys">
+    /// The integrity keys. The first creates MACs, and all of them verify MACs. Empty for a read-only process, or for a deployment without MACs.
+    /// </param>
+    /// <param name="lost">
+    /// The ids of permanently lost keys. Data that references one is trusted by its checksum until all data has been authenticated again.
+    /// </param>
     public RecordSeals(IReadOnlyList<RecordKey> keys, IReadOnlyCollection<RecordKeyId>? lost = null)
     {
         _keys = keys.DistinctBy(key => key.Id).ToDictionary(key => key.Id);
@@ -32,14 +37,14 @@ public sealed class RecordSeals
         KeyIds = [.. keys.Select(key => key.Id)];
     }
 
-    /// <summary>The keys of this process; the first one seals.</summary>
+    /// <summary>Gets the ids of this process's keys. The first key creates MACs.</summary>
     public IReadOnlyList<RecordKeyId> KeyIds { get; }
 
     /// <summary>Whether this process needs no key, so that it goes on without any as soon as it meets a seal that none of its own proves.</summary>
     /// <remarks>It is then what it would have been had it started without one: it writes nothing, and believes no more than such a process does.</remarks>
     internal bool CanDoWithoutKeys { get; init; }
 
-    /// <summary>What the deployment asks for, as far as this process knows.</summary>
+    /// <summary>Gets the level of authentication that the deployment requires, as known to this process.</summary>
     public SealStage Stage => (SealStage)Volatile.Read(ref _stage);
 
     /// <summary>Whether this process may write records: not without a key where they are sealed.</summary>
@@ -56,7 +61,8 @@ public sealed class RecordSeals
     };
 
     /// <summary>Why nothing is written, for people.</summary>
-    internal static string NoKey => "The records of this deployment are sealed, and this process has no record key: it may read them, and write none.";
+    internal static string NoKey =>
+        "The records of this deployment are authenticated (sealed), and this process has no integrity key: it can read records but cannot write them.";
 
     /// <summary>The deployment asks for so much at least.</summary>
     internal void Raise(SealStage stage)
@@ -96,7 +102,7 @@ public sealed class RecordSeals
 
     /// <summary>What is to be done where a store names another key, for people.</summary>
     internal string DescribeUnknown(RecordKeyId id) =>
-        $"It is sealed with record key {id}, and this process has {(KeyIds.Count == 0 ? "none" : string.Join(", ", KeyIds))}. Nothing was changed. "
-        + "Bring that key back (record.key in the data folder of the node that made it, or Pim:Replication:RecordKeys), and restart. "
-        + $"Only if it is lost for good: set Pim:Replication:LostRecordKeys:0 to {id} (docs/troubleshooting.md, \"A lost record key\").";
+        $"It is authenticated with integrity key {id}, but this process has {(KeyIds.Count == 0 ? "none" : string.Join(", ", KeyIds))}. Nothing was changed. "
+        + "Restore that key (record.key in the data folder of the node that created it, or Pim:Replication:RecordKeys), and restart. "
+        + $"Only if the key is permanently lost, set Pim:Replication:LostRecordKeys:0 to {id} (docs/troubleshooting.md, \"A lost record key\").";
 }

@@ -1,14 +1,14 @@
 namespace OrleansPim.Replication.Seals;
 
-/// <summary>What a deployment asks of what lies in its regions; it only ever goes up.</summary>
+/// <summary>Specifies the level of authentication (sealing) that a deployment requires of the data in its regions. The level never decreases.</summary>
 public enum SealStage
 {
-    /// <summary>Nothing is sealed: the deployment was made without a key, or by a release that knew none.</summary>
+    /// <summary>No data is authenticated: the deployment was created without a key, or by a version that did not support keys.</summary>
     Unsealed,
 
-    /// <summary>Whatever is written is sealed; what was written before counts too.</summary>
+    /// <summary>New writes are authenticated, and earlier unauthenticated data is still accepted.</summary>
     Sealing,
 
-    /// <summary>Only what is sealed counts.</summary>
+    /// <summary>Only authenticated data is accepted.</summary>
     Demanded,
 }

@@ -1,7 +1,7 @@
 namespace OrleansPim.Replication.Stores;
 
-/// <summary>One line of a listing.</summary>
-/// <param name="Key">The blob's key.</param>
-/// <param name="Version">Its version at some moment during the listing.</param>
-/// <param name="Length">Its length in bytes.</param>
+/// <summary>Represents one entry of a listing.</summary>
+/// <param name="Key">The key of the blob.</param>
+/// <param name="Version">The version of the blob at some moment during the listing.</param>
+/// <param name="Length">The length of the blob, in bytes.</param>
 public readonly record struct BlobInfo(BlobKey Key, BlobVersion Version, long Length);

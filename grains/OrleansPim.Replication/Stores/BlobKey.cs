@@ -2,29 +2,29 @@ using System.Text;
 
 namespace OrleansPim.Replication.Stores;
 
-/// <summary>Names one blob inside every region store.</summary>
-/// <remarks>Path-like and ordered by ordinal comparison: listings of all stores agree on the order.</remarks>
+/// <summary>Identifies a blob in every region store.</summary>
+/// <remarks>Keys are path-like and are ordered by ordinal comparison, so the listings of all stores have the same order.</remarks>
 public readonly record struct BlobKey : IComparable<BlobKey>
 {
-    /// <summary>The longest key that every provider accepts, in UTF-8 bytes.</summary>
+    /// <summary>The maximum key length that every provider accepts, in UTF-8 bytes.</summary>
     public const int MaximumLength = 512;
 
     private readonly string? _value;
 
-    /// <summary>Makes a key after checking it.</summary>
-    /// <param name="value">1 to <see cref="MaximumLength"/> printable ASCII characters, no backslash, no empty segment.</param>
-    /// <exception cref="ArgumentException">The text is no key.</exception>
+    /// <summary>Initializes a new key after validating it.</summary>
+    /// <param name="value">1 to <see cref="MaximumLength"/> printable ASCII characters, with no backslash and no empty segment.</param>
+    /// <exception cref="ArgumentException">The text is not a valid key.</exception>
     public BlobKey(string value)
     {
         if (!IsValid(value))
-            throw new ArgumentException($"'{value}' is not a blob key.", nameof(value));
+            throw new ArgumentException($"'{value}' is not a valid blob key.", nameof(value));
         _value = value;
     }
 
-    /// <summary>The text of the key; the empty string for <see langword="default"/>, which names nothing.</summary>
+    /// <summary>Gets the text of the key. It is empty for <see langword="default"/>, which identifies no blob.</summary>
     public string Value => _value ?? string.Empty;
 
-    /// <summary>Tells whether <paramref name="value"/> can be a key.</summary>
+    /// <summary>Determines whether <paramref name="value"/> is a valid key.</summary>
     public static bool IsValid(string? value)
     {
         if (string.IsNullOrEmpty(value) || Encoding.UTF8.GetByteCount(value) > MaximumLength)
@@ -42,7 +42,7 @@ public readonly record struct BlobKey : IComparable<BlobKey>
     /// <inheritdoc/>
     public int CompareTo(BlobKey other) => string.CompareOrdinal(Value, other.Value);
 
-    /// <summary>What people may read: whose blob it is, is an alias. Only <see cref="Value"/> names a blob.</summary>
+    /// <summary>Returns a human-readable form in which the blob's owner is an alias. Use <see cref="Value"/> to address the blob.</summary>
     public override string ToString()
     {
         // "kind/owner" and "kind/owner/hash".

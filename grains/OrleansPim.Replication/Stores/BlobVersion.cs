@@ -1,7 +1,7 @@
 namespace OrleansPim.Replication.Stores;
 
-/// <summary>An opaque token of one write to one key of one region store.</summary>
-/// <param name="Token">Compared by ordinal equality; never reused for a key, not even after the blob was deleted and made again.</param>
+/// <summary>Represents the opaque token of one write to one key of one region store.</summary>
+/// <param name="Token">The token, compared by ordinal equality. It is never reused for a key, even after the blob is deleted and recreated.</param>
 public readonly record struct BlobVersion(string Token)
 {
     /// <inheritdoc/>

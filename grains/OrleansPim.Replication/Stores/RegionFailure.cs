@@ -1,35 +1,35 @@
 namespace OrleansPim.Replication.Stores;
 
-/// <summary>Why a region store did not answer.</summary>
+/// <summary>Specifies why a request to a region store failed.</summary>
 public enum RegionFailure
 {
-    /// <summary>No answer within the replica timeout.</summary>
+    /// <summary>The store did not respond within the replica timeout.</summary>
     TimedOut,
 
-    /// <summary>The store could not be reached, or failed in a way that is expected to pass.</summary>
+    /// <summary>The store could not be reached, or had a transient failure.</summary>
     Unreachable,
 
-    /// <summary>The whole store is gone: its file, folder or container. Not the same as empty.</summary>
+    /// <summary>The store's file, folder or container does not exist. This is not the same as an empty store.</summary>
     Missing,
 
-    /// <summary>The store is full and takes no writes.</summary>
+    /// <summary>The store is full and rejects writes.</summary>
     Full,
 
-    /// <summary>The store refused our credential or our rights.</summary>
+    /// <summary>The store rejected the credential, or the credential lacks permission.</summary>
     Denied,
 
-    /// <summary>Another process holds the store for longer than we wait.</summary>
+    /// <summary>Another process locked the store for longer than the timeout.</summary>
     Locked,
 
-    /// <summary>The store says of itself that it is damaged.</summary>
+    /// <summary>The store reports that it is damaged.</summary>
     Corrupt,
 
     /// <summary>The store has no vote until it is rebuilt.</summary>
     Quarantined,
 
-    /// <summary>The store can be read, and takes no writes, whoever asks: its file or its disk is read-only.</summary>
+    /// <summary>The store is readable but rejects all writes, because its file or disk is read-only.</summary>
     ReadOnly,
 
-    /// <summary>The store works, and takes fewer requests than it is sent.</summary>
+    /// <summary>The store is working, but is receiving more requests than it accepts.</summary>
     Busy,
 }

@@ -1,15 +1,15 @@
 namespace OrleansPim.Replication.Stores;
 
-/// <summary>One region store could not do, or could not confirm, what it was asked.</summary>
-/// <param name="reason">What kind of failure it was.</param>
-/// <param name="message">A sentence for the operator, without contents.</param>
-/// <param name="innerException">The provider's own exception.</param>
+/// <summary>The exception that is thrown when a region store could not perform or confirm an operation.</summary>
+/// <param name="reason">The kind of failure.</param>
+/// <param name="message">A message for the operator, which contains no stored content.</param>
+/// <param name="innerException">The provider's exception.</param>
 public sealed class RegionUnavailableException(RegionFailure reason, string message, Exception? innerException = null)
     : Exception(message, innerException)
 {
-    /// <summary>What kind of failure it was.</summary>
+    /// <summary>Gets the kind of failure.</summary>
     public RegionFailure Reason { get; } = reason;
 
-    /// <summary>How long the store asked to be left alone; <see langword="null"/> if it did not say.</summary>
+    /// <summary>Gets the retry delay that the store requested, or <see langword="null"/> if it specified none.</summary>
     public TimeSpan? RetryAfter { get; init; }
 }

@@ -1,9 +1,9 @@
 namespace OrleansPim.Replication.Stores;
 
-/// <summary>Why a request was sent to a region store.</summary>
+/// <summary>Specifies why a request was sent to a region store.</summary>
 public enum TrafficCause
 {
-    /// <summary>A subscriber's ledger serves phones, pages or other clients.</summary>
+    /// <summary>A subscriber's ledger serves phones, the web portal or other clients.</summary>
     Phone,
 
     /// <summary>Inspections, membership, heartbeats and the audit log.</summary>
@@ -15,10 +15,10 @@ public enum TrafficCause
     /// <summary>Garbage collection.</summary>
     Gc,
 
-    /// <summary>Backups to the vault, and their rehearsal.</summary>
+    /// <summary>Backups to the vault, and restore tests.</summary>
     Vault,
 
-    /// <summary>Rebuilding, replacing, sealing or recovering regions.</summary>
+    /// <summary>Rebuilding, replacing, authenticating (sealing) or recovering regions.</summary>
     Repair,
 
     /// <summary>The census and the search index.</summary>

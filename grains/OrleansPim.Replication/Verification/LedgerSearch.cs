@@ -130,7 +130,8 @@ internal sealed class LedgerSearch<TState>(LedgerSettings settings)
             if (absent.Count == 0 || absent.Contains(new LedgerKeys(id).Head.Key))
                 break;
             if (!region.Standing.HasVote)
-                throw new QuorumUnavailableException($"Region {region.Name} has no vote now, and may hold what others lack: {region.Standing.Reason}");
+                throw new QuorumUnavailableException(
+                    $"Region {region.Name} currently has no vote, and may have data that other regions are missing: {region.Standing.Reason}");
             var there = new Dictionary<BlobKey, BlobInfo>();
             foreach (var prefix in absent.Select(key => key.Value[..(key.Value.IndexOf('/', StringComparison.Ordinal) + 1)]).Distinct())
                 await LedgerListing.ReadAsync(settings, region, $"{prefix}{id.Value}/", there, cancellationToken);

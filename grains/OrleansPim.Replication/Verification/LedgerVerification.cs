@@ -34,7 +34,7 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
         if (await replicas.ReadAsync("head", _keys.Head, cancellationToken) is not { } value)
         {
             if (Exists)
-                findings.Report($"Ledger {id} exists, and its head cannot be read.");
+                findings.Report($"Ledger {id} exists, but its head cannot be read.");
             return null;
         }
 
@@ -68,7 +68,7 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
         {
             var hash = BlobHash.Of(segment.Sha256);
             var blob = await replicas.ReadAsync("segments", _keys.Segment(hash), hash, cancellationToken)
-                ?? throw new CorruptReplicasException($"The history ends at entry {chain.Sequence}: segment {hash} is lost, or named twice.");
+                ?? throw new CorruptReplicasException($"The history ends at entry {chain.Sequence}: segment {hash} is lost or referenced twice.");
             var given = (int)Math.Max(0, start - segment.FirstSequence + 1);
             (state, chain) = Take(state, chain, BlobFrame.Read(BlobKind.Segment, SegmentRecord.Parser, blob).Entries.Skip(given));
         }
@@ -102,7 +102,7 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
         {
             var hash = BlobHash.Of(index.Sha256);
             var blob = await replicas.ReadAsync("indexes", _keys.Index(hash), hash, cancellationToken)
-                ?? throw new CorruptReplicasException($"Index {hash}, which names older segments, is lost.");
+                ?? throw new CorruptReplicasException($"Index {hash}, which references older segments, is lost.");
             var record = LedgerBlobs.ParseIndex(blob);
             segments.InsertRange(0, record.Segments);
             index = record.Previous;
@@ -128,14 +128,14 @@ internal sealed class LedgerVerification<TState>(LedgerId id, VerificationFindin
 
         async Task<ReadOnlyMemory<byte>> ReadPartAsync(BlobHash hash) =>
             await replicas.ReadAsync("snapshots", _keys.Snapshot(hash), hash, cancellationToken)
-            ?? throw new CorruptReplicasException($"The history begins with the snapshot of entry {beginning.Sequence}, of which {hash} is lost.");
+            ?? throw new CorruptReplicasException($"The history starts with the snapshot at entry {beginning.Sequence}, but its blob {hash} is lost.");
     }
 
     private async Task VerifyAsync(SnapshotReference reference, CancellationToken cancellationToken)
     {
         var hash = BlobHash.Of(reference.Sha256);
         if (_hashes[reference.Sequence] != BlobHash.Of(reference.LastHash))
-            findings.Report($"Snapshot {hash} is of another history than the one that leads to the head.");
+            findings.Report($"Snapshot {hash} does not belong to the history that leads to the head.");
         await ReadPartsAsync(hash, cancellationToken);
     }
 

@@ -41,7 +41,7 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
         findings.Count(kind, good?.Length ?? 0);
         HasLost |= good is null;
         if (good is null)
-            findings.Report($"{key} is intact nowhere.");
+            findings.Report($"No region has an intact copy of {key}.");
         return good;
     }
 

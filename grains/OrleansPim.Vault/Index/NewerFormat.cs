@@ -21,7 +21,9 @@ internal static class NewerFormat
     public static void Refuse(string file, int format, int known)
     {
         if (format > known)
-            throw new VaultRefusedException($"{file} in the vault has format {format}, and this release reads up to {known}. Nothing was changed: install the newer release that wrote it.");
+            throw new VaultRefusedException(
+                $"{file} in the vault has format {format}, but this version only reads formats up to {known}. Nothing was changed. "
+                + "Install the newer version that wrote it.");
     }
 
     private sealed record Prelude(int Format);

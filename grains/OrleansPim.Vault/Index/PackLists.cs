@@ -162,11 +162,11 @@ internal sealed class PackLists
     private static async Task<byte[]> ReadAsync(IVaultStore store, VaultFile list, long offset, long length, CancellationToken cancellationToken) =>
         offset >= 0 && length is >= 0 and <= MaximumPartLength && await store.ReadAsync(list.Name, offset, (int)length, cancellationToken) is { } bytes && bytes.Length == length
             ? bytes
-            : throw new InvalidDataException($"{list.Name} is cut off.");
+            : throw new InvalidDataException($"{list.Name} is truncated.");
 
     private static Pack ToPack(ListedPack listed, IReadOnlyList<PackPiece> pieces) => PackName.TryParse(listed.Name, out var name)
         ? new Pack(name, listed.Length, listed.Footer with { Pieces = pieces })
-        : throw new InvalidDataException($"{listed.Name} is no pack.");
+        : throw new InvalidDataException($"{listed.Name} is not a pack.");
 
     private static byte[] Compress(List<ListedPiece> pieces)
     {

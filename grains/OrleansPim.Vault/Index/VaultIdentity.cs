@@ -27,12 +27,14 @@ internal sealed record VaultIdentity(int Format, Guid Deployment, DateTimeOffset
             var identity = JsonSerializer.Deserialize<VaultIdentity>(bytes, VaultJson.Options);
             return identity is { Format: <= VaultJson.Format }
                 ? identity
-                : throw new VaultRefusedException($"The vault {store.Place} has format {identity?.Format}, and this release knows up to {VaultJson.Format}: install the newer release that wrote it.");
+                : throw new VaultRefusedException(
+                    $"The vault {store.Place} has format {identity?.Format}, but this version only reads formats up to {VaultJson.Format}. "
+                    + "Install the newer version that wrote it.");
         }
         catch (JsonException)
         {
             return await FindAsync(store, cancellationToken)
-                ?? throw new VaultRefusedException($"{FileName} in the vault {store.Place} is damaged, and there is nothing else in it: delete the file.");
+                ?? throw new VaultRefusedException($"{FileName} in the vault {store.Place} is damaged, and the vault contains nothing else. Delete the file.");
         }
     }
 
@@ -54,7 +56,8 @@ internal sealed record VaultIdentity(int Format, Guid Deployment, DateTimeOffset
         }
 
         return files.Count == 0 ? null : throw new VaultRefusedException(
-            $"The vault {store.Place} has {files.Count} packs, and none of them can be read. Bring back a copy of it; a new vault needs another folder in Pim:Vault:Path.");
+            $"The vault {store.Place} has {files.Count} packs, but none of them is readable. "
+            + "Restore a copy of the vault, or set Pim:Vault:Path to another folder to start a new one.");
     }
 
     /// <summary>Makes a vault.</summary>

@@ -69,7 +69,7 @@ internal sealed class VaultIndex
         IVaultStore store, IReadOnlyCollection<DamagedPackException> known, IReadOnlySet<string>? only, CancellationToken cancellationToken)
     {
         var identity = await VaultIdentity.ReadAsync(store, cancellationToken)
-            ?? throw new VaultRefusedException($"{store.Place} is no vault: it has no vault.json.");
+            ?? throw new VaultRefusedException($"{store.Place} is not a backup vault: it has no vault.json.");
         var seals = await VaultSeals.ReadAsync(store, cancellationToken);
         var (index, reader, damaged) = (new VaultIndex(identity, seals, only), new PackReader(store), new List<DamagedPackException>(known));
         var files = await store.ListAsync(PackName.Folder, cancellationToken);
@@ -158,7 +158,7 @@ internal sealed class VaultIndex
             var listed = await lists.FindAsync(file, cancellationToken);
             var pack = listed ?? await reader.OpenAsync(file, index.Seals, cancellationToken);
             if (index.Seals.AreThere && await reader.IsCopyAsync(pack, [.. sameTime.Where(other => other != file)], cancellationToken))
-                throw new DamagedPackException(pack.Name.ToString(), "it has the end of another pack", []) { Claims = pack.Footer };
+                throw new DamagedPackException(pack.Name.ToString(), "it has the footer of another pack", []) { Claims = pack.Footer };
             return pack.Footer.Deployment == index.Identity.Deployment
                 ? (pack, listed is not null, null)
                 : (null, false, new DamagedPackException(pack.Name.ToString(), "it belongs to another deployment", []));

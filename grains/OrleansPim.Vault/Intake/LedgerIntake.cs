@@ -89,7 +89,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, VaultHistory known, 
         {
             var (first, last) = (run[0], run[^1]);
             if (first.Sequence != tip.Sequence + 1)
-                throw new CorruptReplicasException($"The history of ledger {known.Subscriber} has nothing between the entries {tip.Sequence} and {first.Sequence}.");
+                throw new CorruptReplicasException($"The history of ledger {known.Subscriber} has a gap between entries {tip.Sequence} and {first.Sequence}.");
             if (first.PreviousHash != tip.Hash)
                 return false;
             await TakeContentAsync(run.SelectMany(SubscriberState.ContentOf), cancellationToken);

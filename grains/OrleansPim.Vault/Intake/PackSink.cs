@@ -53,7 +53,7 @@ internal sealed class PackSink(IVaultStore store, VaultIndex index, KeyRing keys
     private async Task WriteAsync(CancellationToken cancellationToken)
     {
         if (_hasFailed)
-            throw new VaultUnavailableException($"A pack before this one was not written into the vault {store.Place}.");
+            throw new VaultUnavailableException($"An earlier pack was not written to the vault {store.Place}.");
         _hasFailed = true;
         var pack = await _writer.WriteAsync(time.GetUtcNow(), cancellationToken);
         index.Add(pack);

@@ -46,5 +46,5 @@ internal sealed class ReadOnlyRegionStore(IRegionStore store) : IRegionStore
 
     public ValueTask CreateAsync(CancellationToken cancellationToken) => throw Refused();
 
-    private static RegionUnavailableException Refused() => new(RegionFailure.ReadOnly, "A vault only reads the regions.");
+    private static RegionUnavailableException Refused() => new(RegionFailure.ReadOnly, "The backup process has read-only access to the regions.");
 }

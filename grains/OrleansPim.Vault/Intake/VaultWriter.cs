@@ -56,8 +56,8 @@ internal sealed class VaultWriter
         if (identity.Deployment != deployment)
         {
             throw new VaultRefusedException(
-                $"The vault {store.Place} belongs to another deployment, made on {identity.CreatedAt:yyyy-MM-dd}, and nothing is written into it. "
-                + "Name another folder in Pim:Vault:Path, or move this one away if nobody needs it.");
+                $"The vault {store.Place} belongs to another deployment (created on {identity.CreatedAt:yyyy-MM-dd}), so no backups are written to it. "
+                + "Set Pim:Vault:Path to another folder, or move this vault away if it is no longer needed.");
         }
 
         var keys = new KeyRing(store);

@@ -105,7 +105,7 @@ internal sealed class KeyRing(IVaultStore store)
     public SubscriberKey Of(string subscriber)
     {
         if (_depth == Depth.None)
-            throw new InvalidOperationException("The sheets were not read yet.");
+            throw new InvalidOperationException("The key sheets have not been read yet.");
         if (_keys.GetValueOrDefault(subscriber) is [var known, ..])
             return new SubscriberKey(known);
         var key = SubscriberKey.New();

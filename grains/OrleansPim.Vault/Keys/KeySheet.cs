@@ -66,6 +66,7 @@ internal sealed record KeySheet(int Format, DateTimeOffset WrittenAt, IReadOnlyD
                 return [name + Suffix, name + CopySuffix];
         }
 
-        throw new VaultUnavailableException($"The vault {store.Place} takes no new key sheet: it says that each name is taken.");
+        throw new VaultUnavailableException(
+            $"Cannot write a new key sheet to the vault {store.Place}: the storage reports that every name tried already exists.");
     }
 }

@@ -23,7 +23,7 @@ internal static class LostKeys
         return [.. pieces.Where(stored => lost.Contains((stored.Piece.Subscriber, stored.Piece.Key!)))
             .GroupBy(stored => stored.Pack.Name, stored => stored.Piece.Subscriber)
             .Select(pack => new DamagedPackException(
-                pack.Key.ToString(), "no whole key sheet has the keys of some who are in it", [.. pack.Distinct(StringComparer.Ordinal)]))];
+                pack.Key.ToString(), "no intact key sheet has the keys of some of its subscribers", [.. pack.Distinct(StringComparer.Ordinal)]))];
     }
 
     private static IEnumerable<StoredPiece> PiecesOf(VaultHistory history) =>

@@ -28,8 +28,8 @@ internal static class LostPacks
             // A recovery key locks who they are, and not that there is somebody.
         }
 
-        return $"The vault {vault.Place} has lost all of its packs, and with them what it had of {Describe(known)}. "
-            + $"Bring back its folder {PackName.Folder}, from where it went or from a copy of the vault.";
+        return $"The vault {vault.Place} has lost all of its packs, and with them the backups of {Describe(known)}. "
+            + $"Restore its folder {PackName.Folder} from where it was moved, or from a copy of the vault.";
     }
 
     private static string Describe(IReadOnlyList<string> known) =>

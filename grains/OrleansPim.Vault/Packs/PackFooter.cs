@@ -61,17 +61,17 @@ internal sealed record PackFooter(
     public static (PackFooter Footer, bool IsSealed) Read(PackName name, byte[] bytes, VaultSeals seals)
     {
         if (FindCheck(bytes) is not var (check, proven))
-            throw new InvalidDataException("its end is damaged");
+            throw new InvalidDataException("its footer is damaged");
         var isSealed = seals.Prove(name.Path, proven, check);
         if (isSealed)
             NewerFormat.Refuse(name.Path, bytes, VaultJson.Format);
         try
         {
-            return (JsonSerializer.Deserialize<PackFooter>(bytes, VaultJson.Options) ?? throw new InvalidDataException("its end is empty"), isSealed);
+            return (JsonSerializer.Deserialize<PackFooter>(bytes, VaultJson.Options) ?? throw new InvalidDataException("its footer is empty"), isSealed);
         }
         catch (JsonException exception)
         {
-            throw new InvalidDataException($"its end is no list of pieces: {exception.Message}", exception);
+            throw new InvalidDataException($"its footer is not a valid list of pieces: {exception.Message}", exception);
         }
     }
 

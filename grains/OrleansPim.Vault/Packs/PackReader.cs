@@ -40,15 +40,15 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     {
         var text = file.Name[(file.Name.LastIndexOf('/') + 1)..];
         if (!PackName.TryParse(text, out var name))
-            throw new DamagedPackException(text, "its name is not that of a pack", []);
+            throw new DamagedPackException(text, "its name is not a valid pack name", []);
         try
         {
             var (footer, isSealed) = PackFooter.Read(name, await ReadFooterAsync(file, cancellationToken), seals);
             if (!isSealed)
-                throw new DamagedPackException(text, "it has no seal of this vault", []) { Claims = footer };
+                throw new DamagedPackException(text, "it has no valid MAC (seal) of this vault", []) { Claims = footer };
             return footer.Pieces.All(piece => piece.Offset >= Magic.Length && piece.Length >= 0 && piece.Offset + piece.Length <= file.Length)
                 ? new Pack(name, file.Length, footer)
-                : throw new InvalidDataException("it names pieces beyond its end");
+                : throw new InvalidDataException("it lists pieces beyond its end");
         }
         catch (InvalidDataException exception)
         {
@@ -62,17 +62,18 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     public async Task<byte[]> ReadAsync(Pack pack, PackPiece piece, CancellationToken cancellationToken)
     {
         var content = await store.ReadAsync(pack.Name.Path, piece.Offset, piece.Length, cancellationToken)
-            ?? throw new VaultUnavailableException($"Pack {pack.Name} is gone, which was in the vault {store.Place} a while ago: 'pim vault prune' may have put another one in its place.");
+            ?? throw new VaultUnavailableException($"Pack {pack.Name} is no longer in the vault {store.Place}: 'pim vault prune' may have replaced it.");
         if (piece.Key is { } id)
         {
             var key = await _keys.FindAsync(piece.Subscriber, id, cancellationToken)
-                ?? throw new DamagedPackException(pack.Name.ToString(), $"no whole key sheet has key {id}, with which a part of it was encrypted", [piece.Subscriber]);
+                ?? throw new DamagedPackException(pack.Name.ToString(),
+                    $"part of it is encrypted with key {id}, which is on no intact key sheet", [piece.Subscriber]);
             content = SaltedCipher.TryDecrypt(key.Secret, content);
         }
 
         return content is not null && BlobHash.Of(content) == piece.Sha256
             ? content
-            : throw Damaged(pack, $"its {piece.Length} bytes at {piece.Offset} are damaged");
+            : throw Damaged(pack, $"its {piece.Length} bytes at offset {piece.Offset} are damaged");
     }
 
     /// <summary>Reads all of a pack and compares it with its name.</summary>
@@ -80,8 +81,8 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task VerifyAsync(Pack pack, CancellationToken cancellationToken)
     {
-        if ((await HashAsync(pack.Name.Path, pack.Length, cancellationToken) ?? throw Damaged(pack, "it is gone")) != pack.Name.Sha256)
-            throw Damaged(pack, "its bytes are not those that its name was made of");
+        if ((await HashAsync(pack.Name.Path, pack.Length, cancellationToken) ?? throw Damaged(pack, "it is missing")) != pack.Name.Sha256)
+            throw Damaged(pack, "its content does not match the hash in its name");
     }
 
     /// <summary>Whether somebody has put the end of another pack behind something else: a seal covers the end and the time in the name, and whoever may add files makes up the rest.</summary>
@@ -137,16 +138,16 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     {
         var end = await ReadEndAsync(file, FirstReadLength, cancellationToken);
         if (end.Length < TrailerLength)
-            throw new InvalidDataException("it is cut off");
+            throw new InvalidDataException("it is truncated");
         var length = BinaryPrimitives.ReadInt64BigEndian(end.AsSpan(^TrailerLength..));
         if (length < 0 || length > Math.Min(file.Length, MaximumFooterLength))
-            throw new InvalidDataException("it is cut off, or its end is damaged");
+            throw new InvalidDataException("it is truncated, or its footer is damaged");
         var needed = (int)length + TrailerLength;
         if (end.Length < needed)
             end = await ReadEndAsync(file, needed, cancellationToken);
-        return end.Length >= needed ? end[^needed..^TrailerLength] : throw new InvalidDataException("it is cut off");
+        return end.Length >= needed ? end[^needed..^TrailerLength] : throw new InvalidDataException("it is truncated");
     }
 
     private async Task<byte[]> ReadEndAsync(VaultFile file, int length, CancellationToken cancellationToken) =>
-        await store.ReadAsync(file.Name, Math.Max(0, file.Length - length), length, cancellationToken) ?? throw new InvalidDataException("it is gone");
+        await store.ReadAsync(file.Name, Math.Max(0, file.Length - length), length, cancellationToken) ?? throw new InvalidDataException("it is missing");
 }

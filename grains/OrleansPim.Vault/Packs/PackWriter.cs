@@ -116,7 +116,8 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
             if (await store.TryCreateAsync(name.Path, content, cancellationToken))
                 return new Pack(name, _length + end.Length + trailer.Length, PackFooter.Read(name, end, VaultSeals.None).Footer);
             if (attempt == MaximumNames)
-                throw new VaultUnavailableException($"The vault {store.Place} takes no new pack: it says that each name is taken, up to {name}.");
+                throw new VaultUnavailableException(
+                    $"Cannot write a new pack to the vault {store.Place}: the storage reports that every name tried, up to {name}, already exists.");
         }
     }
 

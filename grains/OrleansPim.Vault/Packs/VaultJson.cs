@@ -42,7 +42,7 @@ internal static class VaultJson
 internal sealed class HashConverter : JsonConverter<BlobHash>
 {
     public override BlobHash Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        BlobHash.TryParse(reader.GetString(), out var hash) ? hash : throw new JsonException("A hash has 64 lower-case hexadecimal digits.");
+        BlobHash.TryParse(reader.GetString(), out var hash) ? hash : throw new JsonException("A hash must have 64 lower-case hexadecimal digits.");
 
     public override void Write(Utf8JsonWriter writer, BlobHash value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());
 }

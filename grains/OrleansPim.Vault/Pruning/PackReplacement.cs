@@ -118,7 +118,9 @@ internal sealed class PackReplacement(IVaultStore vault, VaultIndex index, IRead
         }
         catch (DamagedPackException exception)
         {
-            throw new VaultRefusedException($"Nothing was deleted: what was written in the place of old packs cannot be read back. {exception.Message} Look at the storage of the vault {vault.Place}, and prune again.");
+            throw new VaultRefusedException(
+                "Nothing was deleted: the replacements for the old packs cannot be read back. "
+                + $"{exception.Message} Check the storage of the vault {vault.Place}, and prune again.");
         }
 
         Length += pack.Length;

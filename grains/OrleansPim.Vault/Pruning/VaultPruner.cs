@@ -39,7 +39,8 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         if (index.Damaged.FirstOrDefault(damage => index.Names(damage.Pack)) is { } damaged)
         {
             throw new VaultRefusedException(
-                $"Nothing was deleted: {damaged.Message} Others may be needed in its place. 'pim vault status' says more; delete the damaged pack once nobody can bring it back.");
+                $"Nothing was deleted: {damaged.Message} Other packs may be needed in its place. "
+                + "Run 'pim vault status' for details, and delete the damaged pack once it is certain that it cannot be restored.");
         }
 
         // What is written has to count, also if no release that seals has kept the vault yet.
@@ -114,7 +115,7 @@ internal static class PruningClock
         if (index.Newest is not { } newest)
             return;
         if (newest.Footer.WrittenAt > now + Tolerance)
-            throw Refuse(now, newest.Name.Path, newest.Footer.WrittenAt, "The clock is behind: set it, and prune again.");
+            throw Refuse(now, newest.Name.Path, newest.Footer.WrittenAt, "The clock is behind. Correct it, and prune again.");
         var (name, writtenAt) = (newest.Name.Path, newest.Footer.WrittenAt);
         var note = await RehearsalNote.ReadAsync(vault, index.Seals, cancellationToken);
         if (note is not null && note.WrittenAt > writtenAt && note.WrittenAt <= now + Tolerance)
@@ -128,10 +129,12 @@ internal static class PruningClock
         }
 
         if (now - writtenAt > MaximumSilence)
-            throw Refuse(now, name, writtenAt, "Either the clock is ahead: set it, and prune again. Or nobody has kept the vault since: bring it up to date first, with 'pim vault run'.");
+            throw Refuse(now, name, writtenAt,
+                "If the clock is ahead, correct it and prune again. Otherwise no backup has run since then: update the vault first with 'pim vault run'.");
     }
 
     private static VaultRefusedException Refuse(DateTimeOffset now, string file, DateTimeOffset writtenAt, string advice) => new(string.Create(
         CultureInfo.InvariantCulture,
-        $"Nothing was deleted: the clock of this machine says {now.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and the newest file in the vault, {file}, is of {writtenAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC. {advice}"));
+        $"Nothing was deleted: this machine's clock shows {now.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and the newest file in the vault, {file}, "
+        + $"is dated {writtenAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC. {advice}"));
 }

@@ -172,9 +172,13 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
 
     /// <summary>Says that a recovery key is missing, and which file names it.</summary>
     public VaultRefusedException Refuse(string keyId, string file) => new(
-        $"The keys in the vault {vault.Place} are locked with the recovery key {keyId}, and {(Key is { } other ? $"the one that was given is {other.Id}" : "none was given")}. Nothing was changed. "
-        + "Give the right one with --recovery-key FILE, or in Pim__Vault__RecoveryKeys__0. If it is lost for good while the service lives, move the vault away and begin a new one with what the regions hold: pim vault run --new. "
-        + $"If nobody ever made that key, somebody has forged {file}: Pim__Vault__IgnoreOtherKeys=true leaves out whatever other keys lock.");
+        $"The keys in the vault {vault.Place} are encrypted with the recovery key {keyId}, "
+        + $"but {(Key is { } other ? $"the key provided is {other.Id}" : "no key was provided")}. Nothing was changed. "
+        + "Provide the correct key with --recovery-key FILE or in Pim__Vault__RecoveryKeys__0. "
+        + "If the key is permanently lost and the service is still running, move the vault away and start a new one from the data in the regions: "
+        + "pim vault run --new. "
+        + $"If no operator ever created that key, {file} is forged: "
+        + "set Pim__Vault__IgnoreOtherKeys=true to ignore everything that is encrypted with other keys.");
 
     private sealed record LockedFile(LockedName Name, int Length);
 }

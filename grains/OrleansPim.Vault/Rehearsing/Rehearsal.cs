@@ -33,9 +33,10 @@ internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
         await foreach (var run in replay.ReadAsync(cancellationToken))
             cancellationToken.ThrowIfCancellationRequested();
         if (replay.Lost.Count > 0)
-            return $"lacks the changes {string.Join(", ", replay.Lost)}: the packs that had them are damaged or missing, or they cannot be applied";
+            return $"is missing the changes {string.Join(", ", replay.Lost)}: the packs that contained them are damaged or missing, "
+                + "or the changes cannot be applied";
         if (replay.Chain != history.Tip)
-            return $"comes back up to change {replay.Chain.Sequence} instead of {history.Tip.Sequence}";
+            return $"is restored up to change {replay.Chain.Sequence} instead of {history.Tip.Sequence}";
         return await CheckContentAsync(history, replay.State, cancellationToken)
             ?? Compare(replay.State, await ReadLivingAsync(history, cancellationToken));
     }
@@ -47,7 +48,8 @@ internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
         var (some, others) = (Digest(kept), Digest(living.State));
         var (lacking, surplus) = (others.Count(record => !some.Contains(record)), some.Count(record => !others.Contains(record)));
         return lacking + surplus == 0 ? null
-            : $"comes back with other contents than the regions have after change {kept.Sequence}: {lacking} records of theirs are not in the vault, and {surplus} of the vault's are not theirs";
+            : $"differs from the regions when restored to change {kept.Sequence}: {lacking} records are only in the regions, "
+                + $"and {surplus} are only in the vault";
     }
 
     private static HashSet<BlobHash> Digest(SubscriberState state) => [.. state.ToRecords().Select(record => BlobHash.Of(record.Span))];
@@ -56,7 +58,7 @@ internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
     {
         var chunks = state.Chunks().Distinct().ToList();
         if (chunks.Count(chunk => !history.Content.ContainsKey(chunk)) is > 0 and var missing)
-            return $"lacks {missing} parts of photos or long bodies";
+            return $"is missing {missing} parts of photos or large items";
         var first = (int)(regions.Time.GetUtcNow().ToUnixTimeSeconds() % Math.Max(1, chunks.Count));
         try
         {
@@ -66,7 +68,7 @@ internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
         }
         catch (DamagedPackException exception)
         {
-            return $"lacks a part of a photo or long body. {exception.Message}";
+            return $"is missing a part of a photo or large item. {exception.Message}";
         }
     }
 
@@ -80,13 +82,13 @@ internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
                 var blobs = regions.NewBlobs(history.Subscriber);
                 await using var register = regions.NewRegister(blobs.Keys.Head);
                 if (await register.ReadAsync(cancellationToken) is not { } value)
-                    return (null, "is in the vault, and in no region");
+                    return (null, "is in the vault but not in any region");
                 var head = LedgerHead.Read(history.Subscriber, value.Payload);
 
                 // Mostly the vault has the newest entry, and no older one has to be read.
                 return head.Chain == history.Tip || await blobs.ContainsAsync(head, history.Tip, cancellationToken)
                     ? (await new LedgerReplay<SubscriberState>(blobs, head, NullLogger.Instance).RunAsync(history.Tip.Sequence, cancellationToken), null)
-                    : (null, $"has another history in the regions than in the vault, where it ends with change {history.Tip.Sequence}");
+                    : (null, $"has a different history in the regions than in the vault, where it ends at change {history.Tip.Sequence}");
             }
             catch (CorruptReplicasException) when (attempt < MaximumAttempts)
             {
@@ -94,7 +96,7 @@ internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
             }
             catch (CorruptReplicasException exception)
             {
-                return (null, $"cannot be compared, since the regions cannot be trusted: {exception.Message}");
+                return (null, $"cannot be compared, because the regions cannot be trusted: {exception.Message}");
             }
         }
     }

@@ -105,7 +105,7 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
         }
         catch (ReplicationException exception)
         {
-            (difference, isReadable) = ($"could not be compared with the regions, and is tried again: {exception.Message}", false);
+            (difference, isReadable) = ($"could not be compared with the regions, and will be retried: {exception.Message}", false);
         }
 
         var differing = new SortedDictionary<string, string>(_note!.Differing.ToDictionary(), StringComparer.Ordinal);

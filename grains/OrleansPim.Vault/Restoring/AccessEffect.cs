@@ -23,8 +23,9 @@ internal sealed record AccessEffect(AccessEffectKind Kind, string Subscriber, st
             .Where(grant => (ShareState)grant.State is ShareState.Invited or ShareState.Accepted && StoredShares.Judge(state, grant) == ShareStanding.Open)
             .Select(grant => New(AccessEffectKind.PausedShare, $"{grant.Key.ToId().Kind} {Uri.EscapeDataString(grant.Key.Name)} with {grant.With}"));
         var calendarLinks = state.Stored.CalendarLinks.Where(link => StoredFeeds.Open(state, link) is not null)
-            .Select((link, index) => New(AccessEffectKind.EndedSecretLink, $"{index + 1}: calendar {Uri.EscapeDataString(link.Calendar)}, made by {link.By}"));
-        var links = LinkDecider.Open(state, time).Select((link, index) => New(AccessEffectKind.EndedOneTimeLink, $"{index + 1}: made by {link.By}"));
+            .Select((link, index) => New(AccessEffectKind.EndedSecretLink,
+                $"{index + 1}: calendar {Uri.EscapeDataString(link.Calendar)}, created by {link.By}"));
+        var links = LinkDecider.Open(state, time).Select((link, index) => New(AccessEffectKind.EndedOneTimeLink, $"{index + 1}: created by {link.By}"));
         AccessEffect[] lockedOut = state.Devices.Count == 0 ? [New(AccessEffectKind.LockedOut, "no device")] : [];
         return [.. shares, .. calendarLinks, .. links, .. lockedOut];
 

@@ -91,8 +91,10 @@ internal sealed class DeploymentWriteBack
         foreach (var subscriber in (await keys.ListAsync(cancellationToken)).Where(subscriber => !back.Contains(subscriber)))
         {
             tell(_index.Subscribers.ContainsKey(subscriber)
-                ? $"{subscriber} lacks everything: a pack says that the account has ended, and there still is a key for it. If nobody deleted the account, somebody forged that pack: move it away, and restore into new regions."
-                : $"{subscriber} lacks everything: no pack is left that has it. Add that subscriber anew, and import what the devices still have.");
+                ? $"{subscriber} is missing all data: a pack marks the account as deleted, but its key still exists. "
+                    + "If the account was not deleted, that pack is forged: move it away, and restore into new regions."
+                : $"{subscriber} is missing all data: no remaining pack contains this subscriber. "
+                    + "Add the subscriber again, and import the data that is still on their devices.");
         }
     }
 
@@ -119,7 +121,7 @@ internal sealed class DeploymentWriteBack
         if (!isBack && await _restorer.RunAsync(history, cancellationToken) is { } lack)
         {
             lock (_telling)
-                tell($"{history.Subscriber.Value} lacks {lack}.");
+                tell($"{history.Subscriber.Value} is missing {lack}.");
         }
 
         Interlocked.Increment(ref _done);

@@ -78,7 +78,7 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
     private static string? Describe(IReadOnlyList<LostEntries> lost, int missing)
     {
         var changes = lost.Count > 0 ? $"changes {string.Join(", ", lost)}" : null;
-        var content = missing > 0 ? $"{missing} parts of photos or long bodies" : null;
+        var content = missing > 0 ? $"{missing} parts of photos or large items" : null;
         return changes is null && content is null ? null : string.Join(" and ", new[] { changes, content }.OfType<string>());
     }
 

@@ -38,7 +38,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         VaultIndex index, HistoryMoment moment, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken)
     {
         if (!index.Subscribers.TryGetValue(_id.Value, out var history) || history.Pieces.Count + history.Detached.Count == 0)
-            throw new InvalidException(InvalidReason.UnknownSubscriber, $"The vault {vault.Place} does not know the subscriber.");
+            throw new InvalidException(InvalidReason.UnknownSubscriber, $"The vault {vault.Place} has no backup of the subscriber.");
         var past = await FindAsync(history, moment, cancellationToken);
         if (!isDryRun)
             await EnsureLedgerAsync(history, cancellationToken);
@@ -67,10 +67,11 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         }
 
         if (replay.Past is not { } past)
-            throw new InvalidException(InvalidReason.Limit, $"The vault {vault.Place} has nothing of the subscriber from so long ago.");
+            throw new InvalidException(InvalidReason.Limit, $"The vault {vault.Place} has no backup of the subscriber from that far back.");
         return past.Sequence <= replay.LastCommon ? past : throw new InvalidException(
             InvalidReason.Limit,
-            $"The vault lacks the changes {string.Join(", ", replay.Lost)}, and does not know how everything was after them: --to {replay.LastCommon} leads to the last moment before.");
+            $"The vault is missing the changes {string.Join(", ", replay.Lost)}, so it cannot reconstruct the state after them. "
+            + $"Use --to {replay.LastCommon} to restore the last state before them.");
     }
 
     // The ledger of somebody whom the service has never had, or has lost in every region.

@@ -51,8 +51,9 @@ internal sealed class SealFiles(IVaultStore store)
         }
 
         return files.Count == 0 ? null : throw new VaultRefusedException(
-            $"{First} and {FirstCopy} in the vault {store.Place} are damaged, so nobody can tell what somebody has forged. Bring one of them back from a copy of the vault. "
-            + "If there is none, delete both: whatever is in the vault then counts.");
+            $"{First} and {FirstCopy} in the vault {store.Place} are damaged, so forged files cannot be detected. "
+            + "Restore one of them from a copy of the vault. "
+            + "If there is no copy, delete both: all files that are in the vault at that point are then trusted.");
     }
 
     /// <summary>Reads those that were sealed with one of these secrets.</summary>

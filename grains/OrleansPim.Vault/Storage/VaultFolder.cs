@@ -53,7 +53,8 @@ internal sealed class VaultFolder(string path) : IPrunableVault
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             throw new VaultUnavailableException(
-                $"{name} in the vault {_root} cannot be read: {exception.Message} If only this file fails, move it away, and the rest goes on without it.", exception);
+                $"{name} in the vault {_root} cannot be read: {exception.Message} If only this file fails, move it away; "
+                + "the vault then continues without it.", exception);
         }
     }
 

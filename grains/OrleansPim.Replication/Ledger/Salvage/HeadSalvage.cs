@@ -30,7 +30,7 @@ internal static class HeadSalvage
         while (left.FindHistories() is { Count: > 0 } histories)
         {
             var chosen = histories.FirstOrDefault(history => name is null ? history.IsShared : history.Name == name) ?? throw new CorruptReplicasException(
-                name is null ? "No history of it is the same in a quorum of regions." : $"No history of it is named {name}.");
+                name is null ? "No history of this ledger is identical in a quorum of regions." : $"This ledger has no history named {name}.");
             if (await TryAddUpAsync<TState>(blobs, left, chosen, cancellationToken) is { } state)
                 return (chosen.End, state);
         }
@@ -98,6 +98,6 @@ internal static class HeadSalvage
                 (sequence, state) = (entry.Sequence, state.Apply(entry));
         }
 
-        return sequence == history.End.Sequence ? state : throw new CorruptReplicasException("A part of what is left was lost while it was read.");
+        return sequence == history.End.Sequence ? state : throw new CorruptReplicasException("Part of the remaining history was lost while it was being read.");
     }
 }

@@ -33,7 +33,7 @@ internal sealed class LedgerRemains(LedgerBlobs blobs, LedgerHead head)
         Lose(head.Sequence + 1);
         return chain.Sequence < head.Sequence || chain == head.Chain
             ? sum
-            : throw new CorruptReplicasException($"What is left of ledger {blobs.Keys.Id} does not lead to its head.");
+            : throw new CorruptReplicasException($"The remaining history of ledger {blobs.Keys.Id} does not lead to its head.");
 
         void Add(IEnumerable<ByteString> entries)
         {

@@ -71,7 +71,7 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
             answers.Length,
             index => MayAsk(answers[index], decision)
                 ? asker.AskAsync(index, answers[index], cancellationToken)
-                : Task.FromResult(ReplicaAnswer.Unavailable("was not asked")),
+                : Task.FromResult(ReplicaAnswer.Unavailable("was not contacted")),
             given => Granted(given) >= needed || Refused(given) > answers.Length - needed);
         var said = await RegisterReads.WaitForAllAsync(context, promises, static region => region.Figures.Promises, cancellationToken);
         if (Granted(said) >= needed)

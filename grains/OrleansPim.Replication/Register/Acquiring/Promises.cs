@@ -25,7 +25,7 @@ internal sealed class Promises(RegisterContext context, Ballot ballot)
         if (!standing.HasVote || (answer.Record is { } held && held.Incarnation != standing.Incarnation))
             return ReplicaAnswer.Unavailable($"has no vote: {standing.Reason}");
         if (!region.Seals.MayWrite)
-            return ReplicaAnswer.Unavailable($"is not written. {RecordSeals.NoKey}");
+            return ReplicaAnswer.Unavailable($"cannot be written. {RecordSeals.NoKey}");
 
         // Who promises in the place of an undecided record was told by a person to do without it. The copy that it may keep stays until a value is accepted.
         var promised = answer.Record is { } record
@@ -43,14 +43,14 @@ internal sealed class Promises(RegisterContext context, Ballot ballot)
             if (answer.Record is null && !await ReplicaReader.HasMarkerAsync(region, standing, deadline.Token))
             {
                 // Rule V2c: the promise may lie in a store that was wiped between our reading and our writing.
-                region.Quarantine(standing.Incarnation, "Its marker is missing or of another incarnation.");
+                region.Quarantine(standing.Incarnation, "Its marker is missing or belongs to another incarnation.");
                 return ReplicaAnswer.Unavailable("lost its marker");
             }
 
             // A store that was taken out meanwhile may have been put back in time before it wrote.
             return standing.IsSameVote(region.Standing)
                 ? ReplicaAnswer.Of(promised, written)
-                : ReplicaAnswer.Unavailable("lost its vote while it answered");
+                : ReplicaAnswer.Unavailable("lost its vote during the request");
         }
         catch (RegionUnavailableException exception)
         {
@@ -58,7 +58,7 @@ internal sealed class Promises(RegisterContext context, Ballot ballot)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return ReplicaAnswer.Unavailable("did not answer within the replica timeout");
+            return ReplicaAnswer.Unavailable("did not respond within the replica timeout");
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
     private ReplicaView _view;
 
     /// <summary>Why the last delivery failed, for people.</summary>
-    public string Failure { get; private set; } = "has not answered";
+    public string Failure { get; private set; } = "has not responded";
 
     /// <summary>Whether the replica holds no usable record.</summary>
     public bool IsHole => _view.Content == ReplicaContent.Hole;
@@ -48,7 +48,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
         {
             var standing = Region.Standing;
             if (!standing.HasVote || standing.Incarnation != _incarnation)
-                return Fail(standing.HasVote ? "was rebuilt meanwhile" : $"has no vote: {standing.Reason}");
+                return Fail(standing.HasVote ? "was rebuilt in the meantime" : $"has no vote: {standing.Reason}");
             if (!_view.IsKnown && await LookAsync(target) is { } seen)
                 return seen;
             if (IsHole && _view.Token is null)
@@ -68,7 +68,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
                 return sent;
         }
 
-        return Fail($"changed {MaximumRaces} times while it was written");
+        return Fail($"changed {MaximumRaces} times during the write");
     }
 
     private async ValueTask<LaneStep?> LookAsync(LaneTarget target)
@@ -116,8 +116,8 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
             var what = $"{record.Accepted} after {_view.Accepted}";
             Region.Figures.Violations.Add(IntegrityViolation.Rollback);
             RegisterLog.WentBack(context.Logger, Region.Name, context.Name, what);
-            Region.QuarantineForGoingBack(_incarnation, $"It went back in time at register {context.Name}.");
-            return Fail("went back in time");
+            Region.QuarantineForGoingBack(_incarnation, $"It was rolled back, as detected at register {context.Name}.");
+            return Fail("was rolled back");
         }
 
         _view = _view with { Promised = record.Promised, Accepted = record.Accepted };
@@ -154,7 +154,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
         {
             // Judged as lost, it ends the leadership in a moment; that is no fault of the lane.
             leadership.Ended.ThrowIfCancellationRequested();
-            return Fail("is not sent a value that was given up");
+            return Fail("was skipped because the write was abandoned");
         }
 
         using var deadline = context.Clock.StartDeadline(CancellationToken.None);
@@ -166,13 +166,13 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
             if ((IsHole || _view.Content == ReplicaContent.Blank) && !await ReplicaReader.HasMarkerAsync(Region, standing, deadline.Token))
             {
                 // Rule V2c: what was made where nothing was may lie in a store that was wiped before.
-                Region.Quarantine(_incarnation, "Its marker is missing or of another incarnation.");
+                Region.Quarantine(_incarnation, "Its marker is missing or belongs to another incarnation.");
                 return BeUnsure(target, "lost its marker");
             }
 
             // A store that was taken out meanwhile may have been put back in time before it wrote.
             if (!standing.IsSameVote(Region.Standing))
-                return BeUnsure(target, "lost its vote while it answered");
+                return BeUnsure(target, "lost its vote during the request");
             if (IsHole)
                 RegisterLog.Filled(context.Logger, Region.Name, context.Name);
             _view = _view.OfRecord(version, leadership.Ballot, target.Accepted);
@@ -184,7 +184,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
         }
         catch (OperationCanceledException)
         {
-            return BeUnsure(target, "did not answer within the replica timeout");
+            return BeUnsure(target, "did not respond within the replica timeout");
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context)
         if (pages.Count < regions.Quorum.Size)
         {
             throw new QuorumUnavailableException(
-                $"{regions.Quorum.Size} of {regions.Regions.Count} region stores have to be listed; {pages.Count} could be.");
+                $"{regions.Quorum.Size} of {regions.Regions.Count} region stores must be listed, but only {pages.Count} could be.");
         }
 
         // Beyond the end of the shortest page nothing is known of that store yet.

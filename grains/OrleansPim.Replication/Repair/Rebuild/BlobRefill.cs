@@ -118,7 +118,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
 
                 // Whoever goes on without a register may do so only where it is marked: this one has to be asked for again.
                 if (await FindUndecidedAsync(name, observed, there, cancellationToken) is not { } undecided)
-                    throw new QuorumUnavailableException($"Register {name} cannot be told now: {exception.Message}", exception);
+                    throw new QuorumUnavailableException($"The value of register {name} cannot currently be determined: {exception.Message}", exception);
                 if (!await WriteAsync(undecided, observed.Version, cancellationToken))
                     continue;
                 RepairLog.LeftUndecided(context.Logger, target.Name, name.Key, exception.Message);
@@ -138,7 +138,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             await WriteAsync(chosen with { Incarnation = Incarnation, Promised = promised }, observed.Version, cancellationToken);
         }
 
-        throw new QuorumUnavailableException($"Register {name} could not be written into region {target.Name} in {MaximumAttempts} attempts.");
+        throw new QuorumUnavailableException($"Register {name} could not be written to region {target.Name} in {MaximumAttempts} attempts.");
     }
 
     /// <summary>A record of the store's present incarnation that promises next to nothing.</summary>
@@ -191,7 +191,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     public async Task ConfirmIncarnationAsync(CancellationToken cancellationToken)
     {
         if (!await new Patience(target.Silence).AskAsync(_ => ReplicaReader.HasMarkerAsync(target, target.Standing, cancellationToken), context, cancellationToken))
-            throw new QuorumUnavailableException($"Region {target.Name} has begun another incarnation than the one that is rebuilt.");
+            throw new QuorumUnavailableException($"Region {target.Name} has started an incarnation other than the one being rebuilt.");
     }
 
     private QuorumRegister NewRegister(RegisterName name, RegionSet? asked = null, Func<Task>? beforePromises = null) =>
@@ -222,7 +222,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
                 target.Figures.Repairs.Add(reason);
         }
 
-        throw new QuorumUnavailableException($"Blob {key} could not be written into region {target.Name} in {MaximumAttempts} attempts.");
+        throw new QuorumUnavailableException($"Blob {key} could not be written to region {target.Name} in {MaximumAttempts} attempts.");
     }
 
     /// <summary>An immutable blob as any voting region holds it intact, or the one that leaves: its name proves it.</summary>
@@ -254,10 +254,10 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         }
 
         if (failure is not null)
-            throw new QuorumUnavailableException($"Blob {key} is intact in no region that answered. {failure}");
+            throw new QuorumUnavailableException($"No region that responded has an intact copy of blob {key}. {failure}");
 
         // Listed a moment ago and gone from all of them: it was collected. Damaged everywhere is not the same as gone.
-        return damaged == 0 ? null : throw new CorruptReplicasException($"Blob {key} is damaged in all {damaged} regions that hold it.");
+        return damaged == 0 ? null : throw new CorruptReplicasException($"Blob {key} is damaged in every region that has it (copies: {damaged}).");
     }
 
     /// <summary>One blob was brought to the store.</summary>

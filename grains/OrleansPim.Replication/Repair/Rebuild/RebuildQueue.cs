@@ -81,7 +81,7 @@ internal sealed class RebuildQueue(RegionSet regions, ConfigurationRegister conf
         catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException or OperationCanceledException)
         {
             // The next inspection resumes it.
-            _brokeOff[region] = $" Its rebuild broke off and will be resumed: {exception.Message}";
+            _brokeOff[region] = $" Its rebuild was interrupted and will resume: {exception.Message}";
             RepairLog.RebuildBrokeOff(context.Logger, region.Name, exception.Message);
         }
         catch (Exception exception)

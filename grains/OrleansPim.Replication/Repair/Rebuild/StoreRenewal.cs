@@ -41,28 +41,31 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         if (blob is { } found && StoreMarker.TryRead(found.Content.Span, region.Seals) is { } marker)
         {
             if (marker.Deployment != known.Deployment || marker.Region != region.Name)
-                throw new CorruptReplicasException($"The store of region {region.Name} belongs to region {marker.Region} of deployment {marker.Deployment:N}; it is not touched. Correct the settings, which lead there. Only if nobody needs what lies there, delete it, and region {region.Name} is rebuilt.");
+                throw new CorruptReplicasException(
+                    $"The store configured for region {region.Name} belongs to region {marker.Region} of deployment {marker.Deployment:N}, "
+                    + "so it is left unchanged. Correct the settings that point to it. "
+                    + $"Only if its data is no longer needed, delete it; region {region.Name} is then rebuilt.");
             if (marker.Role is not (MarkerRole.Retired or MarkerRole.Survivor) && marker.Replaces == known.Incarnations[PlaceOf(region)] && !region.Distrusts(marker.Incarnation))
                 return marker.Incarnation;
 
             // Somebody else admitted it, and this process has not judged it anew yet. Marked once more it would lose its vote, and would be one loss
             // more than there was: beside as many as may be lost nobody could read the configuration any more.
             if (marker.Incarnation == known.Incarnations[PlaceOf(region)] && !region.Distrusts(marker.Incarnation))
-                throw new QuorumUnavailableException($"Region {region.Name} was rebuilt by another process meanwhile.");
+                throw new QuorumUnavailableException($"Another process has rebuilt region {region.Name} in the meantime.");
         }
 
         // After the marker was read: what is written over it now is an incarnation that has no vote. A process that missed an admission
         // would otherwise take the vote from a store that is whole, beside another that forgot.
         var now = await configuration.ReadAsync(cancellationToken);
         if (IncarnationIn(now, PlaceOf(region)) != known.Incarnations[PlaceOf(region)])
-            throw new QuorumUnavailableException($"Region {region.Name} was rebuilt by another process meanwhile.");
+            throw new QuorumUnavailableException($"Another process has rebuilt region {region.Name} in the meantime.");
         if (now!.Change?.Old == region.Name)
             throw new QuorumUnavailableException($"Region {region.Name} is being replaced by region {now.Change.New}.");
         var incarnation = new StoreIncarnation(context.Ids.NextId());
         var bytes = NewMarker(region, now, incarnation).ToBytes(region.Seals.Sealer);
         return await store.TryWriteAsync(StoreMarker.Key, bytes, blob?.Version, cancellationToken) is not null
             ? incarnation
-            : throw new QuorumUnavailableException($"The marker of region {region.Name} was written by another process meanwhile.");
+            : throw new QuorumUnavailableException($"Another process concurrently wrote the marker of region {region.Name}.");
     }
 
     private StoreMarker NewMarker(Region region, ClusterConfiguration now, StoreIncarnation incarnation) =>
@@ -85,7 +88,7 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         if (!IsOfNewcomer)
             await configuration.RefillAsync(target, cancellationToken);
         return await configuration.ChangeAsync(
-            before => before is null ? throw new CorruptReplicasException("The configuration is gone.") : Admit(before, incarnation, known),
+            before => before is null ? throw new CorruptReplicasException("The configuration is missing.") : Admit(before, incarnation, known),
             cancellationToken);
     }
 
@@ -96,12 +99,12 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         if (IncarnationIn(before, target) == incarnation)
             return before;
         if (IncarnationIn(before, place) != known.Incarnations[place])
-            throw new QuorumUnavailableException($"Region {target} was admitted under another incarnation meanwhile.");
+            throw new QuorumUnavailableException($"Region {target} was admitted under another incarnation in the meantime.");
         var change = new RegionChange(place, target);
         if (IsOfNewcomer && before.Change == change)
             return before.Replaced(change, incarnation);
         return !IsOfNewcomer && before.Change?.Old != target
             ? before.With(target, incarnation)
-            : throw new QuorumUnavailableException($"Region {target} does not take the place of {place} any more, or region {place} is being replaced.");
+            : throw new QuorumUnavailableException($"Region {target} is no longer replacing {place}, or region {place} is being replaced.");
     }
 }

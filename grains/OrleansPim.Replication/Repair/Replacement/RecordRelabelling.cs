@@ -70,7 +70,8 @@ internal sealed class RecordRelabelling(
                 return;
             var damage = RegisterRecordCodec.TryRead(blob.Content, name, old.Seals, out var record);
             if (damage == RecordDamage.TooNew)
-                throw new CorruptReplicasException($"Register {name} was written by a newer release: replace the region by a silo of that release.");
+                throw new CorruptReplicasException(
+                    $"Register {name} was written by a newer software version. Run the region replacement on a silo of that version.");
 
             // No proposer has the token of what is no register.
             if (damage != RecordDamage.None && !BlobCatalog.IsKnown(name.Key))
@@ -84,7 +85,7 @@ internal sealed class RecordRelabelling(
         }
 
         throw new QuorumUnavailableException(
-            $"Register {name} could not be brought to a quorum of the other regions, or changed, {MaximumAttempts} times while it was relabelled.");
+            $"Relabelling register {name} failed {MaximumAttempts} times: it could not be copied to a quorum of the other regions, or it kept changing.");
     }
 
     private byte[] Relabel(RegisterName name, RegisterRecord? record)
@@ -131,6 +132,6 @@ internal sealed class RecordRelabelling(
         if (await _store.ReadAsync(StoreMarker.Key, cancellationToken) is not { } found
             || StoreMarker.TryRead(found.Content.Span, old.Seals) is not { Role: MarkerRole.Retired } marker
             || marker.Incarnation != retired)
-            throw new QuorumUnavailableException($"Region {old.Name} has begun another incarnation meanwhile.");
+            throw new QuorumUnavailableException($"Region {old.Name} has started another incarnation in the meantime.");
     }
 }

@@ -147,7 +147,7 @@ internal sealed class RegionReplacement
             if (IsBegun)
             {
                 IsBegun = false;
-                throw new QuorumUnavailableException($"Region {_change.Old} is not being replaced by {_change.New}, or not any more.");
+                throw new QuorumUnavailableException($"Region {_change.Old} is not, or is no longer, being replaced by {_change.New}.");
             }
 
             // Pure, and only to refuse early. Then the newcomer is marked, which gives it no vote: a store that takes no writes must be found out
@@ -162,7 +162,7 @@ internal sealed class RegionReplacement
         var wasUnderWay = before is not null && IsUnderWay(before);
         return await _configuration.ChangeAsync(
             now => wasUnderWay && now is not null && !IsUnderWay(now)
-                ? throw new QuorumUnavailableException($"The replacement of region {_change.Old} by {_change.New} was given up.")
+                ? throw new QuorumUnavailableException($"The replacement of region {_change.Old} by {_change.New} was abandoned.")
                 : Begin(now),
             cancellationToken);
     }
@@ -178,21 +178,25 @@ internal sealed class RegionReplacement
         var comparison = new Scrub(_regions, _regions.Regions, _context);
         await comparison.RunAsync(cancellationToken);
         if (!_regions.Regions.All(comparison.HasCompleted))
-            throw new QuorumUnavailableException("Something is under-replicated and could not be brought to every region, or a region did not answer to the end: see the log, and pim scrub.");
+            throw new QuorumUnavailableException(
+                "Some under-replicated data could not be copied to every region, or a region stopped responding during the scrub. See the log and pim scrub.");
         if (comparison.FindLastCopy(_old) is { } last)
-            throw new CorruptReplicasException($"Region {_change.Old} alone holds what is left of {last}, and the others cannot tell whether that is the newest: decide it first, pim impact says how.");
+            throw new CorruptReplicasException(
+                $"Region {_change.Old} has the only remaining copy of {last}, and the other regions cannot confirm that it is the latest. "
+                + "Resolve this first; pim impact explains how.");
     }
 
     private ClusterConfiguration Begin(ClusterConfiguration? before)
     {
         if (before is null)
-            throw new CorruptReplicasException("The configuration is gone.");
+            throw new CorruptReplicasException("The configuration is missing.");
         if (IsUnderWay(before))
             return before;
         if (before.Change is { } other)
-            throw new QuorumUnavailableException($"Region {other.Old} is being replaced by region {other.New}; one at a time.");
+            throw new QuorumUnavailableException($"Region {other.Old} is being replaced by region {other.New}. Only one replacement can run at a time.");
         if (before.Incarnations.ContainsKey(_change.New) || !before.Incarnations.ContainsKey(_change.Old))
-            throw new QuorumUnavailableException($"Region {_change.New} cannot take the place of {_change.Old}: the regions are {string.Join(", ", before.Incarnations.Keys)}.");
+            throw new QuorumUnavailableException(
+                $"Region {_change.New} cannot replace {_change.Old}: the regions are {string.Join(", ", before.Incarnations.Keys)}.");
         return before with { Change = _change };
     }
 
@@ -202,14 +206,16 @@ internal sealed class RegionReplacement
         var incarnation = known.Incarnations[_change.Old];
         if (await leaving.ReadAsync(StoreMarker.Key, cancellationToken) is not { } found || StoreMarker.TryRead(found.Content.Span, _old.Seals) is not { } marker
             || marker.Deployment != known.Deployment || marker.Region != _change.Old)
-            throw new CorruptReplicasException($"The store of region {_change.Old} has lost its marker: give the replacement up, and let it be rebuilt.");
+            throw new CorruptReplicasException(
+                $"The store of region {_change.Old} has lost its marker. Abandon the replacement and let the region be rebuilt.");
         if (marker.Role == MarkerRole.Retired && marker.Replaces == incarnation)
             return marker.Incarnation;
         if (marker.Incarnation != incarnation)
-            throw new QuorumUnavailableException($"Region {_change.Old} has begun another incarnation: give the replacement up, and let it be rebuilt.");
+            throw new QuorumUnavailableException(
+                $"Region {_change.Old} has started another incarnation. Abandon the replacement and let the region be rebuilt.");
         var retired = new StoreMarker(known.Deployment, _change.Old, new StoreIncarnation(_context.Ids.NextId()), incarnation, known.Version) { Role = MarkerRole.Retired };
         if (await leaving.TryWriteAsync(StoreMarker.Key, retired.ToBytes(_old.Seals.Sealer), found.Version, cancellationToken) is null)
-            throw new QuorumUnavailableException($"The marker of region {_change.Old} was written by another process meanwhile.");
+            throw new QuorumUnavailableException($"Another process concurrently wrote the marker of region {_change.Old}.");
         return retired.Incarnation;
     }
 }

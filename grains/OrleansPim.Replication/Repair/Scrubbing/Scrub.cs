@@ -58,13 +58,14 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
         var answering = _stores.Answering.Count();
         return answering >= regions.Quorum.Size
             ? holes + laggards.Found
-            : throw new QuorumUnavailableException($"{regions.Quorum.Size} of {regions.Regions.Count} region stores have to be compared; {answering} could be.");
+            : throw new QuorumUnavailableException(
+                $"{regions.Quorum.Size} of {regions.Regions.Count} region stores must be compared, but only {answering} could be.");
     }
 
     private Dictionary<Region, HashSet<BlobKey>> Take(KeyStretch stretch)
     {
         foreach (var region in _stores.Answering.Where(region => !stretch.Listings.ContainsKey(region)).ToList())
-            _stores.LeaveOut(region, "Its blobs could not be listed to the end.");
+            _stores.LeaveOut(region, "Its blobs could not be listed completely.");
         var held = stretch.Listings.ToDictionary(listing => listing.Key, listing => listing.Value.Select(blob => blob.Key).Where(stretch.Reaches).ToHashSet());
         foreach (var (region, keys) in held)
             _held[region] += keys.Count;

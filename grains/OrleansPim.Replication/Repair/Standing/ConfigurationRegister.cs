@@ -82,7 +82,7 @@ internal sealed class ConfigurationRegister
         var region = _voters.Regions.Single(voter => voter.Name == name);
         var answer = await ReplicaReader.ReadAsync(region, Name, _voters.ConfigurationId, _clock, cancellationToken);
         if (answer.Kind != AnswerKind.Record)
-            throw new QuorumUnavailableException($"Region {name} did not take the configuration: it {answer.Failure}.");
+            throw new QuorumUnavailableException($"Region {name} did not store the configuration: it {answer.Failure}.");
     }
 
     /// <summary>Changes the configuration; look at the markers first.</summary>
@@ -129,7 +129,8 @@ internal sealed class ConfigurationRegister
 
     // A quorum of other regions than there are must not even be asked: what it settles may be an older value, written over a newer one.
     private QuorumRegister Open() => Known is null && _evidence.FindOthers(_voters.Quorum) is { } others
-        ? throw new QuorumUnavailableException($"The deployment has {others.Count} regions, and this process asks {_voters.Quorum.Replicas}. {SettingsCheck.OtherNumber}")
+        ? throw new QuorumUnavailableException(
+            $"The deployment has {others.Count} regions, but this process is configured with {_voters.Quorum.Replicas}. {SettingsCheck.OtherNumber}")
         : _newRegister();
 
     // Until the configuration is known, the deployment is that of a quorum. A store that settings of elsewhere lead to would otherwise bring its own
@@ -148,25 +149,28 @@ internal sealed class ConfigurationRegister
         if (finding is not { State: MarkerState.Found, Marker: { } marker })
             return finding;
         if (marker.Deployment != deployment)
-            return new MarkerFinding(MarkerState.Unusable, marker, "The store belongs to another deployment than the others.");
+            return new MarkerFinding(MarkerState.Unusable, marker, "The store belongs to a different deployment than the other stores.");
         var known = Known;
         if (marker.Role == MarkerRole.Newcomer && !(known is not null && NewcomerPromotion.IsNamed(marker, known)))
             return new MarkerFinding(MarkerState.Unusable, marker, NewcomerPromotion.NotNamed);
         return known is null || marker.MayLiveUnder(known)
             ? finding
-            : new MarkerFinding(MarkerState.Unusable, marker, "The store's marker names an incarnation that was over before the known configuration.");
+            : new MarkerFinding(MarkerState.Unusable, marker, "The store's marker has an incarnation that ended before the known configuration.");
     }
 
     // What was known or witnessed before the reading began. A version is noted down only after it was chosen.
     private ClusterConfiguration? Learn(RegisterValue? value, ClusterConfiguration? known, ImmutableDictionary<Guid, long> witnessed)
     {
         if ((value?.Version ?? 0) < (known?.Version ?? 0))
-            throw new CorruptReplicasException($"The configuration went back in time, from version {known!.Version} to {value?.Version ?? 0}.");
+            throw new CorruptReplicasException($"The configuration was rolled back from version {known!.Version} to {value?.Version ?? 0}.");
         if (value is null)
-            return witnessed.IsEmpty ? null : throw new CorruptReplicasException("The configuration is gone, although a region witnessed it.");
+            return witnessed.IsEmpty
+                ? null
+                : throw new CorruptReplicasException("The configuration is missing, although a region has recorded that it existed.");
         var read = ClusterConfiguration.Read(value.Payload) with { Version = value.Version };
         if (read.Version < witnessed.GetValueOrDefault(read.Deployment))
-            throw new CorruptReplicasException($"The configuration went back in time to version {read.Version}: a region witnessed {witnessed[read.Deployment]}.");
+            throw new CorruptReplicasException(
+                $"The configuration was rolled back to version {read.Version}: a region has recorded version {witnessed[read.Deployment]}.");
         Remember(read);
         return read;
     }

@@ -18,16 +18,16 @@ internal static class MarkerReader
         {
             var blob = await Patience.AskTwiceAsync(() => region.Store.ReadAsync(StoreMarker.Key, deadline.Token));
             if (blob is not { } found)
-                return new MarkerFinding(MarkerState.Absent, null, "The store has no marker: it was wiped or made anew.");
+                return new MarkerFinding(MarkerState.Absent, null, "The store has no marker: it was wiped or recreated.");
             if (JudgeSeal(found.Content.Span, region.Seals) is { } stranger)
                 return stranger;
             if (StoreMarker.TryRead(found.Content.Span) is not { } marker)
                 return new MarkerFinding(MarkerState.Unusable, null, "The store's marker is damaged.");
             if (marker.Region == region.Name && marker.Role == MarkerRole.Retired)
-                return new MarkerFinding(MarkerState.Retired, marker, "Another region takes its place.");
+                return new MarkerFinding(MarkerState.Retired, marker, "It is being replaced by another region.");
             return marker.Region == region.Name
                 ? new MarkerFinding(MarkerState.Found, marker, string.Empty)
-                : new MarkerFinding(MarkerState.Unusable, marker, $"The store is that of region {marker.Region}.");
+                : new MarkerFinding(MarkerState.Unusable, marker, $"The store belongs to region {marker.Region}.");
         }
         catch (RegionUnavailableException exception)
         {
@@ -36,7 +36,7 @@ internal static class MarkerReader
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new MarkerFinding(MarkerState.Unavailable, null, "The store did not answer within the replica timeout.");
+            return new MarkerFinding(MarkerState.Unavailable, null, "The store did not respond within the replica timeout.");
         }
     }
 
@@ -45,7 +45,7 @@ internal static class MarkerReader
     {
         SealFinding.Good => null,
         SealFinding.UnknownKey => new MarkerFinding(MarkerState.Unusable, null, seals.DescribeUnknown(StoreMarker.KeyOf(bytes))) { IsProven = false, OtherKey = StoreMarker.KeyOf(bytes) },
-        _ => new MarkerFinding(MarkerState.Unusable, null, "The store's marker has no right seal: somebody without the record key wrote it."),
+        _ => new MarkerFinding(MarkerState.Unusable, null, "The store's marker has no valid MAC (seal): it was written without the integrity key."),
     };
 }
 

@@ -65,12 +65,12 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
     private string? FindObstacle(Region region, ClusterConfiguration? before, IReadOnlyList<MarkerFinding> findings)
     {
         if (before?.MayVote(region.Name) != true)
-            return $"Region {region.Name} has no vote to take away.";
+            return $"Region {region.Name} has no vote to suspend.";
 
         // One that is silent keeps its vote, but nothing can be decided with it.
         var left = regions.Regions.Where((other, index) => other != region && other.Standing.HasVote && !before.Withholds(other.Name) && IsRight(findings[index], before, other));
         return left.Count() >= regions.Quorum.Size ? null
-            : $"Without region {region.Name} fewer than {regions.Quorum.Size} regions would answer and vote, and nothing could be stored.";
+            : $"Without region {region.Name}, fewer than {regions.Quorum.Size} regions would respond and vote, so nothing could be stored.";
     }
 
     private static bool IsRight(MarkerFinding finding, ClusterConfiguration known, Region region) =>

@@ -20,9 +20,9 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
         var findings = await configuration.LookAsync(cancellationToken);
         var deployments = findings.Where(finding => finding.Marker is not null).Select(finding => finding.Marker!.Deployment).Distinct().ToList();
         if (deployments.Count > 1)
-            throw new CorruptReplicasException("The region stores belong to different deployments; they are not touched.");
+            throw new CorruptReplicasException("The region stores belong to different deployments, so they are left unchanged.");
         if (restored is { } wanted && deployments.Exists(found => found != wanted))
-            throw new CorruptReplicasException("The region stores belong to another deployment than the one that is to come back; they are not touched.");
+            throw new CorruptReplicasException("The region stores do not belong to the deployment being restored, so they are left unchanged.");
         if (configuration.Known is not null || configuration.Evidence.Shown.Count > 0)
             return;
 
@@ -53,17 +53,19 @@ internal sealed class RegionForming(RegionSet regions, ConfigurationRegister con
         if (finding is { State: MarkerState.Unusable, Marker: { } other })
             throw SameStore(region, other);
         if (finding.State != MarkerState.Absent)
-            throw new RegionUnavailableException(RegionFailure.Unreachable, $"The store of region {region.Name} cannot be marked: {finding.Reason}");
+            throw new RegionUnavailableException(RegionFailure.Unreachable, $"Cannot write a marker to the store of region {region.Name}: {finding.Reason}");
         var bytes = new StoreMarker(deployment, region.Name, new StoreIncarnation(context.Ids.NextId())).ToBytes(region.Seals.Sealer);
         if (await region.Store.TryWriteAsync(StoreMarker.Key, bytes, null, cancellationToken) is not null)
             return;
         if (await MarkerReader.ReadAsync(region, context.Clock, cancellationToken) is { State: MarkerState.Unusable, Marker: { } meanwhile })
             throw SameStore(region, meanwhile);
-        throw new RegionUnavailableException(RegionFailure.Unreachable, $"The store of region {region.Name} was marked by another process meanwhile.");
+        throw new RegionUnavailableException(RegionFailure.Unreachable, $"Another process concurrently wrote the marker of region {region.Name}.");
     }
 
     private static CorruptReplicasException SameStore(Region region, StoreMarker marker) =>
-        new($"The settings lead region {region.Name} to a store that is region {marker.Region}'s: each needs one of its own. Correct them; nothing was deleted.");
+        new(
+            $"The settings point region {region.Name} to the store of region {marker.Region}, but each region needs its own store. Correct the settings. "
+            + "Nothing was deleted.");
 
     private ClusterConfiguration Describe(Guid deployment, IReadOnlyList<MarkerFinding> findings) => new(
         deployment,

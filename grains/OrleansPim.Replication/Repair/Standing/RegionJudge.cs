@@ -78,7 +78,7 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
         var seen = region.Standing;
         var reason = configuration.Change?.Old == region.Name
             ? $"It is being replaced by region {configuration.Change.New}."
-            : "It is not one of the regions any more, or not yet: put the right one into the settings, and restart.";
+            : "It is no longer, or not yet, one of the deployment's regions. Configure the correct region in the settings, and restart.";
         if (seen.HasVote || seen.IsQuarantined || seen.Reason != reason)
             region.TryJudge(seen, new RegionStanding(false, false, seen.Incarnation, reason));
     }
@@ -87,7 +87,7 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
     {
         if (HasForgotten(seen, incarnation))
             return;
-        var reason = finding.State == MarkerState.Found ? "Its marker names an incarnation that the configuration does not know." : finding.Reason;
+        var reason = finding.State == MarkerState.Found ? "Its marker has an incarnation that is not in the configuration." : finding.Reason;
         if (region.TryJudge(seen, new RegionStanding(false, true, incarnation, reason)))
             RepairLog.Quarantined(context.Logger, region.Name, reason);
     }

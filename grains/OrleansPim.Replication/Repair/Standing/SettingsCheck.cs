@@ -10,7 +10,9 @@ namespace OrleansPim.Replication.Repair.Standing;
 internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister configuration)
 {
     /// <summary>The way for whoever meant to name more regions than there are, or fewer.</summary>
-    public const string OtherNumber = "Settings alone change no number of regions: everybody moves into new ones by the vault (docs/troubleshooting.md, \"Change the number of regions\").";
+    public const string OtherNumber =
+        "The number of regions cannot be changed by settings alone: move all subscribers to new regions through the backup vault "
+        + "(docs/troubleshooting.md, \"Change the number of regions\").";
 
     private bool _areRight;
     private string? _sameStore;
@@ -28,8 +30,8 @@ internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister con
             return null;
         if (named.Count != regions.Regions.Count || AreOthers(named, findings, known))
         {
-            return $"The deployment has the regions {Write(named)}, but the settings name {Write(regions.Regions.Select(region => region.Name))}. "
-                + "With other regions than it has changes would be lost, so nothing is served: put the right ones into the settings, and restart."
+            return $"The deployment has the regions {Write(named)}, but the settings list {Write(regions.Regions.Select(region => region.Name))}. "
+                + "Using other regions would lose changes, so no requests are served. Configure the correct regions, and restart."
                 + (named.Count == regions.Regions.Count ? "" : $" {OtherNumber}");
         }
 
@@ -60,8 +62,9 @@ internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister con
             for (var other = 0; other < findings.Count; other++)
             {
                 if (findings[other] is { State: MarkerState.Found, Marker: { } own } && own == marker && findings[other].Witness.Blob == blob)
-                    return $"The settings lead the regions {regions.Regions[index].Name} and {regions.Regions[other].Name} to one store, that of {marker.Region}. "
-                        + "Nothing is served, since one loss would be two: correct the settings, delete nothing, and restart.";
+                    return $"The settings point the regions {regions.Regions[index].Name} and {regions.Regions[other].Name} to the same store, "
+                        + $"which belongs to {marker.Region}. "
+                        + "No requests are served, because losing that store would lose two regions. Correct the settings, delete nothing, and restart.";
             }
         }
 

@@ -50,7 +50,7 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         if (findings.Count(finding => IsComparable(finding, known)) >= regions.Quorum.Size)
             return findings;
         return [.. findings.Select(finding => finding.State == MarkerState.Found
-            ? finding with { IsProven = false, Reason = "Too few other regions answer to tell whether it went back in time." }
+            ? finding with { IsProven = false, Reason = "Too few other regions are responding to determine whether it was rolled back." }
             : finding)];
     }
 
@@ -122,7 +122,7 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
                 return Accuse(region, finding, reason);
         }
 
-        return finding with { IsProven = false, Reason = "Its counter was raised whenever it was asked; whether it went back in time cannot be told." };
+        return finding with { IsProven = false, Reason = "Its counter was raised during every check, so it is unknown whether it was rolled back." };
     }
 
     private MarkerFinding Accuse(Region region, MarkerFinding finding, string reason)
@@ -141,7 +141,7 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
     // A store that answers for its marker and not for its record may be any store.
     private static MarkerFinding WithWitness(MarkerFinding marker, WitnessReading witness, WitnessReading? pulse) =>
         marker.State == MarkerState.Found && (witness.State == WitnessState.Unavailable || pulse?.State == WitnessState.Unavailable)
-            ? new MarkerFinding(MarkerState.Unavailable, null, "The store did not tell how far it had come.")
+            ? new MarkerFinding(MarkerState.Unavailable, null, "The store did not return its rollback detection counter.")
             : marker with { Witness = witness, Pulse = pulse };
 
     private void Learn(MarkerFinding finding)

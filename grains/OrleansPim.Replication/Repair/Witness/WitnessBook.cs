@@ -47,13 +47,13 @@ internal sealed class WitnessBook
         {
             return marker.MayFollow(seen.Incarnation, seen.Version)
                 ? null
-                : $"Its marker names an incarnation that was over: version {seen.Version} of the configuration named another, as other regions witnessed.";
+                : $"Its marker has an incarnation that has ended: other regions recorded that configuration version {seen.Version} listed a different one.";
         }
 
         var counter = record is not null && record.Incarnation == marker.Incarnation ? record.Counter : 0;
         if (counter < seen.Counter)
-            return $"It went back in time: its counter is {counter}, and other regions witnessed {seen.Counter}.";
-        return seen.HasGoneBack ? "It was seen to go back in time." : null;
+            return $"It was rolled back: its counter is {counter}, but other regions recorded {seen.Counter}.";
+        return seen.HasGoneBack ? "It was previously detected as rolled back." : null;
     }
 
     private void Learn(Guid deployment, RegionName region, Sighting sighting)
