@@ -6,10 +6,10 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Client.Testing;
 
-/// <summary>The whole service in memory, for tests of what uses <see cref="PimClient"/> or <see cref="IPimClient"/>.</summary>
+/// <summary>An in-memory service for testing code that uses <see cref="PimClient"/> or <see cref="IPimClient"/>.</summary>
 /// <remarks>
-/// The client library calls the real grains, which keep their ledgers on three regions in memory. So ETags, sync tokens, refusals and limits are
-/// those of a node. Only Orleans is missing, and with it all that takes time. Every instance begins without subscribers. Thread-safe.
+/// The client library calls the real grains, which store their ledgers in three in-memory regions, so ETags, sync tokens, refusals and limits match those of a
+/// node. Only Orleans and its delays are absent. Each instance starts without subscribers. Thread-safe.
 /// </remarks>
 public sealed class InMemoryPim : IAsyncDisposable
 {
@@ -18,9 +18,11 @@ public sealed class InMemoryPim : IAsyncDisposable
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly MemoryRegions _regions;
 
-    /// <summary>Makes an empty one.</summary>
-    /// <param name="time">The clock of what is stored; the system's if none is given. Nothing waits for it.</param>
-    /// <param name="configure">Changes the client's options. Unlike elsewhere it tries everything once, so that a failure on demand is seen.</param>
+    /// <summary>Creates a service without subscribers.</summary>
+    /// <param name="time">The clock for stored timestamps; the system clock by default. No operation waits on it.</param>
+    /// <param name="configure">
+    /// Configures the client's options. Unlike the normal default, each call is attempted only once, so that injected failures reach the caller.
+    /// </param>
     public InMemoryPim(TimeProvider? time = null, Action<PimClientOptions>? configure = null)
     {
         time ??= TimeProvider.System;
@@ -34,10 +36,10 @@ public sealed class InMemoryPim : IAsyncDisposable
         Client = new PimClient(grains, new CallPolicy(chosen, new SiloLosses(), time), new RequestIdSource(), new ChangeInstruments(meters, time), chosen);
     }
 
-    /// <summary>What the code under test is given. What operators did is not to be had from it.</summary>
+    /// <summary>Gets the client to pass to the code under test. It cannot list admin actions.</summary>
     public PimClient Client { get; }
 
-    /// <summary>Has the next change, provisioning or order for a device fail; several are taken in their order. Reads never fail.</summary>
+    /// <summary>Makes the next change, provisioning or device operation fail. Several injected failures apply in order. Reads never fail.</summary>
     public void Answer(NextAnswer next) => _answers.Enqueue(next);
 
     /// <inheritdoc/>

@@ -14,5 +14,5 @@ internal class MemoryGrainFactory : DispatchProxy
     protected override object Invoke(MethodInfo? targetMethod, object?[]? args) =>
         targetMethod is { Name: nameof(IGrainFactory.GetGrain), IsGenericMethod: true } && targetMethod.GetGenericArguments()[0] == typeof(ISubscriberGrain) && args is [string id, ..]
             ? Find(id)
-            : throw new ArgumentException("There are only subscribers in memory.");
+            : throw new ArgumentException("The in-memory service supports only subscriber grains.");
 }

@@ -162,9 +162,9 @@ internal sealed class MemorySubscriber(SubscriberGrain grain, ConcurrentQueue<Ne
             await RunAsync(call);
         throw answer switch
         {
-            NextAnswer.Unavailable => new UnavailableException("The test wanted no region to answer."),
-            NextAnswer.Conflict => new ConflictException("The test wanted another writer to come first."),
-            _ => new UnknownOutcomeException("The test wanted the answer to be lost."),
+            NextAnswer.Unavailable => new UnavailableException("Injected failure: no region responded."),
+            NextAnswer.Conflict => new ConflictException("Injected failure: another writer committed first."),
+            _ => new UnknownOutcomeException("Injected failure: the response was lost."),
         };
     }
 

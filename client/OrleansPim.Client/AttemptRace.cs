@@ -54,7 +54,7 @@ internal sealed class AttemptRace(TimeSpan patience, TimeSpan retryDelay, SiloLo
         var (done, isAlone) = await FirstAnswerAsync(running, start, state, call, cancellationToken).ConfigureAwait(false);
         running.ForEach(Observe);
         if (isChange && !isAlone && done.Exception?.GetBaseException() is UnavailableException or ConflictException)
-            throw new UnknownOutcomeException("One of several equal calls was refused, and nothing is known of another.", done.Exception!.GetBaseException());
+            throw new UnknownOutcomeException("One parallel attempt was refused, and the outcome of another is unknown.", done.Exception!.GetBaseException());
         return await done.ConfigureAwait(false);
     }
 

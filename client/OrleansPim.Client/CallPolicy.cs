@@ -4,17 +4,17 @@ using Orleans.Serialization;
 
 namespace OrleansPim.Client;
 
-/// <summary>Retries what may be retried and says in the five kinds of <see cref="PimException"/> what went wrong.</summary>
+/// <summary>Retries calls that can be retried, and maps failures to the five kinds of <see cref="PimException"/>.</summary>
 /// <remarks>
-/// Every call is safe to repeat: reads have no effect, and changes carry a request id whose first result the ledger remembers.
-/// Thread-safe.
+/// Every call is safe to repeat: reads have no side effects, and changes carry a request id whose first result the ledger records. Thread-safe.
 /// </remarks>
 public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses losses, TimeProvider time)
 {
     // As long as nobody took over from a silo that died, its calls fail at once: each of them is not to be made a hundred times.
     internal static readonly TimeSpan LongestDelay = TimeSpan.FromMilliseconds(500);
 
-    private const string OtherRelease = "The silo is of another release than this client, and one of them does not know what the other sent: bring both to the same release, then try again.";
+    private const string OtherRelease =
+        "The silo and this client run different versions, and one cannot read the other's message. Run the same version on both, then retry.";
 
     /// <summary>The clock of all waits.</summary>
     internal TimeProvider Time => time;
@@ -22,36 +22,36 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     private readonly PimClientOptions _options = options.Value;
     private readonly AttemptRace _race = new(options.Value.AnswerPatience, options.Value.RetryDelay, losses, time);
 
-    /// <summary>Makes one call, again if it failed in a way that may pass, and beside itself if nothing is heard of it or a silo was lost.</summary>
-    /// <typeparam name="TState">What the call needs, handed over so that the delegate can be static.</typeparam>
-    /// <typeparam name="TResult">What it returns.</typeparam>
-    /// <param name="state">Handed to <paramref name="call"/>.</param>
-    /// <param name="call">The call; must be safe to repeat, and to make several times at once.</param>
-    /// <param name="isChange">Whether a lost answer leaves the outcome unknown.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="PimException">One of the five kinds.</exception>
+    /// <summary>Executes a call, retrying transient failures. Starts a parallel (hedged) attempt if the call gets no response or a silo is lost.</summary>
+    /// <typeparam name="TState">The type of the state passed to the call, which allows a static delegate.</typeparam>
+    /// <typeparam name="TResult">The type of the result.</typeparam>
+    /// <param name="state">The state to pass to <paramref name="call"/>.</param>
+    /// <param name="call">The call. It must be safe to repeat and to run several times concurrently.</param>
+    /// <param name="isChange">Whether a lost response leaves the outcome unknown.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="PimException">The call failed; the exception is one of the five kinds.</exception>
     public Task<TResult> ExecuteAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
         ExecuteAsync(state, call, isChange, isAlone: false, cancellationToken);
 
     /// <summary>
-    /// Makes one call again if it failed, but never beside itself: for one that reads a whole history, or makes a password. Each call makes another
-    /// one, which takes the place of the one before, so of two at once the one that answers first may hand out a password that the other has replaced.
+    /// Executes a call with retries but without parallel attempts. Use it for calls that read a whole history or create a password. Each attempt replaces the
+    /// previous password, so of two parallel attempts, the first to respond could return a password that the other has replaced.
     /// </summary>
-    /// <remarks>A silo that hangs is waited for as long as Orleans waits, half a minute.</remarks>
-    /// <typeparam name="TState">What the call needs, handed over so that the delegate can be static.</typeparam>
-    /// <typeparam name="TResult">What it returns.</typeparam>
-    /// <param name="state">Handed to <paramref name="call"/>.</param>
+    /// <remarks>A call to a hung silo waits for the Orleans response timeout, 30 seconds.</remarks>
+    /// <typeparam name="TState">The type of the state passed to the call, which allows a static delegate.</typeparam>
+    /// <typeparam name="TResult">The type of the result.</typeparam>
+    /// <param name="state">The state to pass to <paramref name="call"/>.</param>
     /// <param name="call">The call; must be safe to repeat.</param>
-    /// <param name="isChange">Whether a lost answer leaves the outcome unknown.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="PimException">One of the five kinds.</exception>
+    /// <param name="isChange">Whether a lost response leaves the outcome unknown.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="PimException">The call failed; the exception is one of the five kinds.</exception>
     public Task<TResult> ExecuteAloneAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, CancellationToken cancellationToken) =>
         ExecuteAsync(state, call, isChange, isAlone: true, cancellationToken);
 
-    /// <summary>How long an overloaded silo asked its caller to wait; <see langword="null"/> if the failure is not such a refusal.</summary>
-    /// <param name="failure">Also an unknown outcome, if the last of its attempts was refused.</param>
+    /// <summary>Returns the delay that an overloaded silo requested, or <see langword="null"/> if the failure is not an overload refusal.</summary>
+    /// <param name="failure">The failure. It can also be an unknown outcome whose last attempt was refused.</param>
     public static TimeSpan? RetryAfterOf(Exception failure) => failure switch
     {
         UnavailableException refusal => refusal.RetryAfter,
@@ -76,17 +76,17 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
             if (answer is not null)
                 AttemptRace.Observe(answer);
             await end.CancelAsync().ConfigureAwait(false);
-            throw new UnavailableException(exception is TypeLoadException ? OtherRelease : "The silo's answer was lost.", exception);
+            throw new UnavailableException(exception is TypeLoadException ? OtherRelease : "The silo's response was lost.", exception);
         }
     }
 
-    /// <summary>Makes one call once, for changes of which the caller has to see what each attempt did.</summary>
-    /// <typeparam name="TState">What the call needs, handed over so that the delegate can be static.</typeparam>
-    /// <typeparam name="TResult">What it returns.</typeparam>
-    /// <param name="state">Handed to <paramref name="call"/>.</param>
+    /// <summary>Executes a call exactly once, for changes whose caller must see the result of each attempt.</summary>
+    /// <typeparam name="TState">The type of the state passed to the call, which allows a static delegate.</typeparam>
+    /// <typeparam name="TResult">The type of the result.</typeparam>
+    /// <param name="state">The state to pass to <paramref name="call"/>.</param>
     /// <param name="call">The change.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="PimException">One of the five kinds.</exception>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="PimException">The call failed; the exception is one of the five kinds.</exception>
     public static async Task<TResult> ExecuteOnceAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, CancellationToken cancellationToken)
     {
@@ -96,7 +96,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
         }
         catch (Exception exception) when (IsTransport(exception))
         {
-            throw new UnknownOutcomeException(exception is TypeLoadException ? OtherRelease : "The silo's answer was lost, or takes longer than Orleans waits.", exception);
+            throw new UnknownOutcomeException(exception is TypeLoadException ? OtherRelease : "The silo's response was lost or timed out.", exception);
         }
     }
 
@@ -126,7 +126,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
             }
             catch (Exception exception) when (IsTransport(exception))
             {
-                var cause = exception is TypeLoadException ? OtherRelease : "The silo's answer was lost.";
+                var cause = exception is TypeLoadException ? OtherRelease : "The silo's response was lost.";
                 failure = isChange ? new UnknownOutcomeException(cause, exception) : new UnavailableException(cause, exception);
                 isLost = true;
                 isLast = time.GetElapsedTime(start) + delay > _options.RetryBudget;

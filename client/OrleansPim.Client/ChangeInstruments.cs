@@ -2,11 +2,13 @@ using System.Diagnostics.Metrics;
 
 namespace OrleansPim.Client;
 
-/// <summary>Counts what became of changes as their sender saw it, retries included, and times them.</summary>
-/// <remarks>Thread-safe. A silo counts its commits; this is what a gateway in a process of its own, which commits nothing, knows of them.</remarks>
+/// <summary>Records the outcome and duration of changes as seen by the sender, including retries.</summary>
+/// <remarks>
+/// Thread-safe. A silo counts its own commits. A gateway in a separate process commits nothing, so these metrics are its view of the changes.
+/// </remarks>
 public sealed class ChangeInstruments
 {
-    /// <summary>The meter of this assembly.</summary>
+    /// <summary>The name of this assembly's meter.</summary>
     public const string MeterName = "OrleansPim.Client";
 
     private static readonly string[] Outcomes = ["committed", "refused", "unavailable", "unknown", "conflict", "invalid", "corrupt", "failed"];
@@ -15,14 +17,14 @@ public sealed class ChangeInstruments
     private readonly Counter<long> _changes;
     private readonly Histogram<double> _duration;
 
-    /// <param name="meters">Owns the meter.</param>
-    /// <param name="time">Measures the durations.</param>
+    /// <param name="meters">The factory that owns the meter.</param>
+    /// <param name="time">The clock that measures durations.</param>
     public ChangeInstruments(IMeterFactory meters, TimeProvider time)
     {
         _time = time;
         var meter = meters.Create(MeterName);
-        _changes = meter.CreateCounter<long>("pim.client.changes", description: "Changes by what their sender was told in the end.");
-        _duration = meter.CreateHistogram<double>("pim.client.change.duration", "s", "From a change's sending to its sender's knowing, retries included.");
+        _changes = meter.CreateCounter<long>("pim.client.changes", description: "Changes by the final outcome reported to the sender.");
+        _duration = meter.CreateHistogram<double>("pim.client.change.duration", "s", "Time from sending a change to its outcome, including retries.");
 
         // What never happened reads zero, so that its first time is an increase.
         foreach (var outcome in Outcomes)

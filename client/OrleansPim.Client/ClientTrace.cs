@@ -2,11 +2,11 @@ using System.Diagnostics;
 
 namespace OrleansPim.Client;
 
-/// <summary>The spans of this assembly: one for each call on a subscriber, with all its retries. No tag names a subscriber.</summary>
-/// <remarks>Thread-safe. Where nobody listens nothing is made.</remarks>
+/// <summary>Creates this assembly's trace spans: one per call on a subscriber, including its retries. No tag identifies a subscriber.</summary>
+/// <remarks>Thread-safe. No span is created unless there is a listener.</remarks>
 public static class ClientTrace
 {
-    /// <summary>The source of this assembly.</summary>
+    /// <summary>The name of this assembly's activity source.</summary>
     public const string SourceName = "OrleansPim.Client";
 
     private const string Async = "Async";

@@ -26,7 +26,7 @@ internal static class ContentWriter
         }
 
         return length == 0
-            ? throw new InvalidException(InvalidReason.Content, "Empty content is stored inline.")
+            ? throw new InvalidException(InvalidReason.Content, "Empty content cannot be uploaded. Send it as an inline body.")
             : new ContentReference { Sha256 = Convert.ToHexStringLower(whole.GetHashAndReset()), Length = length, Chunks = chunks };
     }
 

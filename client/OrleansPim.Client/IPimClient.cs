@@ -1,9 +1,9 @@
 namespace OrleansPim.Client;
 
-/// <summary>The entrance of the client library, for code that is tested with a substitute.</summary>
-/// <remarks><see cref="PimClient"/> is the real one.</remarks>
+/// <summary>The entry point of the client library, as an interface that tests can substitute.</summary>
+/// <remarks><see cref="PimClient"/> is the default implementation.</remarks>
 public interface IPimClient
 {
-    /// <summary>Calls on one subscriber. Costs nothing until a call is made; need not exist yet.</summary>
+    /// <summary>Returns a client for one subscriber, which need not exist yet. Makes no remote call.</summary>
     ISubscriberClient Subscriber(SubscriberId id);
 }

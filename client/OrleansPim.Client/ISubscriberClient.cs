@@ -1,13 +1,13 @@
 namespace OrleansPim.Client;
 
-/// <summary>What a front end needs of one subscriber, for code that is tested with a substitute.</summary>
+/// <summary>The operations that a front end needs on one subscriber, as an interface that tests can substitute.</summary>
 /// <remarks>
-/// <see cref="SubscriberClient"/> is the real one, with more: what operators do. <c>OrleansPim.Client.Testing</c> has one in memory that gives the same
-/// answers. Members that are added in a later release have a default, so whoever has written one by hand need not change it.
+/// <see cref="SubscriberClient"/> is the default implementation, and adds the operations for operators. <c>OrleansPim.Client.Testing</c> provides an in-memory
+/// service that returns the same results. Members added in later versions have default implementations, so existing substitutes need no changes.
 /// </remarks>
 public interface ISubscriberClient
 {
-    /// <summary>Whose calls these are.</summary>
+    /// <summary>Gets the subscriber id.</summary>
     SubscriberId Id { get; }
 
     /// <inheritdoc cref="SubscriberClient.ProvisionAsync(RequestId, DeviceId, CancellationToken)"/>
@@ -42,10 +42,12 @@ public interface ISubscriberClient
     /// <inheritdoc cref="SubscriberClient.ListAsync"/>
     Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Reads a whole collection in the order of names. What changes meanwhile may be in it or not.</summary>
-    /// <param name="request">Which collection, and where to begin; its limit is that of one page.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <exception cref="InvalidException"><see cref="InvalidReason.CollectionMissing"/>: a collection that does not exist is no empty one.</exception>
+    /// <summary>Lists a whole collection, ordered by name. Concurrent changes may or may not be included.</summary>
+    /// <param name="request">The collection and the starting position. The request's limit is the page size.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
+    /// <exception cref="InvalidException">
+    /// <see cref="InvalidReason.CollectionMissing"/>: the collection does not exist. A missing collection is never reported as empty.
+    /// </exception>
     IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken) => ItemListing.ReadAsync(this, request, cancellationToken);
 
     /// <inheritdoc cref="SubscriberClient.GetItemAsync"/>
@@ -58,21 +60,21 @@ public interface ISubscriberClient
     /// <inheritdoc cref="SubscriberClient.SyncAsync"/>
     Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken);
 
-    /// <summary>Tells what changes in a collection, as soon as it does, until it is stopped.</summary>
-    /// <param name="request">Where to begin: <see cref="SyncRequest.After"/> the last page that was worked off.</param>
-    /// <param name="cancellationToken">Stops it.</param>
+    /// <summary>Yields a collection's changes as they happen, until canceled.</summary>
+    /// <param name="request">The starting position: the result of <see cref="SyncRequest.After"/> for the last processed page.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
     /// <returns>
-    /// Pages with changes. While the subscriber cannot be served, or is held, there are none, and it goes on afterwards. It ends by itself only after a page whose
-    /// <see cref="SyncPage.Token"/> is <see cref="SyncTokenState.TooOld"/>: begin again.
+    /// Pages with changes. While the subscriber is unavailable or on hold, the enumeration waits and then resumes. It ends on its own only after a page whose
+    /// <see cref="SyncPage.Token"/> is not <see cref="SyncTokenState.Valid"/>. After <see cref="SyncTokenState.TooOld"/>, start over.
     /// </returns>
-    /// <exception cref="InvalidException"><see cref="InvalidReason.CollectionMissing"/>: there is no such collection, or no more.</exception>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.CollectionMissing"/>: the collection does not exist or was deleted.</exception>
     IAsyncEnumerable<SyncPage> WatchAsync(SyncRequest request, CancellationToken cancellationToken) => ChangeWatch.FollowAsync(this, request, TimeProvider.System, cancellationToken);
 
     /// <inheritdoc cref="SubscriberClient.FindSequenceAsync"/>
     Task<long> FindSequenceAsync(DateTimeOffset time, CancellationToken cancellationToken) => throw new NotSupportedException("This substitute has no history.");
 
     /// <inheritdoc cref="SubscriberClient.RestoreAsync"/>
-    /// <remarks><see cref="SubscriberRestores"/> makes the usual requests.</remarks>
+    /// <remarks><see cref="SubscriberRestores"/> builds the common requests.</remarks>
     Task<RestoreResult> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken) => throw new NotSupportedException("This substitute has no history.");
 
     /// <inheritdoc cref="SubscriberClient.WriteContentAsync"/>

@@ -1,17 +1,17 @@
 namespace OrleansPim.Client;
 
-/// <summary>What the body of a contact, an event or a task has to be, so that every phone can read it. The gateway holds phones to the same.</summary>
-/// <remarks>Thread-safe. Photos may be anything.</remarks>
+/// <summary>Validates the bodies of contacts, events and tasks, so that every phone can parse them. The gateway applies the same rules to phones.</summary>
+/// <remarks>Thread-safe. Photos are not validated.</remarks>
 public static class ItemFormat
 {
-    /// <summary>The change that stores a contact, an event or a task: its UID, component and media type are read from the body.</summary>
-    /// <param name="collection">Where it goes; no folder of photos.</param>
-    /// <param name="name">What it is called there, such as <c>bob.vcf</c>.</param>
+    /// <summary>Creates the change that stores a contact, event or task. The UID, component and media type are read from the body.</summary>
+    /// <param name="collection">The target collection. It must not be a photo folder.</param>
+    /// <param name="name">The item's name in the collection, such as <c>bob.vcf</c>.</param>
     /// <param name="body">
-    /// One vCard of version 3.0 or 4.0, or one calendar object, at most <see cref="PutItem.MaximumInlineLength"/> bytes; it is stored byte for byte.
-    /// Of a longer one, pass on <see cref="PutItem.Content"/> instead of the body.
+    /// One vCard of version 3.0 or 4.0, or one calendar object, of at most <see cref="PutItem.MaximumInlineLength"/> bytes. It is stored byte for byte. For a
+    /// longer body, send <see cref="PutItem.Content"/> instead of the body.
     /// </param>
-    /// <exception cref="InvalidException"><see cref="InvalidReason.Format"/>: the body is no such thing; the message says what is wrong.</exception>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.Format"/>: the body is not valid. The message describes the problem.</exception>
     public static PutItem ToPut(CollectionId collection, ItemName name, byte[] body)
     {
         var (uid, component, type) = Read(collection.Kind, body);
@@ -28,9 +28,9 @@ public static class ItemFormat
                 continue;
             var (uid, component, _) = Read(put.Collection.Kind, body);
             if (uid != put.Uid)
-                throw Malformed(put, "its body has another UID than the change names");
+                throw Malformed(put, "the UID in its body differs from the UID in the change");
             if (component != (put.Component ?? component))
-                throw Malformed(put, $"its body is a {component}");
+                throw Malformed(put, $"its body is a {component}, but the change specifies another component");
         }
     }
 
@@ -41,7 +41,7 @@ public static class ItemFormat
             if (kind == CollectionKind.AddressBook)
                 return (VCard.Read(body).Uid, VCard.ComponentName, $"{VCard.MediaType}; charset=utf-8");
             if (kind == CollectionKind.Photos)
-                throw new InvalidException(InvalidReason.Format, "A photo has no UID: make its change yourself.");
+                throw new InvalidException(InvalidReason.Format, "A photo has no UID. Create its PutItem directly.");
             var read = CalendarObject.Read(body);
             return (read.Uid, read.ComponentName, $"{CalendarObject.MediaType}; charset=utf-8");
         }

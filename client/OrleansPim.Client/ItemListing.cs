@@ -20,5 +20,5 @@ internal static class ItemListing
     }
 
     /// <summary>Says that there is nothing to list, which is not the same as an empty list.</summary>
-    public static InvalidException NoCollection(CollectionId collection) => new(InvalidReason.CollectionMissing, $"There is no collection {collection}.");
+    public static InvalidException NoCollection(CollectionId collection) => new(InvalidReason.CollectionMissing, $"Collection {collection} does not exist.");
 }

@@ -3,49 +3,49 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Client;
 
-/// <summary>How the client library retries.</summary>
+/// <summary>Retry, quota and validation options for the client library.</summary>
 public sealed class PimClientOptions
 {
-    /// <summary>The longest <see cref="AnswerPatience"/>.</summary>
+    /// <summary>The maximum value of <see cref="AnswerPatience"/>.</summary>
     public static readonly TimeSpan LongestPatience = TimeSpan.FromMinutes(1);
 
-    /// <summary>How often the grain itself may refuse one call until its caller is told; 1 to 10, default 3.</summary>
+    /// <summary>Gets or sets how many times the grain itself may refuse a call before the caller gets the failure: 1 to 10. The default is 3.</summary>
     [Range(1, 10)]
     public int MaximumAttempts { get; set; } = 3;
 
-    /// <summary>The wait before the first retry, doubled before each further one up to 500 ms; 1 ms to 10 s, default 50 ms.</summary>
+    /// <summary>Gets or sets the delay before the first retry: 1 ms to 10 s. It doubles for each further retry, up to 500 ms. The default is 50 ms.</summary>
     [Range(typeof(TimeSpan), "00:00:00.001", "00:00:10")]
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// No retry after a lost answer begins later than this after the first attempt; until then it is tried again however often. 0 to 60 s,
-    /// default 5 s: as long as a cluster may need to find a new place for what a dead silo had.
+    /// Gets or sets how long after the first attempt a retry of a lost response may start: 0 to 60 s. Within this time, the number of retries is unlimited. The
+    /// default is 5 s, the time a cluster may need to reactivate a dead silo's grains elsewhere.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
     public TimeSpan RetryBudget { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// No retry of what the grain itself said not to be available begins later than this after the first attempt; 0 to 60 s, default
-    /// 1 s: it has waited for its regions already, and whoever waits for us learns of their loss within one replica timeout.
+    /// Gets or sets how long after the first attempt a retry may start when the grain itself reports that it is unavailable: 0 to 60 s. The default is 1 s,
+    /// because the grain has already waited for its regions, and callers should learn of their loss within one replica timeout.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
     public TimeSpan RefusalBudget { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long nothing is heard of a call until the same call is made beside it, which reaches whoever took over from a silo that hangs;
-    /// 100 ms to 60 s, default 3 s. The first answer counts. Longer than silos wait for their regions, or calls are made again for nothing.
-    /// When the connection to a silo is lost, no call waits so long. Calls that make a password are never made beside themselves.
+    /// Gets or sets how long a call waits for a response before a parallel (hedged) attempt starts: 100 ms to 60 s. The default is 3 s. The new attempt reaches
+    /// the silo that took over from a hung one, and the first response wins. Set it longer than silos wait for their regions, or calls are duplicated
+    /// needlessly. When the connection to a silo is lost, calls do not wait this long. Calls that create a password are never hedged.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan AnswerPatience { get; set; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>What a subscriber may store, in bytes, for changes that name no quota; 1 byte to 1 TiB, default none.</summary>
+    /// <summary>Gets or sets a subscriber's storage quota in bytes for changes that specify none: 1 byte to 1 TiB. By default there is none.</summary>
     [Range(1L, 1024L * 1024 * 1024 * 1024)]
     public long? SubscriberQuota { get; set; }
 
     /// <summary>
-    /// Whether bodies of contacts, events and tasks are checked before they are sent, as <see cref="ItemFormat"/> says; default <see langword="true"/>.
-    /// Off for those who check themselves. What nobody checked is stored as it is, and phones may refuse to read it.
+    /// Gets or sets whether the bodies of contacts, events and tasks are validated with <see cref="ItemFormat"/> before they are sent. The default is
+    /// <see langword="true"/>. Disable it only if you validate bodies yourself: an unvalidated body is stored as is, and phones may reject it.
     /// </summary>
     public bool ChecksItems { get; set; } = true;
 }

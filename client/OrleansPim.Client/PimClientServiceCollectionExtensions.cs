@@ -8,9 +8,12 @@ namespace OrleansPim.Client;
 /// <summary>Registers the client library.</summary>
 public static class PimClientServiceCollectionExtensions
 {
-    /// <summary>Adds <see cref="PimClient"/>, also as <see cref="IPimClient"/>, which uses the <see cref="IGrainFactory"/> of the Orleans client or silo in the same container.</summary>
-    /// <param name="services">The container.</param>
-    /// <param name="configure">Changes the options; checked at start.</param>
+    /// <summary>
+    /// Registers <see cref="PimClient"/>, also as <see cref="IPimClient"/>. It uses the <see cref="IGrainFactory"/> of the Orleans client or silo in the same
+    /// container.
+    /// </summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options, which are validated at startup.</param>
     public static IServiceCollection AddOrleansPimClient(this IServiceCollection services, Action<PimClientOptions>? configure = null)
     {
         var options = services.AddOptions<PimClientOptions>().ValidateOnStart();

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace OrleansPim.Client;
 
-/// <summary>Tells whether subscribers can be served: a silo answers, and a quorum of regions answers it.</summary>
-/// <remarks>Asks whether a subscriber who does not exist may come in: that is read from the regions each time. Thread-safe.</remarks>
+/// <summary>Checks that subscribers can be served: a silo responds, and a quorum of regions responds to that silo.</summary>
+/// <remarks>The check authenticates a subscriber that does not exist, which reads the regions every time. Thread-safe.</remarks>
 public sealed class PimHealthCheck(PimClient client) : IHealthCheck
 {
     private static readonly SubscriberId Nobody = SubscriberId.Parse("health-check");
@@ -15,7 +15,7 @@ public sealed class PimHealthCheck(PimClient client) : IHealthCheck
         try
         {
             await client.Subscriber(Nobody).AuthenticateAsync(Nobody.Value, cancellationToken).ConfigureAwait(false);
-            return HealthCheckResult.Healthy("A quorum of regions answers.");
+            return HealthCheckResult.Healthy("A quorum of regions responds.");
         }
         catch (PimException exception)
         {

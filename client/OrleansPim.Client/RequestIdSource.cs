@@ -2,11 +2,11 @@ using System.Security.Cryptography;
 
 namespace OrleansPim.Client;
 
-/// <summary>Where request ids come from.</summary>
+/// <summary>Generates request ids.</summary>
 /// <remarks>Thread-safe.</remarks>
 public class RequestIdSource
 {
-    /// <summary>An id that no other intention has.</summary>
+    /// <summary>Returns a new, unique request id.</summary>
     public virtual RequestId Next()
     {
         Span<byte> bytes = stackalloc byte[16];

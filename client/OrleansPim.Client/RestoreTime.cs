@@ -2,20 +2,20 @@ using System.Globalization;
 
 namespace OrleansPim.Client;
 
-/// <summary>Reads the time to which somebody wants to go back.</summary>
+/// <summary>Parses and validates the target time of a restore.</summary>
 public static class RestoreTime
 {
-    /// <summary>So far ahead may the clock of whoever asks be.</summary>
+    /// <summary>The maximum amount by which the caller's clock may be ahead.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(5);
 
     private const int YearLength = 4;
 
-    /// <summary>Reads a time such as <c>2026-03-01T12:00:00Z</c>, year first; UTC if it names no offset.</summary>
-    /// <remarks>11/12 is a day in November for one and in December for another, and 12.5 is most likely a mistyped sequence.</remarks>
-    /// <returns><see langword="null"/> if it is none.</returns>
+    /// <summary>Parses a year-first time such as <c>2026-03-01T12:00:00Z</c>. A time without an offset is UTC.</summary>
+    /// <remarks>Other formats are ambiguous: 11/12 can be a day in November or in December, and 12.5 is most likely a mistyped sequence number.</remarks>
+    /// <returns>The time, or <see langword="null"/> if the text is not a valid time.</returns>
     public static DateTimeOffset? Read(string text) => Read(text, TimeZoneInfo.Utc);
 
-    /// <summary>The same where a time without an offset is one of some place, as a clock on the wall there shows it.</summary>
+    /// <summary>Parses a year-first time, treating a time without an offset as local time in the given time zone.</summary>
     /// <inheritdoc cref="Read(string)"/>
     public static DateTimeOffset? Read(string text, TimeZoneInfo zone)
     {
@@ -29,9 +29,11 @@ public static class RestoreTime
         return isLocal ? new DateTimeOffset(shown, zone.GetUtcOffset(shown)) : time;
     }
 
-    /// <summary>Nobody can go back to a time that has not come: most likely its offset was left out.</summary>
-    /// <returns>What is wrong with it; <see langword="null"/> if it has come, give or take <see cref="Tolerance"/>.</returns>
+    /// <summary>Checks that a restore time is not in the future. A future time usually means that the offset was omitted.</summary>
+    /// <returns>An error message, or <see langword="null"/> if the time is at most <see cref="Tolerance"/> in the future.</returns>
     public static string? Refuse(DateTimeOffset time, DateTimeOffset now) => time <= now + Tolerance
         ? null
-        : string.Create(CultureInfo.InvariantCulture, $"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC has not come yet: it is {now.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.");
+        : string.Create(
+            CultureInfo.InvariantCulture,
+            $"{time.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC is in the future: it is now {now.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.");
 }

@@ -24,7 +24,7 @@ public sealed class SiloLosses : IClusterConnectionStatusObserver
         _ = Interlocked.Exchange(ref _next, new CancellationTokenSource()).CancelAsync();
     }
 
-    /// <summary>Nothing: the loss of the last silo is one in the number of them as well.</summary>
+    /// <summary>Does nothing: the loss of the last silo is also reported as a change in the number of silos.</summary>
     public void NotifyClusterConnectionLost()
     {
     }

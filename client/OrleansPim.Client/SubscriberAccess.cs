@@ -2,8 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace OrleansPim.Client;
 
-/// <summary>Typed calls on the ways into one account: links that work once, recovery codes, signing devices out; and who warns its owner.</summary>
-/// <remarks>Thread-safe. Throws and retries as <see cref="SubscriberClient"/> does.</remarks>
+/// <summary>
+/// Typed calls for access to one account: one-time links, recovery codes, signing devices out, and assigning who sends warnings to its owner.
+/// </summary>
+/// <remarks>Thread-safe. Throws and retries like <see cref="SubscriberClient"/>.</remarks>
 public sealed class SubscriberAccess
 {
     private readonly ISubscriberGrain _grain;

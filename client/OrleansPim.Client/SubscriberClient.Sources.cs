@@ -1,19 +1,19 @@
 namespace OrleansPim.Client;
 
-/// <summary>Collections that are not in the subscriber's ledger, and the calls on which shares rest.</summary>
+/// <summary>Support for collections outside the subscriber's ledger, and the calls that shares are built on.</summary>
 public sealed partial class SubscriberClient
 {
-    /// <summary>What <see cref="With"/> has put into the home; <see langword="null"/> if everything is the subscriber's own.</summary>
+    /// <summary>Gets the source that <see cref="With"/> added to the home, or <see langword="null"/> if all collections are the subscriber's own.</summary>
     public ICollectionSource? Source => _view?.Source;
 
-    /// <summary>The same subscriber for one request about a collection that comes from elsewhere.</summary>
-    /// <param name="info">The subscriber's figures, which are not read again.</param>
-    /// <param name="source">Answers all calls about that collection, and those about content.</param>
+    /// <summary>Returns a client for the same subscriber, for one request on a collection from another source.</summary>
+    /// <param name="info">The subscriber's information, which is not read again.</param>
+    /// <param name="source">The source that serves all calls on that collection and all content calls.</param>
     public SubscriberClient With(SubscriberInfo info, ICollectionSource source) =>
         new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = new HomeView(info, source) };
 
-    /// <summary>The same subscriber for one user action: the requests that this client builds from a list of changes form one event in the history.</summary>
-    /// <param name="fileName">The file that is imported, or <see langword="null"/>.</param>
+    /// <summary>Returns a client for one user action. The requests that it builds from lists of changes form a single event in the history.</summary>
+    /// <param name="fileName">The name of the imported file, or <see langword="null"/>.</param>
     public SubscriberClient InBatch(string? fileName) =>
         new(Id, _grain, _policy, _requestIds, _instruments, _quota, _checksItems) { _view = _view, _batch = new ChangeBatch(_requestIds.Next(), fileName) };
 

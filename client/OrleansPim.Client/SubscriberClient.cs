@@ -5,9 +5,9 @@ namespace OrleansPim.Client;
 
 /// <summary>Typed calls on one subscriber, with request ids and retries.</summary>
 /// <remarks>
-/// Thread-safe. Every method throws the kinds of <see cref="PimException"/> that <see cref="ISubscriberGrain"/> documents, after
-/// the retries of <see cref="PimClientOptions"/>. To retry a change beyond that, pass the same request again, as
-/// <see cref="ChangeRequest.IsRepeated"/>; for what has no request, pass the <see cref="UnknownOutcomeException.RequestId"/>.
+/// Thread-safe. Every method throws the kinds of <see cref="PimException"/> that <see cref="ISubscriberGrain"/> documents, after the retries configured in
+/// <see cref="PimClientOptions"/>. To retry a change after that, resend the same request with <see cref="ChangeRequest.IsRepeated"/> set. For methods without a
+/// request object, pass the <see cref="UnknownOutcomeException.RequestId"/>.
 /// </remarks>
 public sealed partial class SubscriberClient : ISubscriberClient
 {
@@ -35,40 +35,43 @@ public sealed partial class SubscriberClient : ISubscriberClient
         _requestIds = requestIds;
     }
 
-    /// <summary>Whose calls these are.</summary>
+    /// <summary>Gets the subscriber id.</summary>
     public SubscriberId Id { get; }
 
-    /// <summary>Links that work once, recovery codes, and signing devices out.</summary>
+    /// <summary>Gets the client for one-time links, recovery codes and signing devices out.</summary>
     public SubscriberAccess Access => new(_grain, _policy);
 
-    /// <summary>Who hears of changes at once.</summary>
+    /// <summary>Gets the client for push notifications.</summary>
     public SubscriberPush Push => new(_grain, _policy);
 
-    /// <summary>Secret links to calendars, birthdays, and outside calendars.</summary>
+    /// <summary>Gets the client for secret calendar URLs, birthdays and external calendars.</summary>
     public SubscriberFeeds Feeds => new(_grain, _policy, _requestIds);
 
-    /// <summary>What happened, and the way back from any of it.</summary>
+    /// <summary>Gets the client for reading the history and undoing changes.</summary>
     public SubscriberHistory History => new(_grain, _policy);
 
     /// <inheritdoc cref="ISubscriberGrain.ProvisionAsync"/>
     public Task<ProvisionResult> ProvisionAsync(DeviceId device, CancellationToken cancellationToken) =>
         ProvisionAsync(_requestIds.Next(), device, cancellationToken);
 
-    /// <summary>The same under a request id that the caller keeps: another attempt with it answers as the first one, with a new password in place of the one before.</summary>
+    /// <summary>
+    /// Provisions the subscriber with the caller's request id. A retry with that id returns the first result with a new password, which replaces the previous
+    /// one.
+    /// </summary>
     /// <inheritdoc cref="ISubscriberGrain.ProvisionAsync"/>
     public Task<ProvisionResult> ProvisionAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken) =>
         ProvisionAsync(new ProvisionRequest { RequestId = requestId, Device = device }, cancellationToken);
 
-    /// <summary>The same with all that a request can say, such as a profile.</summary>
+    /// <summary>Provisions the subscriber from a full request, which can include a profile.</summary>
     /// <inheritdoc cref="ISubscriberGrain.ProvisionAsync"/>
     public Task<ProvisionResult> ProvisionAsync(ProvisionRequest request, CancellationToken cancellationToken) => NameAsync(request.RequestId, Calls().ExecuteAloneAsync(
         (_grain, request), static (call, token) => call._grain.ProvisionAsync(call.request, token), isChange: true, cancellationToken));
 
-    /// <summary>Who the subscriber is.</summary>
-    /// <exception cref="UnavailableException">Also if the silo is of a release that knows no profiles: that says nothing of whether there is one.</exception>
+    /// <summary>Gets the subscriber's profile.</summary>
+    /// <exception cref="UnavailableException">Also thrown if the silo's version does not support profiles. The subscriber may still have one.</exception>
     public async Task<SubscriberProfile> GetProfileAsync(CancellationToken cancellationToken) =>
         (await GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false)).Profile
-        ?? throw new UnavailableException("The silo is of a release that knows no profiles.");
+        ?? throw new UnavailableException("The silo's version does not support profiles.");
 
     /// <inheritdoc cref="ISubscriberGrain.SetProfileAsync"/>
     public Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken) => NameAsync(requestId, Calls().ExecuteAloneAsync(
@@ -95,7 +98,7 @@ public sealed partial class SubscriberClient : ISubscriberClient
         _view?.GetInfoAsync(consistency, cancellationToken) ?? Calls().ExecuteAsync(
         (_grain, consistency), static (call, token) => call._grain.GetInfoAsync(call.consistency, token), isChange: false, cancellationToken);
 
-    /// <summary>Confirms with a quorum that what the following reads find is at least as new as this call.</summary>
+    /// <summary>Confirms with a quorum that subsequent reads return data at least as new as this call.</summary>
     /// <inheritdoc cref="ISubscriberGrain.GetInfoAsync"/>
     public Task ConfirmAsync(CancellationToken cancellationToken) => GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
 
@@ -104,17 +107,17 @@ public sealed partial class SubscriberClient : ISubscriberClient
         _grain, static (grain, token) => grain.GetStandingAsync(token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.AcceptLossAsync(CancellationToken)"/>
-    /// <remarks>Not retried: whoever asks sees what was done, and asks again.</remarks>
+    /// <remarks>Not retried automatically, so that the caller sees the result of each attempt and can repeat the call.</remarks>
     public Task<SubscriberHold> AcceptLossAsync(CancellationToken cancellationToken) => Calls().ExecuteOnceAsync(
         _grain, static (grain, token) => grain.AcceptLossAsync(token), cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.AcceptLossAsync(string, CancellationToken)"/>
-    /// <remarks>Not retried either.</remarks>
+    /// <remarks>Not retried automatically, so that the caller sees the result of each attempt and can repeat the call.</remarks>
     public Task<SubscriberHold> AcceptLossAsync(string history, CancellationToken cancellationToken) => Calls().ExecuteOnceAsync(
         (_grain, history), static (call, token) => call._grain.AcceptLossAsync(call.history, token), cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ReleaseAsync"/>
-    /// <remarks>Not retried either.</remarks>
+    /// <remarks>Not retried automatically, so that the caller sees the result of each attempt and can repeat the call.</remarks>
     public Task<SubscriberHold> ReleaseAsync(CancellationToken cancellationToken) => Calls().ExecuteOnceAsync(
         _grain, static (grain, token) => grain.ReleaseAsync(token), cancellationToken);
 
@@ -125,7 +128,9 @@ public sealed partial class SubscriberClient : ISubscriberClient
     /// <inheritdoc cref="ISubscriberGrain.AddDeviceAsync"/>
     public Task<AddDeviceResult> AddDeviceAsync(DeviceId device, CancellationToken cancellationToken) => AddDeviceAsync(_requestIds.Next(), device, cancellationToken);
 
-    /// <summary>The same under a request id that the caller keeps: another attempt with it answers as the first one, with a new password in place of the one before.</summary>
+    /// <summary>
+    /// Adds a device with the caller's request id. A retry with that id returns the first result with a new password, which replaces the previous one.
+    /// </summary>
     /// <inheritdoc cref="ISubscriberGrain.AddDeviceAsync"/>
     public Task<AddDeviceResult> AddDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken) => NameAsync(requestId, Calls().ExecuteAloneAsync(
         (_grain, device, requestId),
@@ -134,25 +139,25 @@ public sealed partial class SubscriberClient : ISubscriberClient
     /// <inheritdoc cref="ISubscriberGrain.RevokeDeviceAsync"/>
     public Task<bool> RevokeDeviceAsync(DeviceId device, CancellationToken cancellationToken) => RevokeDeviceAsync(_requestIds.Next(), device, cancellationToken);
 
-    /// <summary>The same under a request id that the caller keeps.</summary>
+    /// <summary>Revokes a device with the caller's request id.</summary>
     /// <inheritdoc cref="ISubscriberGrain.RevokeDeviceAsync"/>
     public Task<bool> RevokeDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken) => NameAsync(requestId, Calls().ExecuteAsync(
         (_grain, device, requestId),
         static (call, token) => call._grain.RevokeDeviceAsync(call.requestId, call.device, token), isChange: true, cancellationToken));
 
     /// <inheritdoc cref="ISubscriberGrain.ReturnDeviceAsync"/>
-    /// <remarks>Never asked for twice at once: a whole history is read for it.</remarks>
+    /// <remarks>Never attempted in parallel, because it reads the whole history.</remarks>
     public Task<RefusalReason?> ReturnDeviceAsync(DeviceId device, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, device, id: _requestIds.Next()),
         static (call, token) => call._grain.ReturnDeviceAsync(call.id, call.device, token), isChange: true, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.DeleteAccountAsync"/>
-    /// <remarks>Not retried: whoever asks sees what was done, and asks again.</remarks>
+    /// <remarks>Not retried automatically, so that the caller sees the result of each attempt and can repeat the call.</remarks>
     public Task<AccountDeletion> DeleteAccountAsync(CancellationToken cancellationToken) => Calls().ExecuteOnceAsync(
         _grain, static (grain, token) => grain.DeleteAccountAsync(token), cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.ReturnAccountAsync"/>
-    /// <remarks>Not retried either.</remarks>
+    /// <remarks>Not retried automatically, so that the caller sees the result of each attempt and can repeat the call.</remarks>
     public Task ReturnAccountAsync(CancellationToken cancellationToken) => Calls().ExecuteOnceAsync(
         _grain,
         static async (grain, token) =>
@@ -162,7 +167,7 @@ public sealed partial class SubscriberClient : ISubscriberClient
         },
         cancellationToken);
 
-    /// <summary>Commits changes together, or none of them, under a request id of its own.</summary>
+    /// <summary>Commits changes atomically with a newly generated request id.</summary>
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
     public Task<ChangeResult> ChangeAsync(DeviceId device, IReadOnlyList<Change> changes, CancellationToken cancellationToken) =>
         ChangeAsync(new ChangeRequest { RequestId = _requestIds.Next(), Device = device, Changes = changes, Batch = _batch }, cancellationToken);
@@ -173,29 +178,29 @@ public sealed partial class SubscriberClient : ISubscriberClient
 
     /// <inheritdoc cref="ISubscriberGrain.RestoreAsync"/>
     /// <remarks>
-    /// Waits for as long as it takes; <see cref="SubscriberInfo.Restore"/> tells how far it is. Not retried before it has begun: whoever asks sees what was done, and
-    /// asks again.
+    /// Waits until the restore finishes; <see cref="SubscriberInfo.Restore"/> reports the progress. Not retried automatically before the restore has started,
+    /// so that the caller sees the result of each attempt and can repeat the call.
     /// </remarks>
     public Task<RestoreResult> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken) => WaitAsync(
         Calls(), (_grain, request with { Patience = request.Patience ?? RestorePatience }), static (call, token) => call._grain.RestoreAsync(call.Item2, token), cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.PreviewRestoreAsync"/>
-    /// <remarks>Never asked for twice at once: a history may be read for it.</remarks>
+    /// <remarks>Never attempted in parallel, because it may read a history.</remarks>
     public Task<RestoreResult> PreviewRestoreAsync(RestoreRequest request, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, request), static (call, token) => call._grain.PreviewRestoreAsync(call.request, token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.FindSequenceAsync"/>
-    /// <remarks>Never asked for twice at once: a whole history is read for it.</remarks>
+    /// <remarks>Never attempted in parallel, because it reads the whole history.</remarks>
     public Task<long> FindSequenceAsync(DateTimeOffset time, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, time), static (call, token) => call._grain.FindSequenceAsync(call.time, token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.GetReleasesAsync"/>
-    /// <remarks>Never asked for twice at once: a whole history is read for it.</remarks>
+    /// <remarks>Never attempted in parallel, because it reads the whole history.</remarks>
     public Task<IReadOnlyList<ReleaseActivity>> GetReleasesAsync(DateTimeOffset? since, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, since), static (call, token) => call._grain.GetReleasesAsync(call.since, token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.RevertReleaseAsync"/>
-    /// <remarks>As <see cref="RestoreAsync"/>.</remarks>
+    /// <remarks>Waits and retries like <see cref="RestoreAsync"/>.</remarks>
     public Task<RestoreResult> RevertReleaseAsync(RevertRequest request, CancellationToken cancellationToken) => WaitAsync(
         Calls(), (_grain, request with { Patience = request.Patience ?? RestorePatience }), static (call, token) => call._grain.RevertReleaseAsync(call.Item2, token), cancellationToken);
 
@@ -212,8 +217,8 @@ public sealed partial class SubscriberClient : ISubscriberClient
     /// <inheritdoc/>
     public IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken) => ItemListing.ReadAsync(this, request, cancellationToken);
 
-    /// <summary>One item by name.</summary>
-    /// <returns>The item; <see langword="null"/> if there is none of that name.</returns>
+    /// <summary>Gets one item by name.</summary>
+    /// <returns>The item, or <see langword="null"/> if it does not exist.</returns>
     public async Task<Item?> GetItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken)
     {
         var items = await GetItemsAsync(collection, [name], cancellationToken).ConfigureAwait(false);
@@ -228,7 +233,7 @@ public sealed partial class SubscriberClient : ISubscriberClient
         static (call, token) => call._grain.GetItemsAsync(call.collection, call.names, token), isChange: false, cancellationToken);
 
     /// <inheritdoc cref="ISubscriberGrain.SyncAsync"/>
-    /// <remarks>One that waits is asked for once: <see cref="WatchAsync"/> asks again.</remarks>
+    /// <remarks>A request that waits for changes is attempted only once. <see cref="WatchAsync"/> repeats it.</remarks>
     public Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken) =>
         SourceOf(request.Collection) is { } source ? source.SyncAsync(request, cancellationToken)
         : request.Wait > TimeSpan.Zero
@@ -239,22 +244,22 @@ public sealed partial class SubscriberClient : ISubscriberClient
     public IAsyncEnumerable<SyncPage> WatchAsync(SyncRequest request, CancellationToken cancellationToken) => ChangeWatch.FollowAsync(this, request, _policy.Time, cancellationToken);
 
     /// <summary>Uploads content of any length up to <see cref="ContentReference.MaximumLength"/>, holding one chunk in memory.</summary>
-    /// <param name="content">Read to its end; not disposed.</param>
-    /// <param name="cancellationToken">Stops the upload.</param>
-    /// <returns>What to pass as <see cref="PutItem.Content"/>; every chunk is on a quorum of regions.</returns>
+    /// <param name="content">The content. The stream is read to its end and is not disposed.</param>
+    /// <param name="cancellationToken">Cancels the upload.</param>
+    /// <returns>The reference to pass as <see cref="PutItem.Content"/>. Every chunk is stored on a quorum of regions.</returns>
     /// <exception cref="InvalidException">The content is empty or too long.</exception>
     public Task<ContentReference> WriteContentAsync(Stream content, CancellationToken cancellationToken) =>
         ContentWriter.WriteAsync(this, content, cancellationToken);
 
     /// <summary>Downloads content chunk by chunk, each verified against its name.</summary>
-    /// <exception cref="CorruptException">A chunk that the reference names is not to be had intact.</exception>
+    /// <exception cref="CorruptException">No intact copy of a referenced chunk is available.</exception>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadContentAsync(
         ContentReference content, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         foreach (var chunk in content.Chunks)
         {
             yield return await ReadChunkAsync(chunk, cancellationToken).ConfigureAwait(false)
-                ?? throw new CorruptException($"Content {content.Sha256} lacks its chunk {chunk}.");
+                ?? throw new CorruptException($"Chunk {chunk} of content {content.Sha256} is missing.");
         }
     }
 

@@ -3,8 +3,8 @@ using OrleansPim.Contracts.Feeds;
 
 namespace OrleansPim.Client;
 
-/// <summary>Typed calls on one subscriber's secret links, birthdays and outside calendars; <see cref="SubscriberInfo.Feeds"/> lists them.</summary>
-/// <remarks>Thread-safe. Throws and retries as <see cref="SubscriberClient"/> does.</remarks>
+/// <summary>Typed calls on one subscriber's secret calendar URLs, birthdays and external calendars. <see cref="SubscriberInfo.Feeds"/> lists them.</summary>
+/// <remarks>Thread-safe. Throws and retries like <see cref="SubscriberClient"/>.</remarks>
 public sealed class SubscriberFeeds
 {
     private readonly ISubscriberGrain _grain;
@@ -13,7 +13,7 @@ public sealed class SubscriberFeeds
 
     internal SubscriberFeeds(ISubscriberGrain grain, CallPolicy policy, RequestIdSource requestIds) => (_grain, _policy, _requestIds) = (grain, policy, requestIds);
 
-    /// <summary>Makes one change under a request id of its own.</summary>
+    /// <summary>Makes one change with a newly generated request id.</summary>
     /// <inheritdoc cref="ISubscriberGrain.ChangeFeedsAsync"/>
     public Task<RefusalReason?> ChangeAsync(DeviceId device, FeedChange change, CancellationToken cancellationToken) =>
         ChangeAsync(_requestIds.Next(), device, change, cancellationToken);

@@ -3,10 +3,10 @@ using OrleansPim.Contracts.History;
 
 namespace OrleansPim.Client;
 
-/// <summary>What happened to one subscriber's items, and the way back from any of it.</summary>
+/// <summary>Reads the history of one subscriber's items and undoes changes.</summary>
 /// <remarks>
-/// Thread-safe. Every method may throw <see cref="UnavailableException"/>, also while a silo of a release without these calls has the subscriber, and
-/// <see cref="InvalidException"/> with <see cref="InvalidReason.HistoryLost"/> for a part of the history that is gone.
+/// Thread-safe. Every method may throw <see cref="UnavailableException"/>, including while the subscriber is on a silo whose version lacks these calls, and
+/// <see cref="InvalidException"/> with <see cref="InvalidReason.HistoryLost"/> if the requested part of the history is gone.
 /// </remarks>
 public sealed class SubscriberHistory
 {
@@ -28,8 +28,8 @@ public sealed class SubscriberHistory
     public Task<DetailsPage> GetDetailsAsync(DetailsRequest request, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, request), static (call, token) => call._grain.GetDetailsAsync(call.request, token), isChange: false, cancellationToken);
 
-    /// <summary>Takes back chosen changes, and waits for the end however long it takes.</summary>
-    /// <exception cref="UnknownOutcomeException">Order it again under the same id.</exception>
+    /// <summary>Undoes the selected changes, and waits without a timeout until the undo finishes.</summary>
+    /// <exception cref="UnknownOutcomeException">Retry with the same id.</exception>
     public async Task<UndoResult> UndoAsync(UndoRequest request, CancellationToken cancellationToken)
     {
         var order = (_grain, request: request with { Patience = request.Patience ?? Patience });
@@ -46,23 +46,23 @@ public sealed class SubscriberHistory
     public Task<UndoResult> PreviewUndoAsync(UndoRequest request, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, request), static (call, token) => call._grain.PreviewUndoAsync(call.request, token), isChange: false, cancellationToken);
 
-    /// <summary>Brings back what mass deletions removed. Other deletions stay, also those of the same device in other collections.</summary>
+    /// <summary>Restores the items that mass deletions removed. Other deletions are kept, including those by the same device in other collections.</summary>
     /// <param name="deletions">From <see cref="SubscriberInfo.MassDeletions"/>; at least one.</param>
-    /// <param name="order">Names the order: a retry with the same id has one effect.</param>
+    /// <param name="order">The id of the undo. Retries with the same id take effect only once.</param>
     /// <param name="by">The author that the history shows.</param>
-    /// <param name="cancellationToken">Stops the wait, not the undo.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not the undo.</param>
     /// <exception cref="UnknownOutcomeException">Retry with the same id.</exception>
     public Task<UndoResult> UndoMassDeletionAsync(IReadOnlyList<MassDeletion> deletions, RequestId order, DeviceId by, CancellationToken cancellationToken) =>
         UndoAsync(RequestOf(deletions, order) with { By = by }, cancellationToken);
 
-    /// <summary>Reports what <see cref="UndoMassDeletionAsync"/> would bring back, and changes nothing.</summary>
+    /// <summary>Reports what <see cref="UndoMassDeletionAsync"/> would restore, without changing anything.</summary>
     public async Task<MassDeletionOffer> PreviewMassDeletionAsync(IReadOnlyList<MassDeletion> deletions, CancellationToken cancellationToken)
     {
         var preview = await PreviewUndoAsync(RequestOf(deletions, PreviewIds.Next()), cancellationToken).ConfigureAwait(false);
         return new MassDeletionOffer(deletions, preview.Counts, preview.Since ?? deletions.Min(deletion => deletion.At));
     }
 
-    /// <summary>Previews the mass deletions that <see cref="MassDeletion.Open"/> offers, newest first, as far as the caller enumerates.</summary>
+    /// <summary>Lazily previews the mass deletions that <see cref="MassDeletion.Open"/> offers, newest first.</summary>
     /// <remarks>Skips those with no missing items, and those that the history no longer reaches.</remarks>
     public async IAsyncEnumerable<MassDeletionOffer> FindOffersAsync(
         IEnumerable<MassDeletion> deletions, DateTimeOffset now, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -91,7 +91,7 @@ public sealed class SubscriberHistory
 
     // Spans, Collection and Until keep the undo narrow on a silo of release 0.2, which ignores Deletions.
     private static UndoRequest RequestOf(IReadOnlyList<MassDeletion> deletions, RequestId order) => deletions is not [var first, ..]
-        ? throw new InvalidException(InvalidReason.Argument, "Name at least one mass deletion to undo.")
+        ? throw new InvalidException(InvalidReason.Argument, "Specify at least one mass deletion to undo.")
         : new UndoRequest
         {
             Order = order,

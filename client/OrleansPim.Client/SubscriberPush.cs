@@ -3,8 +3,8 @@ using OrleansPim.Contracts.Push;
 
 namespace OrleansPim.Client;
 
-/// <summary>Typed calls on who hears of one subscriber's changes at once.</summary>
-/// <remarks>Thread-safe. Throws and retries as <see cref="SubscriberClient"/> does.</remarks>
+/// <summary>Typed calls for push notifications of one subscriber's changes.</summary>
+/// <remarks>Thread-safe. Throws and retries like <see cref="SubscriberClient"/>.</remarks>
 public sealed class SubscriberPush
 {
     private readonly ISubscriberGrain _grain;
@@ -24,16 +24,16 @@ public sealed class SubscriberPush
     public Task<bool> HintAsync(LinkHint hint, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.HintAsync(hint, token), isChange: false, cancellationToken);
 
-    /// <summary>How far everything in the subscriber's homes has come.</summary>
-    /// <param name="device">Who asks.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <summary>Gets the current change marks of everything in the subscriber's homes.</summary>
+    /// <param name="device">The calling device.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<ChangeMarks> GetMarksAsync(DeviceId device, CancellationToken cancellationToken) =>
         Calls().ExecuteAsync(_grain, (grain, token) => grain.WaitForChangeAsync(device, -1, 0, token), isChange: false, cancellationToken);
 
-    /// <summary>The same once something has changed, or after <see cref="SyncRequest.MaximumWait"/>. Not retried.</summary>
-    /// <param name="device">Who asks.</param>
-    /// <param name="known">The answer before.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <summary>Returns the change marks once something has changed, or after <see cref="SyncRequest.MaximumWait"/>. Not retried.</summary>
+    /// <param name="device">The calling device.</param>
+    /// <param name="known">The previous result.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public Task<ChangeMarks> WaitAsync(DeviceId device, ChangeMarks known, CancellationToken cancellationToken) => Calls().ExecuteWaitingAsync(
         _grain, (grain, token) => grain.WaitForChangeAsync(device, known.Sequence, known.Hints, token), SyncRequest.MaximumWait, cancellationToken);
 

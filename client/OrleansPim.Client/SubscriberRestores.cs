@@ -1,12 +1,12 @@
 namespace OrleansPim.Client;
 
-/// <summary>Brings back what a subscriber had, as changes that all devices receive.</summary>
+/// <summary>Restores a subscriber's earlier data as new changes, which all devices receive.</summary>
 public static class SubscriberRestores
 {
     // Each call is an order of its own: what was done a moment ago may be wanted again.
     private static readonly RequestIdSource Orders = new();
 
-    /// <summary>Makes one item what it was at a time, whether it was changed or deleted since.</summary>
+    /// <summary>Restores one item to its state at a given time, whether it has since been changed or deleted.</summary>
     /// <inheritdoc cref="RestoreCollectionAsync"/>
     public static async Task<RestoreResult> RestoreItemAsync(
         this ISubscriberClient subscriber, CollectionId collection, ItemName item, DateTimeOffset time, CancellationToken cancellationToken)
@@ -16,9 +16,11 @@ public static class SubscriberRestores
         return await subscriber.RestoreAsync(new RestoreRequest { Order = Orders.Next(), Sequence = sequence, Collection = collection, Item = item, OnlyMissing = true }, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Brings back what is missing in a collection, and in the folders below it, and was there at a time; what came or changed since stays.</summary>
-    /// <returns>What was done; <see cref="UndoAsync"/> takes it back.</returns>
-    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: there was nothing yet at that time.</exception>
+    /// <summary>
+    /// Restores the items that existed at a given time and are now missing from a collection and its subfolders. Later additions and changes are kept.
+    /// </summary>
+    /// <returns>The result, which <see cref="UndoAsync"/> can undo.</returns>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: the history starts after that time.</exception>
     public static async Task<RestoreResult> RestoreCollectionAsync(
         this ISubscriberClient subscriber, CollectionId collection, DateTimeOffset time, CancellationToken cancellationToken)
     {
@@ -27,7 +29,7 @@ public static class SubscriberRestores
         return await subscriber.RestoreAsync(new RestoreRequest { Order = Orders.Next(), Sequence = sequence, Collection = collection, OnlyMissing = true }, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Takes a restore back, and nothing that devices have changed meanwhile.</summary>
+    /// <summary>Undoes a restore, and keeps the changes that devices have made since.</summary>
     public static Task<RestoreResult> UndoAsync(this ISubscriberClient subscriber, RestoreResult restore, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(subscriber);
@@ -48,5 +50,5 @@ public static class SubscriberRestores
     private static async Task<long> FindAsync(ISubscriberClient subscriber, DateTimeOffset time, CancellationToken cancellationToken) =>
         await subscriber.FindSequenceAsync(time, cancellationToken).ConfigureAwait(false) is var sequence and > 0
             ? sequence
-            : throw new InvalidException(InvalidReason.HistoryLost, $"There was nothing yet at {time:u}.");
+            : throw new InvalidException(InvalidReason.HistoryLost, $"The subscriber had no data at {time:u}. Choose a later time.");
 }

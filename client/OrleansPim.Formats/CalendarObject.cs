@@ -1,26 +1,26 @@
 namespace OrleansPim.Formats;
 
-/// <summary>One calendar object resource as read from a body (RFC 5545; RFC 4791 section 4.1).</summary>
+/// <summary>A parsed calendar object resource (RFC 5545; RFC 4791 section 4.1).</summary>
 /// <param name="Uid">The UID that all its components share.</param>
 /// <param name="ComponentName"><c>VEVENT</c>, <c>VTODO</c> or <c>VJOURNAL</c>.</param>
-/// <param name="Root">The <c>VCALENDAR</c>.</param>
-/// <remarks>Read and checked, never rewritten: the service stores a body byte for byte.</remarks>
+/// <param name="Root">The <c>VCALENDAR</c> component.</param>
+/// <remarks>The body is parsed and validated but never rewritten: the service stores it byte for byte.</remarks>
 public sealed record CalendarObject(string Uid, string ComponentName, Component Root)
 {
     /// <summary>The media type of events and tasks.</summary>
     public const string MediaType = "text/calendar";
 
-    /// <summary>The longest UID, in characters.</summary>
+    /// <summary>The maximum UID length, in characters.</summary>
     public const int MaximumUidLength = 255;
 
-    /// <summary>The components that a calendar can hold.</summary>
+    /// <summary>Gets the components that a calendar can contain.</summary>
     public static IReadOnlyList<string> SupportedComponents { get; } = ["VEVENT", "VTODO", "VJOURNAL"];
 
-    /// <summary>The component and its overrides, without time zones.</summary>
+    /// <summary>Gets the main component and its overrides, excluding time zones.</summary>
     public IEnumerable<Component> Instances => Root.Components.Where(component => component.Name == ComponentName);
 
-    /// <summary>Reads a body that holds one object, possibly with overridden instances.</summary>
-    /// <exception cref="ContentFormatException">It does not.</exception>
+    /// <summary>Parses a body that contains one calendar object, possibly with overridden instances.</summary>
+    /// <exception cref="ContentFormatException">The body is not exactly one valid calendar object.</exception>
     public static CalendarObject Read(ReadOnlyMemory<byte> body)
     {
         var root = ComponentReader.Read(body);

@@ -1,20 +1,20 @@
 namespace OrleansPim.Formats;
 
-/// <summary>What stands between <c>BEGIN</c> and <c>END</c>.</summary>
-/// <param name="Name">Upper case.</param>
-/// <param name="Begin">Its <c>BEGIN</c> line.</param>
+/// <summary>A component: the content between a <c>BEGIN</c> line and its <c>END</c> line.</summary>
+/// <param name="Name">The component name, in upper case.</param>
+/// <param name="Begin">The <c>BEGIN</c> line.</param>
 public sealed record Component(string Name, ContentLine Begin)
 {
-    /// <summary>Its own properties in order.</summary>
+    /// <summary>Gets the component's own properties, in order.</summary>
     public List<ContentLine> Lines { get; } = [];
 
-    /// <summary>The components within, in order.</summary>
+    /// <summary>Gets the nested components, in order.</summary>
     public List<Component> Components { get; } = [];
 
-    /// <summary>Its <c>END</c> line, once it is read.</summary>
+    /// <summary>Gets the <c>END</c> line, once it has been read.</summary>
     public ContentLine? End { get; internal set; }
 
-    /// <summary>The first property of that name; <see langword="null"/> if there is none.</summary>
+    /// <summary>Returns the first property with the given name, or <see langword="null"/> if there is none.</summary>
     public ContentLine? Find(string name)
     {
         foreach (var line in Lines)
@@ -33,7 +33,7 @@ public sealed record Component(string Name, ContentLine Begin)
         return first is null || Lines.TrueForAll(line => line.Name != name || line.Bytes.Span.SequenceEqual(first.Bytes.Span)) ? first : null;
     }
 
-    /// <summary>How many properties have that name.</summary>
+    /// <summary>Returns the number of properties with the given name.</summary>
     public int Count(string name) => Lines.Count(line => line.Name == name);
 }
 

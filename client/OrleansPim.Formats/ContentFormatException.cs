@@ -1,22 +1,22 @@
 namespace OrleansPim.Formats;
 
-/// <summary>A body is no valid vCard or calendar object.</summary>
-/// <param name="message">What is wrong, with the line where known; no contents.</param>
-/// <param name="rule">Which kind of rule it breaks.</param>
+/// <summary>The exception that is thrown when a body is not a valid vCard or calendar object.</summary>
+/// <param name="message">A description of the problem, with the line number where known. It must not include the body's contents.</param>
+/// <param name="rule">The kind of rule that the body violates.</param>
 public sealed class ContentFormatException(string message, ContentRule rule = ContentRule.Syntax) : Exception(message)
 {
     private const int MaximumShownLength = 60;
 
-    /// <summary>Which kind of rule the body breaks.</summary>
+    /// <summary>Gets the kind of rule that the body violates.</summary>
     public ContentRule Rule { get; } = rule;
 
-    /// <summary>The text that is malformed, for its owner only; <see langword="null"/> if it is no single one.</summary>
+    /// <summary>Gets the malformed text, or <see langword="null"/> if no single text is at fault. Show it only to the body's owner.</summary>
     public string? Line { get; init; }
 
     /// <summary>Whether the body is well formed, and only beyond a limit.</summary>
     internal bool IsTooLarge { get; init; }
 
-    /// <summary>What is wrong and where, as its owner is told: with the text itself.</summary>
+    /// <summary>Gets a description of the problem for the body's owner, including the malformed text.</summary>
     public string Explanation => string.IsNullOrWhiteSpace(Line) ? Message
         : $"{Message} It says \"{(Line.Length <= MaximumShownLength ? Line.Trim() : $"{Line[..MaximumShownLength].Trim()}…")}\".";
 }

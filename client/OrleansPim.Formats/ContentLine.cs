@@ -3,11 +3,11 @@ using System.Text;
 namespace OrleansPim.Formats;
 
 /// <summary>One unfolded content line: a property of a vCard or of an iCalendar component.</summary>
-/// <param name="Group">What stands before the dot in <c>item1.EMAIL</c>; empty when there is none.</param>
-/// <param name="Name">Upper case.</param>
-/// <param name="Parameters">In their order.</param>
-/// <param name="Bytes">The value, unfolded, escapes as they are.</param>
-/// <param name="Source">Where the whole line with its folds and its end stands in the body.</param>
+/// <param name="Group">The group prefix, such as <c>item1</c> in <c>item1.EMAIL</c>. Empty if there is none.</param>
+/// <param name="Name">The property name, in upper case.</param>
+/// <param name="Parameters">The parameters, in order.</param>
+/// <param name="Bytes">The unfolded value, with escape sequences intact.</param>
+/// <param name="Source">The slice of the body that contains the whole line, including folds and the line ending.</param>
 public sealed record ContentLine(
     string Group, string Name, IReadOnlyList<ContentParameter> Parameters, ReadOnlyMemory<byte> Bytes, ReadOnlyMemory<byte> Source)
 {
@@ -15,19 +15,21 @@ public sealed record ContentLine(
     private string? _text;
     private bool? _isAscii;
 
-    /// <summary>The value as text, escapes as they are.</summary>
+    /// <summary>Gets the value as text, with escape sequences intact.</summary>
     public string Value => _value ??= Encoding.UTF8.GetString(Bytes.Span);
 
-    /// <summary>The value as text, escapes resolved. Made once: one filter may compare a value of megabytes with hundreds of texts.</summary>
+    /// <summary>
+    /// Gets the value as unescaped text. The result is cached, because one filter may compare a value of several megabytes with hundreds of strings.
+    /// </summary>
     public string Text => _text ??= EscapedText.Resolve(Value);
 
-    /// <summary>How many bytes have to be taken apart before <see cref="Text"/> is there; none if nothing is escaped, or once it is.</summary>
+    /// <summary>Gets the number of bytes that must be unescaped to compute <see cref="Text"/>: 0 if the value has no escapes or the result is cached.</summary>
     public int UnresolvedBytes => _text is null && Bytes.Span.Contains((byte)'\\') ? Bytes.Length : 0;
 
-    /// <summary>Whether the value is nothing but ASCII.</summary>
+    /// <summary>Gets whether the value contains only ASCII characters.</summary>
     public bool IsAscii => _isAscii ??= Ascii.IsValid(Bytes.Span);
 
-    /// <summary>The first value of a parameter; <see langword="null"/> if there is none.</summary>
+    /// <summary>Returns the first value of a parameter, or <see langword="null"/> if there is none.</summary>
     public string? Parameter(string name)
     {
         foreach (var parameter in Parameters)

@@ -1,17 +1,17 @@
 namespace OrleansPim.Formats;
 
-/// <summary>Which kind of rule a body breaks; each has a precondition of its own.</summary>
+/// <summary>The kind of rule that a body violates. Each kind has its own DAV precondition.</summary>
 public enum ContentRule
 {
-    /// <summary>Its format.</summary>
+    /// <summary>The body's syntax is invalid.</summary>
     Syntax = 1,
 
-    /// <summary>A version or media type that we do not take.</summary>
+    /// <summary>The version or media type is not supported.</summary>
     Supported = 2,
 
-    /// <summary>What one calendar object resource may hold (RFC 4791 section 4.1).</summary>
+    /// <summary>The body violates the restrictions on a calendar object resource (RFC 4791 section 4.1).</summary>
     ObjectResource = 3,
 
-    /// <summary>A component that no calendar takes.</summary>
+    /// <summary>The body contains a component that no calendar accepts.</summary>
     Component = 4,
 }

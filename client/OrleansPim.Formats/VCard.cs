@@ -1,23 +1,23 @@
 namespace OrleansPim.Formats;
 
-/// <summary>One contact as read from a body: versions 3.0 (RFC 2426) and 4.0 (RFC 6350).</summary>
-/// <param name="Uid">Its UID, which CardDAV requires.</param>
+/// <summary>A parsed vCard of version 3.0 (RFC 2426) or 4.0 (RFC 6350).</summary>
+/// <param name="Uid">The UID, which CardDAV requires.</param>
 /// <param name="Version"><c>3.0</c> or <c>4.0</c>.</param>
-/// <param name="Lines">Its properties.</param>
-/// <remarks>Read and checked, never rewritten: the service stores a body byte for byte.</remarks>
+/// <param name="Lines">The vCard's properties.</param>
+/// <remarks>The body is parsed and validated but never rewritten: the service stores it byte for byte.</remarks>
 public sealed record VCard(string Uid, string Version, IReadOnlyList<ContentLine> Lines)
 {
-    /// <summary>What a contact's component is called.</summary>
+    /// <summary>The component name of a contact.</summary>
     public const string ComponentName = "VCARD";
 
     /// <summary>A contact's media type.</summary>
     public const string MediaType = "text/vcard";
 
-    /// <summary>The longest UID, in characters.</summary>
+    /// <summary>The maximum UID length, in characters.</summary>
     public const int MaximumUidLength = 255;
 
-    /// <summary>Reads a body that holds exactly one vCard.</summary>
-    /// <exception cref="ContentFormatException">It does not.</exception>
+    /// <summary>Parses a body that contains exactly one vCard.</summary>
+    /// <exception cref="ContentFormatException">The body is not exactly one valid vCard.</exception>
     public static VCard Read(ReadOnlyMemory<byte> body)
     {
         var root = ReadRoot(body);

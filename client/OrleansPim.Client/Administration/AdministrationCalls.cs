@@ -23,7 +23,7 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
 
     /// <summary>A part of an address. Dots alone would lead to another address, whatever is done there, and nothing to the one above.</summary>
     public static string Segment(string text) => text is "" or "." or ".."
-        ? throw new AdministrationException(AdministrationError.Invalid, $"'{text}' cannot be a name.")
+        ? throw new AdministrationException(AdministrationError.Invalid, $"'{text}' is not a valid name.")
         : Uri.EscapeDataString(text);
 
     public async Task<T> SendAsync<T>(HttpMethod method, string path, object? body, CancellationToken cancellationToken)
@@ -59,14 +59,15 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
             throw new AdministrationException(
                 AdministrationError.Unreachable,
                 exception.InnerException is AuthenticationException distrust
-                    ? $"The certificate of the node at {http.BaseAddress} is not trusted: {distrust.Message.TrimEnd('.')}. If it comes from an authority of your own, name that authority's certificate (pim --ca-file)."
-                    : $"No node answers at {http.BaseAddress}: {exception.Message}",
+                    ? $"The certificate of the node at {http.BaseAddress} is not trusted: {distrust.Message.TrimEnd('.')}. "
+                        + "If a private CA issued it, specify the CA certificate (pim --ca-file)."
+                    : $"No node responds at {http.BaseAddress}: {exception.Message}",
                 exception);
         }
         catch (TaskCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
             throw new AdministrationException(
-                AdministrationError.Unreachable, $"The node at {http.BaseAddress} did not answer within {http.Timeout.TotalSeconds:0} s.", exception);
+                AdministrationError.Unreachable, $"The node at {http.BaseAddress} did not respond within {http.Timeout.TotalSeconds:0} s.", exception);
         }
 
         if (response.IsSuccessStatusCode)
@@ -88,7 +89,7 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
             HttpStatusCode.ServiceUnavailable => AdministrationError.Unavailable,
             _ => AdministrationError.Unexpected,
         };
-        return new AdministrationException(error, detail ?? $"The node answered {(int)response.StatusCode} {response.ReasonPhrase}.");
+        return new AdministrationException(error, detail ?? $"The node returned {(int)response.StatusCode} {response.ReasonPhrase}.");
     }
 
     private static async Task<string?> DetailAsync(HttpResponseMessage response, CancellationToken cancellationToken)
@@ -107,7 +108,7 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
     }
 
     private static AdministrationException NotUnderstood(Exception? cause) =>
-        new(AdministrationError.Unexpected, "The node's answer was not understood. Do pim and the node have the same release?", cause);
+        new(AdministrationError.Unexpected, "The node's response could not be parsed. Check that pim and the node run the same version.", cause);
 
     private sealed record ProblemAnswer(string? Title, string? Detail);
 }

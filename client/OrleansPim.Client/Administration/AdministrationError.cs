@@ -1,29 +1,29 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Why a call to the administration did not succeed; the kinds differ in what an operator does next.</summary>
+/// <summary>The reason why an admin API call failed. Each value calls for a different next step.</summary>
 public enum AdministrationError
 {
-    /// <summary>The node answered something that this release does not understand.</summary>
+    /// <summary>The node sent a response that this version does not understand.</summary>
     Unexpected,
 
-    /// <summary>Nobody answered at the address.</summary>
+    /// <summary>No node responded at the address.</summary>
     Unreachable,
 
-    /// <summary>The node answered that it cannot do it now; retry later.</summary>
+    /// <summary>The node cannot serve the request now. Retry later.</summary>
     Unavailable,
 
     /// <summary>The token is missing or wrong.</summary>
     Denied,
 
-    /// <summary>No such subscriber or device.</summary>
+    /// <summary>The subscriber or device does not exist.</summary>
     NotFound,
 
-    /// <summary>It exists already.</summary>
+    /// <summary>The resource already exists.</summary>
     Exists,
 
-    /// <summary>The request breaks a rule; fix it.</summary>
+    /// <summary>The request is invalid. Correct it before retrying.</summary>
     Invalid,
 
-    /// <summary>As things are now, it would do harm or make no sense; the message says what to do first.</summary>
+    /// <summary>The action is unsafe or not applicable in the current state. The message says what to do first.</summary>
     Refused,
 }

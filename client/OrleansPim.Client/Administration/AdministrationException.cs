@@ -1,12 +1,12 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>A call to the administration did not succeed.</summary>
-/// <param name="error">What to do next.</param>
-/// <param name="message">A sentence for the operator, as far as possible the node's own.</param>
-/// <param name="innerException">What caused it.</param>
+/// <summary>The exception that is thrown when an admin API call fails.</summary>
+/// <param name="error">The kind of failure.</param>
+/// <param name="message">A message for the operator, taken from the node's response where possible.</param>
+/// <param name="innerException">The exception that caused the failure.</param>
 public sealed class AdministrationException(AdministrationError error, string message, Exception? innerException = null)
     : Exception(message, innerException)
 {
-    /// <summary>What to do next.</summary>
+    /// <summary>Gets the kind of failure, which determines the next step.</summary>
     public AdministrationError Error { get; } = error;
 }

@@ -1,10 +1,10 @@
 namespace OrleansPim.Client.Administration;
 
 /// <summary>A recovery key, which locks the keys and secrets in a vault.</summary>
-/// <param name="Id">What messages call it by.</param>
-/// <param name="Text">The key itself. It belongs on paper, and into no log.</param>
+/// <param name="Id">The id by which messages refer to the key.</param>
+/// <param name="Text">The key itself. Keep it on paper, and never log it.</param>
 public sealed record RecoveryKeyReport(string Id, string Text)
 {
-    /// <summary>Whether it counts by being put into the settings of the process that keeps the vault, and not by an order.</summary>
+    /// <summary>Gets whether the key is activated through the settings of the vault's process instead of by an admin action.</summary>
     public bool ForSettings { get; init; }
 }

@@ -1,20 +1,20 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Whether the records in the regions are sealed, so that whoever may write one region harms that one only.</summary>
+/// <summary>The state of record authentication (seals), which confines an attacker with write access to one region to that region.</summary>
 /// <param name="Stage"><see cref="Unsealed"/>, <see cref="Sealing"/> or <see cref="Sealed"/>.</param>
-/// <param name="Running">Whether this process writes everything anew.</param>
-/// <param name="Done">So many records it has looked at.</param>
+/// <param name="Running">Whether this process is rewriting all records.</param>
+/// <param name="Done">The number of records processed so far.</param>
 public sealed record SealReport(string Stage, bool Running, long Done)
 {
-    /// <summary>Nothing is sealed.</summary>
+    /// <summary>No records are authenticated.</summary>
     public const string Unsealed = "unsealed";
 
-    /// <summary>What is written is sealed, and what was written before counts too.</summary>
+    /// <summary>New records are authenticated, and older unauthenticated records are still accepted.</summary>
     public const string Sealing = "sealing";
 
-    /// <summary>Only what is sealed counts.</summary>
+    /// <summary>Only authenticated records are accepted.</summary>
     public const string Sealed = "sealed";
 
-    /// <summary>Why it broke off the last time; <see langword="null"/> if it did not.</summary>
+    /// <summary>Gets the reason for the last interruption, or <see langword="null"/> if there was none.</summary>
     public string? Failure { get; init; }
 }

@@ -2,31 +2,38 @@ using System.Text.Json.Serialization;
 
 namespace OrleansPim.Client.Administration;
 
-/// <summary>What a silo knows of the vault that another process keeps.</summary>
-/// <param name="Url">Where that process answers.</param>
-/// <param name="CompleteAt">Everything that was acknowledged before is in the vault; absent if that was not heard since the silo started.</param>
-/// <param name="SecondsBehind">How long ago that was; before the first answer, how long the silo has run.</param>
-/// <param name="SecondsOfInterval">The time between two runs of the vault.</param>
-/// <param name="Silence">Why its process did not say how the vault is when it was asked last; absent if it did.</param>
+/// <summary>What a silo knows about a backup vault that another process maintains.</summary>
+/// <param name="Url">The URL of that process.</param>
+/// <param name="CompleteAt">
+/// The time before which all acknowledged changes are in the vault, or <see langword="null"/> if none was reported since the silo started.
+/// </param>
+/// <param name="SecondsBehind">The seconds since that time or, before the first response, the silo's uptime.</param>
+/// <param name="SecondsOfInterval">The interval between two backup runs, in seconds.</param>
+/// <param name="Silence">The reason why the last status request to the vault's process failed, or <see langword="null"/> if it succeeded.</param>
 public sealed record VaultContactReport(string Url, DateTimeOffset? CompleteAt, double SecondsBehind, double SecondsOfInterval, string? Silence)
 {
     private const double MissedRuns = 3;
 
-    /// <summary>What its process says to be wrong, in a sentence; <see langword="null"/> if nothing.</summary>
+    /// <summary>Gets the problem that the vault's process reports, in one sentence, or <see langword="null"/> if there is none.</summary>
     public string? Trouble { get; init; }
 
-    /// <summary>The alert for <see cref="Trouble"/>.</summary>
+    /// <summary>Gets the name of the alert for <see cref="Trouble"/>.</summary>
     public string? Alert { get; init; }
 
-    /// <summary>Whether its process answers and tells of no trouble, and the vault has missed no more than three runs.</summary>
+    /// <summary>Gets whether the vault's process responds and reports no problem, and the vault has missed at most three runs.</summary>
     [JsonIgnore]
     public bool IsWell => Silence is null && Trouble is null && SecondsBehind <= MissedRuns * SecondsOfInterval;
 
-    /// <summary>What to do if it is not.</summary>
+    /// <summary>Gets the next step for an unhealthy vault.</summary>
     [JsonIgnore]
-    public string Step => Silence is null ? $"pim status --url {Url} says why, and what to do." : "Look whether the vault's process runs, and do what the last lines of its log say.";
+    public string Step => Silence is null
+        ? $"Run pim status --url {Url} for the cause and the next step."
+        : "Check that the vault's process is running, and follow the advice at the end of its log.";
 
-    /// <summary>Says in a sentence when the vault last had everything, and why nothing newer is known.</summary>
+    /// <summary>Returns a description of when the vault was last complete, and why no newer state is known.</summary>
     public string Describe() =>
-        $"{(CompleteAt is { } at ? $"The vault last had everything at {at.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC." : "The vault was not heard of since this silo started.")}{(Trouble is null ? "" : $" {Trouble}")}{(Silence is null ? "" : $" Its process at {Url} is silent: {Silence.TrimEnd('.')}.")}";
+        (CompleteAt is { } at
+            ? $"The vault was last up to date at {at.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC."
+            : "The vault has reported no complete backup since this silo started.")
+        + $"{(Trouble is null ? "" : $" {Trouble}")}{(Silence is null ? "" : $" Its process at {Url} does not respond: {Silence.TrimEnd('.')}.")}";
 }

@@ -1,8 +1,8 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>What one of two histories has since they part.</summary>
-/// <param name="Changes">How many changes.</param>
-/// <param name="First">When the first was made; absent if there is none.</param>
-/// <param name="Last">When the last was made.</param>
-/// <param name="Writers">Which devices made them, and with which releases of the service.</param>
+/// <summary>The changes in one of two histories since they diverged.</summary>
+/// <param name="Changes">The number of changes.</param>
+/// <param name="First">The time of the first change, or <see langword="null"/> if there is none.</param>
+/// <param name="Last">The time of the last change.</param>
+/// <param name="Writers">The devices that made the changes, and the service versions that wrote them.</param>
 public sealed record VaultForkSide(int Changes, DateTimeOffset? First, DateTimeOffset? Last, IReadOnlyList<string> Writers);

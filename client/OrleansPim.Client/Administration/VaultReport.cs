@@ -1,15 +1,17 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>How the vault is: the copy apart from the regions.</summary>
-/// <param name="Place">Its folder.</param>
-/// <param name="CompleteAt">Everything that was acknowledged before is in it; absent if that is not known since the node started.</param>
-/// <param name="SecondsBehind">How old the oldest change may be that is not in it, in seconds; before the first whole run, how long the node has run.</param>
-/// <param name="Packs">How many packs can be used.</param>
-/// <param name="Bytes">Their bytes.</param>
-/// <param name="Subscribers">How many subscribers are in it.</param>
-/// <param name="Error">Why the last run failed; absent if it did not.</param>
-/// <param name="Damaged">Packs that are damaged or missing, with what is wrong; what the regions still hold of them was written anew.</param>
-/// <param name="Forked">Subscribers whose ledgers do not continue what the vault has.</param>
+/// <summary>The state of the backup vault, which is separate from the regions.</summary>
+/// <param name="Place">The vault's folder.</param>
+/// <param name="CompleteAt">
+/// The time before which all acknowledged changes are in the vault, or <see langword="null"/> if that has not been established since the node started.
+/// </param>
+/// <param name="SecondsBehind">The maximum age of a change that is not yet in the vault, in seconds. Before the first complete run, the node's uptime.</param>
+/// <param name="Packs">The number of usable packs.</param>
+/// <param name="Bytes">The total size of those packs, in bytes.</param>
+/// <param name="Subscribers">The number of subscribers in the vault.</param>
+/// <param name="Error">The reason why the last run failed, or <see langword="null"/> if it did not fail.</param>
+/// <param name="Damaged">The damaged or missing packs, each with its problem. Their data was backed up again where the regions still have it.</param>
+/// <param name="Forked">The subscribers whose ledgers diverge from the vault's history.</param>
 /// <param name="Postponed">Subscribers whose ledgers could not be read in the last run, with the reason.</param>
 public sealed record VaultReport(
     string Place,
@@ -23,36 +25,38 @@ public sealed record VaultReport(
     IReadOnlyList<string> Forked,
     IReadOnlyDictionary<string, string> Postponed)
 {
-    /// <summary>Whether nothing is left where the vault was: <see cref="Error"/> says what to do.</summary>
+    /// <summary>Gets whether the vault's location is empty or gone. <see cref="Error"/> gives the next step.</summary>
     public bool Gone { get; init; }
 
-    /// <summary>Whose restore was rehearsed last with success; absent if nobody's was since the node started.</summary>
+    /// <summary>Gets the subscriber of the last successful restore test, or <see langword="null"/> if none has succeeded since the node started.</summary>
     public string? Rehearsed { get; init; }
 
-    /// <summary>How long ago that was, in seconds; before the first, how long the node has run.</summary>
+    /// <summary>Gets the seconds since the last successful restore test or, before the first, the node's uptime.</summary>
     public double SecondsSinceRehearsal { get; init; }
 
-    /// <summary>Whether everybody had their turn at least once.</summary>
+    /// <summary>Gets whether every subscriber has had at least one restore test.</summary>
     public bool EverybodyRehearsed { get; init; }
 
-    /// <summary>Within how long everybody had their turn, in seconds; in the first round, for how long it has gone on.</summary>
+    /// <summary>Gets the seconds within which all subscribers had a restore test or, during the first round, that round's duration so far.</summary>
     public double SecondsOfRound { get; init; }
 
-    /// <summary>Subscribers who would not come back from the vault as they are in the regions, with what is wrong as the rest of a sentence.</summary>
+    /// <summary>
+    /// Gets the subscribers whose restore from the vault would differ from the regions, each with a sentence fragment that describes the problem.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Differing { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>Subscribers whose contradicting history an operator accepted, with the time and the reason.</summary>
+    /// <summary>Gets the subscribers whose diverging history an operator accepted, with the time and the reason.</summary>
     public IReadOnlyDictionary<string, string> Accepted { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The id of the recovery key that locks the keys and secrets in the vault; absent if none does.</summary>
+    /// <summary>Gets the id of the recovery key that locks the vault's keys and secrets, or <see langword="null"/> if there is none.</summary>
     public string? RecoveryKey { get; init; }
 
-    /// <summary>Files that somebody else than the vault's own process has added, and that do not count.</summary>
+    /// <summary>Gets the files that were not added by the vault's own process and are therefore ignored.</summary>
     public IReadOnlyList<string> Unsealed { get; init; } = [];
 
-    /// <summary>What was cut off or changed in the regions' trail of orders; absent if nothing was.</summary>
+    /// <summary>Gets a description of any truncation or alteration of the regions' audit log, or <see langword="null"/> if there is none.</summary>
     public string? Orders { get; init; }
 
-    /// <summary>Whether everything that the regions hold is in the vault, follows from what was there, and comes back as it was.</summary>
+    /// <summary>Gets whether the vault contains all data in the regions, that data continues the vault's history, and it restores correctly.</summary>
     public bool Healthy => Error is null && Orders is null && Forked.Count + Postponed.Count + Differing.Count == 0;
 }

@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 
 namespace OrleansPim.Client.Sharing;
 
-/// <summary>The properties of a collection at its link: few of the owner's, and above them the person's own.</summary>
+/// <summary>The properties of a shared collection at its mount (link): a few of the owner's, overridden by the recipient's own.</summary>
 public static class LinkProperties
 {
     private const string DisplayName = "{DAV:}displayname";
@@ -22,12 +22,16 @@ public static class LinkProperties
         "{http://apple.com/ns/ical/}calendar-order",
         "{urn:ietf:params:xml:ns:caldav}schedule-calendar-transp");
 
-    /// <summary>Whether everybody has a property for themselves, readers too; no other is stored at a link.</summary>
-    /// <param name="name">Its expanded name, <c>{namespace}local</c>.</param>
+    /// <summary>
+    /// Returns whether each recipient, including a read-only one, has their own value of a property. Only such properties are stored at a mount.
+    /// </summary>
+    /// <param name="name">The property's expanded name, <c>{namespace}local</c>.</param>
     public static bool IsPersonal(string name) => Personal.Contains(name);
 
-    /// <summary>Whether a property may be set at a link: a personal one, or the time zone, which programs send with the colour and is ignored.</summary>
-    /// <param name="name">Its expanded name, <c>{namespace}local</c>.</param>
+    /// <summary>
+    /// Returns whether a property may be set at a mount: a personal property, or the time zone, which apps send with the colour and which is ignored.
+    /// </summary>
+    /// <param name="name">The property's expanded name, <c>{namespace}local</c>.</param>
     public static bool IsAccepted(string name) => IsPersonal(name) || name == TimeZone;
 
     /// <summary>The collection as it is at a link.</summary>

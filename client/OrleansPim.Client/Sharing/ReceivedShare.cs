@@ -1,11 +1,11 @@
 namespace OrleansPim.Client.Sharing;
 
-/// <summary>Something that another person shares, as it is now.</summary>
-/// <param name="Link">The link, with the owner's present names and access if the owner could be read.</param>
-/// <param name="Collection">What it is in the subscriber's home once it is accepted.</param>
-/// <param name="HasReminders">Whether its events come with their reminders; <see langword="null"/> if the owner cannot be read now.</param>
+/// <summary>The current state of a collection that another subscriber shares.</summary>
+/// <param name="Link">The share mount, with the owner's current names and access level if the owner's ledger could be read.</param>
+/// <param name="Collection">The collection in the subscriber's home once the share is accepted.</param>
+/// <param name="HasReminders">Whether events include their reminders, or <see langword="null"/> if the owner's ledger cannot be read now.</param>
 public sealed record ReceivedShare(ShareLink Link, CollectionInfo Collection, bool? HasReminders)
 {
-    /// <summary>Whether it cannot be read because it is paused until its owner confirms it.</summary>
+    /// <summary>Gets whether the share is unreadable because it is paused until its owner confirms it.</summary>
     public bool IsPaused { get; init; }
 }

@@ -94,12 +94,12 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
         var answer = await owner.ReadSharedAsync(read, cancellationToken).ConfigureAwait(false);
         var isOpen = answer.Standing == ShareStanding.Open;
         if (!isOpen && answer.Standing is not (ShareStanding.Ended or ShareStanding.Gone))
-            throw new UnavailableException("The share is paused until its owner gives it again.");
+            throw new UnavailableException("The share is paused until its owner confirms it.");
         if (isOpen)
             return _last = answer;
 
         // The rest of an answer that has begun would look as if its items were deleted.
-        return read.Names is null || _last is null ? null : throw new UnavailableException("The share has ended while it was read.");
+        return read.Names is null || _last is null ? null : throw new UnavailableException("The share ended while it was being read.");
     }
 
     /// <returns>One element for each item, and at least one; fewer if their bodies are more than a page holds.</returns>

@@ -1,17 +1,17 @@
 namespace OrleansPim.Client.Sharing;
 
-/// <summary>What other people see as the name of a collection. The ones that come with an account have no name until their owner sets one.</summary>
+/// <summary>Provides the name under which other people see a collection. An account's default collections have no name until the owner sets one.</summary>
 /// <remarks>A language is a tag such as <c>de-AT</c>. Names exist in English, German and Spanish; any other language gets English. Thread-safe.</remarks>
 public static class SharedNames
 {
-    /// <summary>Whether this is the calendar, the task list or the address book that comes with every account.</summary>
+    /// <summary>Returns whether a collection is the default calendar, task list or address book that every account has.</summary>
     public static bool IsDefault(CollectionId collection) =>
         collection == CollectionId.Calendar || collection == CollectionId.Tasks || collection == CollectionId.Contacts;
 
-    /// <summary>The name that the owner has set, or else one such as "Nora’s calendar".</summary>
+    /// <summary>Returns the name that the owner has set, or else a generated one such as "Nora’s calendar".</summary>
     public static string Of(ShareLink link, string? language) => IsUnnamed(link) ? OfUnnamed(link.Collection, link.OwnerName, language) : link.Name;
 
-    /// <summary>The name of a collection whose owner has set none: "Nora’s calendar" for a default collection, and its address for any other.</summary>
+    /// <summary>Returns the name for an unnamed collection: one such as "Nora’s calendar" for a default collection, or the address of any other.</summary>
     public static string OfUnnamed(CollectionId collection, string owner, string? language)
     {
         if (!IsDefault(collection))

@@ -22,7 +22,7 @@ internal sealed class SharedWrites(SubscriberClient owner, SharePass pass, Colle
                 return result;
         }
 
-        throw new UnavailableException("The item is being changed by somebody else.");
+        throw new UnavailableException("The item is being changed concurrently. Retry later.");
     }
 
     /// <exception cref="InvalidException">The collection can only be read, or the sender has uploaded too much that was not stored.</exception>
@@ -30,10 +30,10 @@ internal sealed class SharedWrites(SubscriberClient owner, SharePass pass, Colle
     {
         var answer = await owner.ReadSharedAsync(new SharedRead { Pass = pass, UploadLength = chunk.Length }, cancellationToken).ConfigureAwait(false);
         if (answer.Standing == ShareStanding.Paused)
-            throw new UnavailableException("The share is paused until its owner gives it again.");
+            throw new UnavailableException("The share is paused until its owner confirms it.");
         return answer.Grant?.Access == ShareAccess.ReadWrite
             ? await owner.WriteChunkAsync(chunk, cancellationToken).ConfigureAwait(false)
-            : throw new InvalidException(InvalidReason.CollectionId, "This collection can only be read.");
+            : throw new InvalidException(InvalidReason.CollectionId, "This collection is read-only.");
     }
 
     /// <summary>Rewrites the puts that replace an event or task, and binds those without a condition to the version that was read.</summary>
@@ -78,7 +78,7 @@ internal sealed class SharedWrites(SubscriberClient owner, SharePass pass, Colle
         }
         catch (ItemTooLargeException tooLarge)
         {
-            throw new InvalidException(InvalidReason.TooLarge, $"The owner's reminders are kept, and do not fit. {tooLarge.Message}");
+            throw new InvalidException(InvalidReason.TooLarge, $"The item is too large with the owner's reminders, which must be kept. {tooLarge.Message}");
         }
     }
 

@@ -1,10 +1,10 @@
 namespace OrleansPim.Client.Sharing;
 
-/// <summary>Gives, ends, accepts and leaves shares of one subscriber.</summary>
+/// <summary>Grants, revokes, accepts and leaves the shares of one subscriber.</summary>
 /// <remarks>
-/// A share lies in two ledgers, which are never changed together. Only the grant in the owner's gives a right, and only the link in the other person's puts
-/// the collection on their devices. So whatever breaks off in between lets nobody in, and is completed by asking again. Thread-safe. Throws and retries as
-/// <see cref="SubscriberClient"/> does.
+/// A share is stored in two ledgers, which are never changed atomically. Only the grant in the owner's ledger gives access, and only the mount (link) in the
+/// recipient's ledger puts the collection on their devices. An interruption between the two changes therefore gives no unintended access, and repeating the
+/// call completes it. Thread-safe. Throws and retries like <see cref="SubscriberClient"/>.
 /// </remarks>
 public sealed class SubscriberShares
 {
@@ -19,14 +19,18 @@ public sealed class SubscriberShares
     internal SubscriberShares(PimClient client, SubscriberClient own, RequestIdSource requestIds, TimeProvider time) =>
         (_client, _own, _requestIds, _time) = (client, own, requestIds, time);
 
-    /// <summary>Grants and links as a subscriber's figures tell them.</summary>
-    /// <exception cref="UnavailableException">The silo is of a release that knows no shares: that says nothing of whether there are any.</exception>
-    public static SharingInfo Of(SubscriberInfo info) => info.Shares ?? throw new UnavailableException("The silo is of a release that knows no shares.");
+    /// <summary>Returns the grants and mounts contained in a subscriber's information.</summary>
+    /// <exception cref="UnavailableException">The silo's version does not support shares. The subscriber may still have some.</exception>
+    public static SharingInfo Of(SubscriberInfo info) => info.Shares ?? throw new UnavailableException("The silo's version does not support shares.");
 
-    /// <summary>Lets a person see a collection and invites them, or changes what they may do. The answer is the same whether there is such a person or not.</summary>
-    /// <returns><see langword="null"/> if it is done; <see cref="RefusalReason.CollectionMissing"/> or <see cref="RefusalReason.LimitReached"/>.</returns>
+    /// <summary>
+    /// Grants a recipient access to a collection and invites them, or changes their access. The result does not reveal whether the recipient exists.
+    /// </summary>
+    /// <returns>
+    /// <see langword="null"/> on success; otherwise <see cref="RefusalReason.CollectionMissing"/> or <see cref="RefusalReason.LimitReached"/>.
+    /// </returns>
     /// <exception cref="InvalidException"><see cref="InvalidReason.Share"/>.</exception>
-    /// <exception cref="UnknownOutcomeException">Also if the grant is made, and the invitation may not have arrived.</exception>
+    /// <exception cref="UnknownOutcomeException">Also thrown if the grant was committed but the invitation may not have arrived.</exception>
     public async Task<RefusalReason?> GiveAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)
     {
         var result = await _own.ShareAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
@@ -42,22 +46,22 @@ public sealed class SubscriberShares
         }
         catch (PimException exception) when (exception is not InvalidException)
         {
-            throw new UnknownOutcomeException("The share is given, but its invitation may not have arrived: ask again.", exception) { RequestId = requestId };
+            throw new UnknownOutcomeException("The share was granted, but its invitation may not have arrived. Retry.", exception) { RequestId = requestId };
         }
 
         return null;
     }
 
-    /// <summary>Ends a share for ever, with one commit in the owner's ledger: the other person's link leads nowhere from then on.</summary>
+    /// <summary>Permanently revokes a share with one commit in the owner's ledger. The recipient's mount then no longer resolves.</summary>
     public Task EndAsync(RequestId requestId, DeviceId device, EndShare share, CancellationToken cancellationToken) =>
         _own.ShareAsync(requestId, device, share, cancellationToken);
 
-    /// <summary>Hides the notification of an answer or of an invitation. The share stays as it is.</summary>
+    /// <summary>Dismisses the notification of a reply or an invitation. The share is unchanged.</summary>
     public Task DismissAsync(DeviceId device, ShareId share, CancellationToken cancellationToken) =>
         _own.ShareAsync(_requestIds.Next(), device, new DismissAnswer(share), cancellationToken);
 
-    /// <summary>Accepts, declines or leaves. Nothing of the owner's is deleted, and only accepting needs the owner's ledger.</summary>
-    /// <returns>Whether there is such a share.</returns>
+    /// <summary>Accepts, declines or leaves a share. None of the owner's data is deleted, and only accepting needs the owner's ledger.</summary>
+    /// <returns>Whether the share exists.</returns>
     /// <exception cref="InvalidException"><see cref="InvalidReason.RateLimited"/>, only for accepting.</exception>
     public async Task<bool> AnswerAsync(RequestId requestId, DeviceId device, ShareId share, ShareState state, CancellationToken cancellationToken)
     {
@@ -75,8 +79,8 @@ public sealed class SubscriberShares
         return result.Refusal is null;
     }
 
-    /// <summary>Says whether the events of a calendar that is only read come with their reminders.</summary>
-    /// <returns>Whether there is such a share.</returns>
+    /// <summary>Sets whether the events of a read-only shared calendar include their reminders.</summary>
+    /// <returns>Whether the share exists.</returns>
     /// <exception cref="InvalidException"><see cref="InvalidReason.RateLimited"/>.</exception>
     public async Task<bool> SwitchRemindersAsync(ShareId share, bool isOn, CancellationToken cancellationToken)
     {
@@ -85,19 +89,21 @@ public sealed class SubscriberShares
             && await TellAsync(link, new SwitchReminders(link.PassOf(_own.Id), isOn), cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Asks the owners of some links, all at once. One whose owner cannot be read now is among the answers; one whose grant has ended is forgotten.</summary>
+    /// <summary>
+    /// Resolves mounts by querying their owners in parallel. A share whose owner cannot be read now is included; a mount whose grant was revoked is removed.
+    /// </summary>
     public Task<IReadOnlyList<ReceivedShare>> ListAsync(IEnumerable<ShareLink> links, CancellationToken cancellationToken) =>
         ListAsync(links, null, cancellationToken);
 
-    /// <summary>The same, with the <see cref="SharedNames"/> of a language.</summary>
+    /// <summary>Resolves mounts by querying their owners in parallel, using the <see cref="SharedNames"/> of a language.</summary>
     public async Task<IReadOnlyList<ReceivedShare>> ListAsync(IEnumerable<ShareLink> links, string? language, CancellationToken cancellationToken)
     {
         var shares = await Task.WhenAll(links.Where(link => !IsOver(link)).Select(link => FindAsync(link, language, cancellationToken))).ConfigureAwait(false);
         return [.. shares.OfType<ReceivedShare>()];
     }
 
-    /// <summary>What is at the address of a link, for <see cref="SubscriberClient.With"/>; nothing, unless it was accepted.</summary>
-    /// <exception cref="UnavailableException">The silo is of a release that knows no shares.</exception>
+    /// <summary>Opens the collection at a mount, for <see cref="SubscriberClient.With"/>. The collection exists only if the share was accepted.</summary>
+    /// <exception cref="UnavailableException">The silo's version does not support shares.</exception>
     public ICollectionSource Open(SubscriberInfo info, CollectionId address) =>
         Of(info).Links.FirstOrDefault(one => one.Address == address && one.State == ShareState.Accepted) is { } link
             ? new SharedCollection(this, _own, _client.Subscriber(link.Owner), link, _client.ReaderFilter) { Language = info.Profile?.Language }

@@ -119,7 +119,8 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = nu
         return bytes;
     }
 
-    private int StartOf(ContentLine line) => body.Span.Overlaps(line.Source.Span, out var start) ? start : throw new ArgumentException("It is of another body.", nameof(line));
+    private int StartOf(ContentLine line) =>
+        body.Span.Overlaps(line.Source.Span, out var start) ? start : throw new ArgumentException("The line belongs to a different body.", nameof(line));
 
     private int EndOf(ContentLine line) => StartOf(line) + line.Source.Length;
 

@@ -65,7 +65,7 @@ internal static class UnicodeCasemap
     private static FrozenDictionary<int, string> ReadDecompositions()
     {
         using var stream = typeof(UnicodeCasemap).Assembly.GetManifestResourceStream("Decompositions.txt")
-            ?? throw new InvalidOperationException("The table of decompositions is missing from the assembly.");
+            ?? throw new InvalidOperationException("The Unicode decomposition table is missing from the assembly.");
         using var reader = new StreamReader(stream, Encoding.ASCII);
         var table = new Dictionary<int, string>();
         while (reader.ReadLine() is { } line)

@@ -1,6 +1,6 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Sets a node's clock wrong on purpose.</summary>
-/// <param name="OffsetSeconds">By how much, at most seven days either way.</param>
-/// <param name="DurationSeconds">After which it is right again, if nobody heals it before.</param>
+/// <summary>A request to skew a node's clock.</summary>
+/// <param name="OffsetSeconds">The offset in seconds, at most seven days in either direction.</param>
+/// <param name="DurationSeconds">The number of seconds after which the clock resets, unless it is reset earlier.</param>
 public sealed record ClockRequest(double OffsetSeconds, int DurationSeconds);

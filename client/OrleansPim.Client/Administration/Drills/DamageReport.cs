@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>What was done to a drill's subscriber in the name of a bad release.</summary>
-/// <param name="Id">To whom.</param>
-/// <param name="Release">In whose name.</param>
-/// <param name="Items">How many contacts were overwritten or deleted.</param>
+/// <summary>The damage that a simulated bad version did to a drill subscriber.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="Release">The version to which the changes are attributed.</param>
+/// <param name="Items">The number of contacts that were overwritten or deleted.</param>
 public sealed record DamageReport(string Id, string Release, int Items);

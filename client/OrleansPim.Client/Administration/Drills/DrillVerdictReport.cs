@@ -1,8 +1,8 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>How a drill ended.</summary>
-/// <param name="Name">Which drill.</param>
+/// <summary>The result of a drill.</summary>
+/// <param name="Name">The drill name.</param>
 /// <param name="Verdict"><c>passed</c>, <c>failed</c> or <c>inconclusive</c>.</param>
-/// <param name="EndedAt">When it ended.</param>
-/// <param name="Summary">The figures in a sentence of at most 500 characters, without any subscriber.</param>
+/// <param name="EndedAt">The time the drill ended.</param>
+/// <param name="Summary">A one-sentence summary of the results: at most 500 characters, naming no subscriber.</param>
 public sealed record DrillVerdictReport(string Name, string Verdict, DateTimeOffset EndedAt, string Summary);

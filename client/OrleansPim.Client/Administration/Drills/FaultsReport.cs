@@ -1,13 +1,13 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Which faults were injected and last.</summary>
-/// <param name="Allowed">Whether this node lets faults be injected at all.</param>
-/// <param name="Faults">Those that last now.</param>
+/// <summary>The injected faults that are active.</summary>
+/// <param name="Allowed">Whether this node allows fault injection.</param>
+/// <param name="Faults">The active faults.</param>
 public sealed record FaultsReport(bool Allowed, IReadOnlyList<FaultReport> Faults)
 {
-    /// <summary>How far the node's clock was set wrong, in seconds; 0 if it was not.</summary>
+    /// <summary>Gets the skew of the node's clock in seconds, or 0 if it is not skewed.</summary>
     public double ClockOffsetSeconds { get; init; }
 
-    /// <summary>The drill that is under way; <see langword="null"/> if none is.</summary>
+    /// <summary>Gets the name of the running drill, or <see langword="null"/> if there is none.</summary>
     public string? Drill { get; init; }
 }

@@ -1,12 +1,12 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>That a subscriber is served again although changes are lost.</summary>
-/// <param name="Id">Who.</param>
-/// <param name="Sequence">The newest change that was left.</param>
-/// <param name="Witnessed">The newest change that somebody had seen; absent if nobody told.</param>
-/// <param name="MayBeMissing">How many acknowledged changes are lost, at most; absent if nobody can tell.</param>
+/// <summary>The result of accepting a loss: the subscriber is served again, without the lost changes.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="Sequence">The newest remaining change.</param>
+/// <param name="Witnessed">The newest change known to have been seen (the high-water mark), or <see langword="null"/> if none was reported.</param>
+/// <param name="MayBeMissing">The maximum number of acknowledged changes that are lost, or <see langword="null"/> if unknown.</param>
 public sealed record AcceptedLoss(string Id, long? Sequence, long? Witnessed, long? MayBeMissing)
 {
-    /// <summary>What is lost, for people; empty if there is nothing to say.</summary>
+    /// <summary>Gets a human-readable description of the loss, or an empty string if there is nothing to report.</summary>
     public string Detail { get; init; } = string.Empty;
 }

@@ -1,16 +1,18 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>One subscriber whose data cannot be served, or is on fewer regions than it should be.</summary>
-/// <param name="Id">Who.</param>
+/// <summary>A subscriber whose data cannot be served or is under-replicated.</summary>
+/// <param name="Id">The subscriber id.</param>
 /// <param name="State"><see cref="Held"/>, <see cref="Unknown"/>, <see cref="Incomplete"/>, <see cref="PastIncomplete"/>, <see cref="DeviceAhead"/> or <see cref="UnderReplicated"/>.</param>
-/// <param name="Reason">Of a held one: lost, corrupt, tokenAhead, rolledBack or otherEpoch.</param>
-/// <param name="Since">Of a held one: since when, as the silo knows that answers for it. Of a device that was ahead: when it came.</param>
-/// <param name="Sequence">The newest change that can be read; absent if none can.</param>
-/// <param name="Witnessed">The newest change that somebody has seen; absent if nobody told.</param>
-/// <param name="MayBeMissing">How many acknowledged changes may be missing, at most; absent if nobody can tell.</param>
-/// <param name="Devices">The devices whose sync tokens proved it; none where the node itself had seen more.</param>
-/// <param name="MissingIn">The regions that lack its head although they have a vote.</param>
-/// <param name="Detail">What cannot be read, for people.</param>
+/// <param name="Reason">For a subscriber on hold, the reason: lost, corrupt, tokenAhead, rolledBack or otherEpoch.</param>
+/// <param name="Since">
+/// For a subscriber on hold, the start of the hold as known to the serving silo. For a device that was ahead, the time it connected.
+/// </param>
+/// <param name="Sequence">The newest readable change, or <see langword="null"/> if none is readable.</param>
+/// <param name="Witnessed">The newest change known to have been seen (the high-water mark), or <see langword="null"/> if none was reported.</param>
+/// <param name="MayBeMissing">The maximum number of acknowledged changes that may be missing, or <see langword="null"/> if unknown.</param>
+/// <param name="Devices">The devices whose sync tokens revealed the loss. Empty if the node itself had seen newer changes.</param>
+/// <param name="MissingIn">The voting regions that lack the subscriber's head.</param>
+/// <param name="Detail">A human-readable description of the unreadable data.</param>
 public sealed record AffectedSubscriber(
     string Id,
     string State,
@@ -23,21 +25,21 @@ public sealed record AffectedSubscriber(
     IReadOnlyList<string> MissingIn,
     string Detail)
 {
-    /// <summary>Phones get 503: the state cannot be trusted.</summary>
+    /// <summary>The subscriber is on hold because its state cannot be trusted. Phones get 503.</summary>
     public const string Held = "held";
 
-    /// <summary>It could not be told in time.</summary>
+    /// <summary>The state could not be determined in time.</summary>
     public const string Unknown = "unknown";
 
-    /// <summary>Something of it is in no region any more; what is left is served.</summary>
+    /// <summary>Some of the subscriber's data is missing from all regions. The rest is served.</summary>
     public const string Incomplete = "incomplete";
 
-    /// <summary>Served whole; a part of its past is in no region any more.</summary>
+    /// <summary>All current data is served, but part of the history is missing from all regions.</summary>
     public const string PastIncomplete = "pastIncomplete";
 
-    /// <summary>Served, and lacking in a region.</summary>
+    /// <summary>The subscriber is served, but a region lacks its data.</summary>
     public const string UnderReplicated = "underReplicated";
 
-    /// <summary>Served; after a restore a device came that had seen more than was brought back, and keeps its copy.</summary>
+    /// <summary>The subscriber is served. After a restore, a device connected that had seen newer changes than were restored; it keeps its copy.</summary>
     public const string DeviceAhead = "deviceAhead";
 }

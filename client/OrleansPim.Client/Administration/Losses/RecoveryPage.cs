@@ -1,10 +1,10 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>What was found of some subscribers, or done for them, while the deployment recovers.</summary>
-/// <param name="Checked">How many were looked at.</param>
-/// <param name="Served">How many are served, those who were released just now among them.</param>
-/// <param name="Released">How many were released just now.</param>
-/// <param name="Waiting">How many are held only because nobody has released them yet.</param>
-/// <param name="Affected">Those of whom more is known: who lacks changes, cannot be read, or could not be told of.</param>
-/// <param name="After">What to pass as <see cref="RecoveryRequest.After"/> for the next page; <see langword="null"/> when this was the last.</param>
+/// <summary>The result of checking some subscribers, or lifting their holds, during a forced recovery.</summary>
+/// <param name="Checked">The number of subscribers checked.</param>
+/// <param name="Served">The number of subscribers that are served, including those whose hold this call lifted.</param>
+/// <param name="Released">The number of holds that this call lifted.</param>
+/// <param name="Waiting">The number of subscribers that are on hold only because the hold has not been lifted yet.</param>
+/// <param name="Affected">The subscribers that lack changes, are unreadable, or could not be checked.</param>
+/// <param name="After">The value to pass as <see cref="RecoveryRequest.After"/> for the next page, or <see langword="null"/> on the last page.</param>
 public sealed record RecoveryPage(int Checked, int Served, int Released, int Waiting, IReadOnlyList<AffectedSubscriber> Affected, string? After);

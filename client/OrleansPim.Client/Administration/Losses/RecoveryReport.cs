@@ -1,15 +1,15 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Whether the deployment recovers from a loss, and what to do next.</summary>
+/// <summary>The state of forced recovery and the next step.</summary>
 /// <param name="State"><see cref="None"/>, <see cref="Recovering"/>, <see cref="Uniting"/> or <see cref="Needed"/>.</param>
-/// <param name="Id">Of the recovery that is under way; absent if none is.</param>
-/// <param name="Since">Since when it is under way.</param>
-/// <param name="Cause">Why, for people; empty if nothing is wrong.</param>
-/// <param name="Left">The regions that the service would go on from, or does; empty while a quorum votes.</param>
-/// <param name="Empty">The regions that hold nothing, and are filled from those.</param>
-/// <param name="Done">How many blobs this process has brought together.</param>
-/// <param name="Refusal">Why a recovery cannot begin now; absent if it can, or has.</param>
-/// <param name="Next">The next safe step, for people.</param>
+/// <param name="Id">The id of the recovery in progress, or <see langword="null"/> if there is none.</param>
+/// <param name="Since">The time the recovery started.</param>
+/// <param name="Cause">The human-readable cause, or an empty string if nothing is wrong.</param>
+/// <param name="Left">The regions from which the service recovers or would recover. Empty while a quorum votes.</param>
+/// <param name="Empty">The empty regions, which are filled from the remaining ones.</param>
+/// <param name="Done">The number of blobs that this process has merged.</param>
+/// <param name="Refusal">The reason why a recovery cannot start now, or <see langword="null"/> if it can start or has started.</param>
+/// <param name="Next">A human-readable description of the next safe step.</param>
 public sealed record RecoveryReport(
     string State,
     Guid? Id,
@@ -21,21 +21,21 @@ public sealed record RecoveryReport(
     string? Refusal,
     string Next)
 {
-    /// <summary>Whether an operator declared the recovery although the regions vote, so that it may be taken back.</summary>
+    /// <summary>Gets whether an operator declared the recovery although the regions vote. Such a recovery can be canceled.</summary>
     public bool Declared { get; init; }
 
-    /// <summary>How many subscribers are back from the vault; absent unless everybody is being brought back.</summary>
+    /// <summary>Gets the progress of a full restore from the vault, or <see langword="null"/> if none is in progress.</summary>
     public RestoreProgress? Restoring { get; init; }
 
-    /// <summary>Nothing is to be recovered from, as far as the regions know.</summary>
+    /// <summary>The regions record no need for a recovery.</summary>
     public const string None = "none";
 
-    /// <summary>Subscribers are held until they are released.</summary>
+    /// <summary>Subscribers are on hold until their holds are lifted.</summary>
     public const string Recovering = "recovering";
 
-    /// <summary>What the regions still hold is being brought together; nobody is served yet.</summary>
+    /// <summary>The data that remains in the regions is being merged. No subscriber is served yet.</summary>
     public const string Uniting = "uniting";
 
-    /// <summary>No quorum votes, so nobody is served.</summary>
+    /// <summary>There is no quorum, so no subscriber is served.</summary>
     public const string Needed = "needed";
 }

@@ -1,20 +1,20 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Whom to look at, or to release, while the deployment recovers.</summary>
+/// <summary>A request to check subscribers, or lift their holds, during a forced recovery.</summary>
 public sealed record RecoveryRequest
 {
-    /// <summary>The most subscribers of one request.</summary>
+    /// <summary>The maximum number of subscribers per request.</summary>
     public const int MaximumLimit = 1_000;
 
-    /// <summary>These; empty for one page of all of them.</summary>
+    /// <summary>Gets the subscriber ids. An empty list selects one page of all subscribers.</summary>
     public IReadOnlyList<string> Subscribers { get; init; } = [];
 
-    /// <summary>Of all of them, only ids above this one; <see langword="null"/> from the beginning.</summary>
+    /// <summary>Gets the id after which the page of all subscribers starts, or <see langword="null"/> for the first page.</summary>
     public string? After { get; init; }
 
-    /// <summary>Of all of them, at most so many: 1 to <see cref="MaximumLimit"/>.</summary>
+    /// <summary>Gets the size of the page of all subscribers: 1 to <see cref="MaximumLimit"/>.</summary>
     public int Limit { get; init; } = MaximumLimit;
 
-    /// <summary>Whether those who are held are released, and their losses accepted; otherwise nothing is changed.</summary>
+    /// <summary>Gets whether to lift the holds and accept the losses. Otherwise nothing is changed.</summary>
     public bool Release { get; init; }
 }

@@ -1,23 +1,23 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>An order that waits for a second person, or has one.</summary>
-/// <param name="Id">What to approve.</param>
-/// <param name="By">Who gave the order.</param>
-/// <param name="What">What will happen, in words.</param>
-/// <param name="Whom">The only subscriber for whom it may be done; <see langword="null"/> if it concerns none, or a list of them.</param>
-/// <param name="Why">The reason that was given.</param>
-/// <param name="At">When it was asked for.</param>
-/// <param name="EndsAt">Until when it waits; once approved, until when the order may be given again.</param>
-/// <param name="ApprovedBy">Who approved it.</param>
+/// <summary>An admin action that is awaiting two-person approval or has been approved.</summary>
+/// <param name="Id">The id with which to approve the action.</param>
+/// <param name="By">The operator who requested the action.</param>
+/// <param name="What">A human-readable description of the action.</param>
+/// <param name="Whom">The only subscriber to which the action may be applied, or <see langword="null"/> if it concerns no subscriber or a list.</param>
+/// <param name="Why">The stated reason.</param>
+/// <param name="At">The time the action was requested.</param>
+/// <param name="EndsAt">The time the request expires. After approval, the deadline for submitting the action again.</param>
+/// <param name="ApprovedBy">The operator who approved the action.</param>
 public sealed record ApprovalFigures(
     string Id, string By, string What, string? Whom, string? Why, DateTimeOffset At, DateTimeOffset EndsAt, string? ApprovedBy)
 {
-    /// <summary>The first of two owners who have to approve an order that was given with the node's own token.</summary>
+    /// <summary>Gets the first of the two owners who must approve an action requested with the node token.</summary>
     public string? FirstApprovedBy { get; init; }
 
-    /// <summary>How many subscribers are on the list for which alone it may be done; <see langword="null"/> if it is for no list.</summary>
+    /// <summary>Gets the size of the subscriber list to which the action is restricted, or <see langword="null"/> if it has no list.</summary>
     public int? Subscribers { get; init; }
 
-    /// <summary>A few of them.</summary>
+    /// <summary>Gets a sample of the subscribers on the list.</summary>
     public IReadOnlyList<string> SomeSubscribers { get; init; } = [];
 }

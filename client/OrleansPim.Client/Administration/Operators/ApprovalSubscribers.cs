@@ -1,6 +1,8 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Everybody for whom an order that waits for a second person, or has one, will be done.</summary>
-/// <param name="Subscribers">Their ids, in ordinal order.</param>
-/// <param name="Unnamed">How many are on the list whom nobody named yet: the command that gives the order broke off. It cannot be approved before.</param>
+/// <summary>All subscribers to which a pending or approved admin action applies.</summary>
+/// <param name="Subscribers">The subscriber ids, in ordinal order.</param>
+/// <param name="Unnamed">
+/// The number of subscribers on the list whose ids were not sent because the command was interrupted. The action cannot be approved until they are.
+/// </param>
 public sealed record ApprovalSubscribers(IReadOnlyList<string> Subscribers, int Unnamed);

@@ -1,22 +1,22 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Somebody who was given a token for the administration.</summary>
-/// <param name="Name">Who.</param>
+/// <summary>An operator who has been issued an admin API token.</summary>
+/// <param name="Name">The operator's name.</param>
 /// <param name="Role"><c>viewer</c>, <c>support</c>, <c>operator</c> or <c>owner</c>.</param>
-/// <param name="IsValid">Whether the token works now.</param>
-/// <param name="NamedAt">When it was given.</param>
-/// <param name="NamedBy">Who gave it.</param>
-/// <param name="EndsAt">When it ends by itself.</param>
-/// <param name="RevokedAt">When somebody revoked it.</param>
+/// <param name="IsValid">Whether the token is currently valid.</param>
+/// <param name="NamedAt">The time the token was issued.</param>
+/// <param name="NamedBy">The issuer of the token.</param>
+/// <param name="EndsAt">The time the token expires.</param>
+/// <param name="RevokedAt">The time the token was revoked.</param>
 public sealed record OperatorFigures(
     string Name, string Role, bool IsValid, DateTimeOffset NamedAt, string NamedBy, DateTimeOffset EndsAt, DateTimeOffset? RevokedAt)
 {
-    /// <summary>The <see cref="Role"/> of a spare token, which belongs to nobody.</summary>
+    /// <summary>The <see cref="Role"/> of a break-glass (spare) token, which belongs to no operator.</summary>
     public const string Spare = "spare";
 
-    /// <summary>The <see cref="NamedBy"/> of an owner who has no token from here.</summary>
+    /// <summary>The <see cref="NamedBy"/> value of an SSO owner, who has no token from this service.</summary>
     public const string Company = "the company's sign-in";
 
-    /// <summary>When a spare token was used first; <see langword="null"/> as long as its envelope is closed.</summary>
+    /// <summary>Gets the time a break-glass token was first used, or <see langword="null"/> if it is unused.</summary>
     public DateTimeOffset? OpenedAt { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Some of the orders that were given, newest first.</summary>
-/// <param name="Orders">The orders.</param>
-/// <param name="Earlier">What to pass as <c>page</c> for those before; <see langword="null"/> if there are none.</param>
+/// <summary>One page of the audit log, newest first.</summary>
+/// <param name="Orders">The admin actions.</param>
+/// <param name="Earlier">The value to pass as <c>page</c> for earlier actions, or <see langword="null"/> if there are none.</param>
 public sealed record OrderPage(IReadOnlyList<OrderFigures> Orders, long? Earlier);

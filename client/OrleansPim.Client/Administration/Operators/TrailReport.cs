@@ -1,8 +1,8 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Whether the list of orders is as it was written.</summary>
-/// <param name="IsIntact">Whether nothing was changed or cut.</param>
-/// <param name="Orders">How many there are.</param>
-/// <param name="Mark">The newest one with its hash: whoever keeps this elsewhere can prove later that nothing before it was changed.</param>
-/// <param name="Problems">What was changed or cut.</param>
+/// <summary>The result of verifying the audit log.</summary>
+/// <param name="IsIntact">Whether the log was neither altered nor truncated.</param>
+/// <param name="Orders">The number of logged actions.</param>
+/// <param name="Mark">The newest entry and its hash. Store it elsewhere to prove later that no earlier entry was altered.</param>
+/// <param name="Problems">The alterations and truncations found.</param>
 public sealed record TrailReport(bool IsIntact, long Orders, string Mark, IReadOnlyList<string> Problems);

@@ -2,19 +2,21 @@ using System.Text.Json.Serialization;
 
 namespace OrleansPim.Client.Administration;
 
-/// <summary>How many gateways of a cluster a silo hears of.</summary>
-/// <param name="Serving">How many it does.</param>
-/// <param name="Missing">Those that fell silent without a goodbye, and in whose place no other has started.</param>
+/// <summary>The state of a cluster's gateways, as seen by a silo.</summary>
+/// <param name="Serving">The number of gateways that report to the silo.</param>
+/// <param name="Missing">The gateways that stopped reporting without a graceful shutdown and have not been replaced.</param>
 public sealed record GatewaysReport(int Serving, IReadOnlyList<MissingGateway> Missing)
 {
-    /// <summary>What to do about a missing one.</summary>
-    public const string Step = "Start it again; if it runs, it reaches no silo, and its log says why. If it shall not come back, restart one of the others in peace.";
+    /// <summary>The next step for a missing gateway.</summary>
+    public const string Step = "Restart the gateway. If it is already running, it cannot reach a silo: check its log. "
+        + "If it was removed on purpose, gracefully restart one of the other gateways.";
 
-    /// <summary>Whether nobody is missing.</summary>
+    /// <summary>Gets whether no gateway is missing.</summary>
     [JsonIgnore]
     public bool IsComplete => Missing.Count == 0;
 
-    /// <summary>Says it in a sentence, and who is missing since when.</summary>
+    /// <summary>Returns a human-readable summary that lists each missing gateway and when it went missing.</summary>
     public string Describe() =>
-        $"{Serving} of {Serving + Missing.Count} gateways serve.{string.Concat(Missing.Select(one => $" {one.Host} ({one.Address}) is missing since {one.Since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC."))}";
+        $"{Serving} of {Serving + Missing.Count} gateways are serving."
+        + string.Concat(Missing.Select(one => $" {one.Host} ({one.Address}) has been missing since {one.Since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC."));
 }

@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>A gateway that should serve and does not.</summary>
-/// <param name="Host">The name of its machine or pod.</param>
-/// <param name="Address">Where phones reached it.</param>
-/// <param name="Since">When it was last heard of.</param>
+/// <summary>A gateway that is expected but not serving.</summary>
+/// <param name="Host">The name of the machine or pod.</param>
+/// <param name="Address">The address at which phones reached the gateway.</param>
+/// <param name="Since">The time the gateway was last seen.</param>
 public sealed record MissingGateway(string Host, string Address, DateTimeOffset Since);

@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>A silo that should serve and does not.</summary>
-/// <param name="Host">The name of its machine or pod.</param>
-/// <param name="Address">Where other silos reached it.</param>
-/// <param name="Since">When it was last heard of.</param>
+/// <summary>A silo that is expected but not serving.</summary>
+/// <param name="Host">The name of the machine or pod.</param>
+/// <param name="Address">The address at which other silos reached the silo.</param>
+/// <param name="Since">The time the silo was last seen.</param>
 public sealed record MissingSilo(string Host, string Address, DateTimeOffset Since);

@@ -1,19 +1,19 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>One silo or gateway of a cluster, as it says of itself.</summary>
+/// <summary>The self-reported state of a silo or gateway in a cluster.</summary>
 /// <param name="Role">all, silo or gateway.</param>
-/// <param name="Host">The name of its machine or pod.</param>
-/// <param name="Administration">Where operators reach it, as it listens itself.</param>
-/// <param name="Phones">Where phones reach it, as it listens itself; <see langword="null"/> unless it serves them.</param>
-/// <param name="Release">Its release.</param>
-/// <param name="StartedAt">When it started.</param>
-/// <param name="SecondsSilent">How long nothing was heard of it: more than <see cref="MaximumSilence"/> means that it is gone, or hangs.</param>
+/// <param name="Host">The name of the machine or pod.</param>
+/// <param name="Administration">The address on which the process listens for operators.</param>
+/// <param name="Phones">The address on which the process listens for phones, or <see langword="null"/> if it does not serve them.</param>
+/// <param name="Release">The version of the process.</param>
+/// <param name="StartedAt">The time the process started.</param>
+/// <param name="SecondsSilent">The seconds since the process last reported. More than <see cref="MaximumSilence"/> means that it has exited or hangs.</param>
 public sealed record ProcessFigures(
     string Role, string Host, string? Administration, string? Phones, string Release, DateTimeOffset StartedAt, double SecondsSilent)
 {
-    /// <summary>So many seconds without a sign are nothing unusual.</summary>
+    /// <summary>The longest normal interval between two reports, in seconds.</summary>
     public const double MaximumSilence = 15;
 
-    /// <summary>Whether it has left its cluster, or is a silo that was declared dead, however short its silence is.</summary>
+    /// <summary>Gets whether the process has left the cluster or is a silo that was declared dead, however recently it reported.</summary>
     public bool Ended { get; init; }
 }

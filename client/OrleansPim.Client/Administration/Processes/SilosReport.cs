@@ -2,20 +2,21 @@ using System.Text.Json.Serialization;
 
 namespace OrleansPim.Client.Administration;
 
-/// <summary>How many silos of a cluster serve.</summary>
-/// <param name="Serving">How many do.</param>
-/// <param name="Expected">How many should: a silo that died is expected until another one is there in its place, or one of the others is stopped in peace.</param>
-/// <param name="Missing">Who is missing, as far as it is known.</param>
+/// <summary>The state of a cluster's silos.</summary>
+/// <param name="Serving">The number of serving silos.</param>
+/// <param name="Expected">The number of expected silos. A dead silo is expected until another replaces it or one of the others is stopped gracefully.</param>
+/// <param name="Missing">The missing silos, as far as they are known.</param>
 public sealed record SilosReport(int Serving, int Expected, IReadOnlyList<MissingSilo> Missing)
 {
-    /// <summary>What to do about a missing one.</summary>
-    public const string Step = "Start it again. If it shall not come back, restart one of the others in peace: from then on it is not expected any more.";
+    /// <summary>The next step for a missing silo.</summary>
+    public const string Step = "Restart the silo. If it was removed on purpose, gracefully restart one of the other silos so that it is no longer expected.";
 
-    /// <summary>Whether nobody is missing.</summary>
+    /// <summary>Gets whether no silo is missing.</summary>
     [JsonIgnore]
     public bool IsComplete => Serving >= Expected;
 
-    /// <summary>Says it in a sentence, and who is missing since when.</summary>
+    /// <summary>Returns a human-readable summary that lists each missing silo and when it went missing.</summary>
     public string Describe() =>
-        $"{Serving} of {Expected} silos serve.{string.Concat(Missing.Select(silo => $" {silo.Host} ({silo.Address}) is missing since {silo.Since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC."))}";
+        $"{Serving} of {Expected} silos are serving."
+        + string.Concat(Missing.Select(silo => $" {silo.Host} ({silo.Address}) has been missing since {silo.Since.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC."));
 }

@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>How far the rebuild of a region store is.</summary>
-/// <param name="Done">Records rebuilt so far.</param>
-/// <param name="Total">Records to rebuild; <see langword="null"/> while they are still being counted.</param>
-/// <param name="StartedAt">When it began.</param>
+/// <summary>The progress of a region store's rebuild.</summary>
+/// <param name="Done">The number of records rebuilt so far.</param>
+/// <param name="Total">The number of records to rebuild, or <see langword="null"/> while they are being counted.</param>
+/// <param name="StartedAt">The time the rebuild started.</param>
 public sealed record RebuildReport(long Done, long? Total, DateTimeOffset StartedAt);

@@ -1,26 +1,26 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>One region as the node sees it.</summary>
-/// <param name="Name">Which region.</param>
-/// <param name="Available">Whether its store answers.</param>
-/// <param name="HasVote">Whether its store counts towards a quorum.</param>
-/// <param name="Incarnation">Which incarnation of the store the configuration records; <see langword="null"/> before it was read.</param>
-/// <param name="Reason">Why it has no vote or does not answer, for people; empty when all is well.</param>
-/// <param name="Complete">Whether it was compared with the others since it came back and since it missed a write, and what it lacked was completed.</param>
-/// <param name="UnderReplicated">Records that are known to be missing or old there; <see langword="null"/> when not known.</param>
-/// <param name="Rebuild">How far its rebuild is; <see langword="null"/> when none is under way.</param>
+/// <summary>The state of a region, as seen by the node.</summary>
+/// <param name="Name">The region name.</param>
+/// <param name="Available">Whether the region's store responds.</param>
+/// <param name="HasVote">Whether the region's store counts towards a quorum.</param>
+/// <param name="Incarnation">The store's incarnation as recorded in the configuration, or <see langword="null"/> until it has been read.</param>
+/// <param name="Reason">The human-readable reason why the region has no vote or does not respond. Empty if there is no problem.</param>
+/// <param name="Complete">Whether the region has been compared with the others and repaired since it last came back and since it last missed a write.</param>
+/// <param name="UnderReplicated">The number of records known to be missing or stale in the region, or <see langword="null"/> if unknown.</param>
+/// <param name="Rebuild">The progress of the rebuild, or <see langword="null"/> if none is in progress.</param>
 public sealed record RegionReport(
     string Name, bool Available, bool HasVote, bool Complete, string? Incarnation, string Reason, long? UnderReplicated, RebuildReport? Rebuild)
 {
-    /// <summary>Whether its store answers and is not believed until it was rebuilt.</summary>
+    /// <summary>Gets whether the store responds but is not trusted until it is rebuilt.</summary>
     public bool Quarantined { get; init; }
 
-    /// <summary>Whether it was rebuilt and verified without getting its vote: it may be admitted.</summary>
+    /// <summary>Gets whether the region has been rebuilt and verified but has no vote yet, so it can be admitted.</summary>
     public bool Verified { get; init; }
 
-    /// <summary>When its signature ends, as far as that is known, in a sentence; <see langword="null"/> if it has none.</summary>
+    /// <summary>Gets a sentence that says when the SAS token expires, as far as known, or <see langword="null"/> if the region has no SAS token.</summary>
     public string? Signature { get; init; }
 
-    /// <summary>What ails it, and the next step; <see langword="null"/> from a node of an older release.</summary>
+    /// <summary>Gets the diagnosis and the next step, or <see langword="null"/> if the node runs an older version.</summary>
     public DiagnosisReport? Diagnosis { get; init; }
 }

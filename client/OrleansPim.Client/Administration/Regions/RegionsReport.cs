@@ -1,62 +1,73 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>The regions and what they are together capable of.</summary>
-/// <param name="Replicas">How many regions are configured.</param>
-/// <param name="Quorum">How many of them decide.</param>
-/// <param name="Voting">How many are available and have a vote now.</param>
+/// <summary>The state of the regions and of their quorum.</summary>
+/// <param name="Replicas">The number of configured regions.</param>
+/// <param name="Quorum">The number of regions that form a quorum.</param>
+/// <param name="Voting">The number of regions that are available and have a vote.</param>
 /// <param name="HasQuorum">Whether changes can be acknowledged.</param>
-/// <param name="Healthy">Whether every region is available, has a vote, and nothing waits for repair.</param>
-/// <param name="Regions">One by one, in the order of the configuration.</param>
+/// <param name="Healthy">Whether all regions are available and have a vote, and no repair is pending.</param>
+/// <param name="Regions">The individual regions, in configuration order.</param>
 public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool HasQuorum, bool Healthy, IReadOnlyList<RegionReport> Regions)
 {
-    /// <summary>Whether changes were asked for in the last minute and not one was committed, although regions may answer: they may be full, or read-only.</summary>
+    /// <summary>Gets whether changes were requested in the last minute and none committed. The regions may still respond but be full or read-only.</summary>
     public bool CommitsNothing { get; init; }
 
-    /// <summary>Since when subscribers are held until released, after a loss of the whole deployment; <see langword="null"/> if they are not. See <see cref="RecoveryReport"/>.</summary>
+    /// <summary>
+    /// Gets the time since which subscribers have been on hold after a loss of the whole deployment, or <see langword="null"/> if they are not. See
+    /// <see cref="RecoveryReport"/>.
+    /// </summary>
     public DateTimeOffset? RecoveringSince { get; init; }
 
-    /// <summary>How many subscribers are back from the vault; <see langword="null"/> unless everybody is being brought back.</summary>
+    /// <summary>Gets the progress of a full restore from the vault, or <see langword="null"/> if none is in progress.</summary>
     public RestoreProgress? Restoring { get; init; }
 
-    /// <summary>How many subscribers need what no region holds any more, as far as this silo has looked.</summary>
+    /// <summary>Gets the number of subscribers with data that is missing from all regions, as far as this silo has checked.</summary>
     public int Incomplete { get; init; }
 
-    /// <summary>Whether the records in the regions are sealed; <see langword="null"/> from releases that know no seals, and from a process that cannot read the regions.</summary>
+    /// <summary>
+    /// Gets the state of record authentication, or <see langword="null"/> if the version does not support it or the process cannot read the regions.
+    /// </summary>
     public SealReport? Seals { get; init; }
 
-    /// <summary>Whether the upgrade is finalized, or can be; <see langword="null"/> from all but silos, and from releases before 0.3.0.</summary>
+    /// <summary>Gets whether the upgrade is finalized or can be, or <see langword="null"/> if the process is not a silo or is older than 0.3.0.</summary>
     public UpgradeReport? Upgrade { get; init; }
 
-    /// <summary>The replacement of a region that was ordered last in this process, or was begun by another; <see langword="null"/> if there is none.</summary>
+    /// <summary>Gets the region replacement last requested in this process or started by another process, or <see langword="null"/> if there is none.</summary>
     public ReplacementReport? Replacement { get; init; }
 
-    /// <summary>The vault; <see langword="null"/> if the process that answers keeps none.</summary>
+    /// <summary>Gets the state of the backup vault, or <see langword="null"/> if the responding process has none.</summary>
     public VaultReport? Vault { get; init; }
 
-    /// <summary>What a silo knows of the vault that another process keeps; <see langword="null"/> if it was not told where that process is.</summary>
+    /// <summary>
+    /// Gets what a silo knows about a vault that another process maintains, or <see langword="null"/> if that process's address is not configured.
+    /// </summary>
     public VaultContactReport? VaultElsewhere { get; init; }
 
-    /// <summary>How many orders wait for a second owner.</summary>
+    /// <summary>Gets the number of admin actions awaiting a second owner's approval.</summary>
     public int OrdersUnapproved { get; init; }
 
-    /// <summary>How many silos serve, and who is missing; <see langword="null"/> from a node that is alone, and as long as nobody could look.</summary>
+    /// <summary>Gets the serving and missing silos, or <see langword="null"/> on a single node and until the first successful check.</summary>
     public SilosReport? Silos { get; init; }
 
-    /// <summary>How many gateways serve, and who is missing; <see langword="null"/> from all but the silos of a cluster, and as long as nobody could look.</summary>
+    /// <summary>
+    /// Gets the serving and missing gateways, or <see langword="null"/> if the process is not a cluster's silo and until the first successful check.
+    /// </summary>
     public GatewaysReport? Gateways { get; init; }
 
-    /// <summary>How many silos are connected to the gateway that answers; <see langword="null"/> from all others.</summary>
+    /// <summary>Gets the number of silos connected to the responding gateway, or <see langword="null"/> if the process is not a gateway.</summary>
     public int? SilosConnected { get; init; }
 
-    /// <summary>Why the settings of the process keep it from regions that may be whole, and what to do; <see langword="null"/> if they do not.</summary>
+    /// <summary>
+    /// Gets the settings error that keeps the process from using regions that may be intact, with the next step, or <see langword="null"/> if there is none.
+    /// </summary>
     public string? SettingsFault { get; init; }
 
-    /// <summary>Subscribers, room and growth; <see langword="null"/> from a gateway, and from releases that do not count.</summary>
+    /// <summary>Gets the subscriber count, capacity and growth, or <see langword="null"/> from a gateway or a version that does not measure them.</summary>
     public RoomReport? Room { get; init; }
 
-    /// <summary>What stands first on the status page; <see langword="null"/> if all is well there.</summary>
+    /// <summary>Gets the first piece of advice on the status page, or <see langword="null"/> if the page reports no problem.</summary>
     public AdviceReport? Advice { get; init; }
 
-    /// <summary>The silos and gateways of the cluster, where whoever shows this has asked for them as well; the administration leaves it out.</summary>
+    /// <summary>Gets the cluster's silos and gateways, if the caller fetched and added them. The admin API omits this value.</summary>
     public IReadOnlyList<ProcessFigures>? Processes { get; init; }
 }

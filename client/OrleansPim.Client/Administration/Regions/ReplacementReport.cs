@@ -1,24 +1,24 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>How far the replacement of a region is.</summary>
-/// <param name="Old">The region that leaves.</param>
-/// <param name="New">The region that takes its place.</param>
+/// <summary>The progress of a region replacement.</summary>
+/// <param name="Old">The region to replace.</param>
+/// <param name="New">The region that replaces it.</param>
 /// <param name="Stage"><c>comparing</c>, <c>retiring</c>, <c>relabelling</c>, <c>filling</c>, <c>admitting</c>, <c>done</c>; or <see cref="Elsewhere"/>.</param>
-/// <param name="Running">Whether this process goes on with it.</param>
+/// <param name="Running">Whether this process is running the replacement.</param>
 public sealed record ReplacementReport(string Old, string New, string Stage, bool Running)
 {
-    /// <summary>The stage of one that was begun, and not in this process.</summary>
+    /// <summary>The stage of a replacement that another process started.</summary>
     public const string Elsewhere = "elsewhere";
 
-    /// <summary>The stage of one that is over: the new region votes.</summary>
+    /// <summary>The stage of a finished replacement: the new region votes.</summary>
     public const string Finished = "done";
 
-    /// <summary>So many records were relabelled, or blobs filled in.</summary>
+    /// <summary>Gets the number of records relabelled or blobs filled in so far.</summary>
     public long Done { get; init; }
 
-    /// <summary>Of so many, as far as anybody knows.</summary>
+    /// <summary>Gets the total number of records or blobs, as far as known.</summary>
     public long Total { get; init; }
 
-    /// <summary>Why it broke off the last time; <see langword="null"/> if it did not. One that is running tries again by itself.</summary>
+    /// <summary>Gets the reason for the last interruption, or <see langword="null"/> if there was none. A running replacement retries automatically.</summary>
     public string? Failure { get; init; }
 }

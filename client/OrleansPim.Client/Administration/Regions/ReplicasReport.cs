@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Whether all regions hold the same.</summary>
-/// <param name="Blobs">How many blobs were compared.</param>
-/// <param name="Different">How many of them differ, or are missing somewhere.</param>
-/// <param name="Differences">The first of these, in words and without contents.</param>
+/// <summary>The result of comparing the contents of all regions.</summary>
+/// <param name="Blobs">The number of blobs compared.</param>
+/// <param name="Different">The number of blobs that differ or are missing from a region.</param>
+/// <param name="Differences">Descriptions of the first differences, without blob contents.</param>
 public sealed record ReplicasReport(long Blobs, long Different, IReadOnlyList<string> Differences);

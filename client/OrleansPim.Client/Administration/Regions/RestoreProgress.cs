@@ -1,6 +1,6 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>How far the restore of everybody from the vault is, while those who are back are served.</summary>
-/// <param name="Back">How many subscribers are back, as of some seconds ago.</param>
-/// <param name="Total">How many are to come back.</param>
+/// <summary>The progress of a full restore from the vault. Subscribers that are already restored are served meanwhile.</summary>
+/// <param name="Back">The number of subscribers restored, as of a few seconds ago.</param>
+/// <param name="Total">The total number of subscribers to restore.</param>
 public sealed record RestoreProgress(long Back, long Total);

@@ -1,24 +1,24 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>How far the comparison of all regions is that was asked for last.</summary>
+/// <summary>The progress of the most recently requested scrub.</summary>
 /// <param name="Stage"><c>none</c>, <c>waiting</c>, <c>comparing</c>, <c>verifying</c>, <c>done</c> or <c>incomplete</c>.</param>
-/// <param name="Done">Replicas of blobs that were read whole.</param>
-/// <param name="Total">How many there are, as far as the node knows.</param>
-/// <param name="Completed">Blobs that were missing or old somewhere.</param>
-/// <param name="Damaged">Replicas that were damaged.</param>
-/// <param name="Failed">Those of them that still are.</param>
-/// <param name="Seconds">For how long it has run.</param>
+/// <param name="Done">The number of blob replicas that were read in full.</param>
+/// <param name="Total">The total number of replicas, as far as the node knows.</param>
+/// <param name="Completed">The number of blobs that were missing or stale in a region.</param>
+/// <param name="Damaged">The number of damaged replicas found.</param>
+/// <param name="Failed">The number of those replicas that are still damaged.</param>
+/// <param name="Seconds">The elapsed time in seconds.</param>
 public sealed record ScrubReport(string Stage, long Done, long Total, long Completed, long Damaged, long Failed, double Seconds)
 {
-    /// <summary>The regions that are not healthy, which may be why it is incomplete.</summary>
+    /// <summary>Gets the unhealthy regions, which may explain an incomplete scrub.</summary>
     public IReadOnlyList<SickRegion> Sick { get; init; } = [];
 
-    /// <summary>How many subscribers need what no region holds any more.</summary>
+    /// <summary>Gets the number of subscribers with data that is missing from all regions.</summary>
     public int Incomplete { get; init; }
 
-    /// <summary>Whether it is still under way.</summary>
+    /// <summary>Gets whether the scrub is still running.</summary>
     public bool IsRunning => Stage is "waiting" or "comparing" or "verifying";
 
-    /// <summary>Whether it is over, and nothing is missing or damaged any more.</summary>
+    /// <summary>Gets whether the scrub has finished and no data remains missing or damaged.</summary>
     public bool IsSound => Stage is "done";
 }

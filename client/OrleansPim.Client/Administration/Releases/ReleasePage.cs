@@ -1,6 +1,6 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Which releases of the service wrote to the subscribers of one page.</summary>
-/// <param name="Subscribers">All of the page, in ordinal order.</param>
-/// <param name="After">What to pass as <c>after</c> for the next page; <see langword="null"/> when this was the last.</param>
+/// <summary>The service versions that wrote to one page of subscribers.</summary>
+/// <param name="Subscribers">All subscribers on the page, in ordinal order.</param>
+/// <param name="After">The value to pass as <c>after</c> for the next page, or <see langword="null"/> on the last page.</param>
 public sealed record ReleasePage(IReadOnlyList<SubscriberReleases> Subscribers, string? After);

@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>Which releases of the service wrote to one subscriber's ledger.</summary>
-/// <param name="Id">Whose.</param>
-/// <param name="Releases">In the order of their first entries.</param>
-/// <param name="Detail">Why nothing can be told now; <see langword="null"/> if it was.</param>
+/// <summary>The service versions that wrote to one subscriber's ledger.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="Releases">The versions, ordered by their first entry.</param>
+/// <param name="Detail">The reason why the versions cannot be determined now, or <see langword="null"/> on success.</param>
 public sealed record SubscriberReleases(string Id, IReadOnlyList<ReleaseFigures> Releases, string? Detail);

@@ -2,30 +2,32 @@ using System.Globalization;
 
 namespace OrleansPim.Client.Administration;
 
-/// <summary>The room of one region, or of the vault.</summary>
+/// <summary>The capacity of one storage location: a region or the vault.</summary>
 /// <param name="Name">"region alpha", or "vault".</param>
-/// <param name="Bytes">What lies there, history included; <see langword="null"/> before it was counted.</param>
-/// <param name="FreeBytes">What its disk and its capacity leave, whichever is less; <see langword="null"/> if it has neither.</param>
+/// <param name="Bytes">The bytes stored, including history, or <see langword="null"/> until they have been counted.</param>
+/// <param name="FreeBytes">The smaller of the free disk space and the remaining capacity, or <see langword="null"/> if the location has neither limit.</param>
 public sealed record PlaceReport(string Name, long? Bytes, long? FreeBytes)
 {
-    /// <summary>What to do about one that <see cref="IsShort"/>.</summary>
-    public const string Step = "Give it more room, and delete nothing in there.";
+    /// <summary>The next step when <see cref="IsShort"/> is true.</summary>
+    public const string Step = "Add disk space or capacity. Do not delete anything stored there.";
 
     private const double FarDays = 1_000;
 
-    /// <summary>By how much <see cref="Bytes"/> grew a day, over the last week at most; <see langword="null"/> in the first hour.</summary>
+    /// <summary>Gets the daily growth of <see cref="Bytes"/> over at most the last week, or <see langword="null"/> during the first hour.</summary>
     public double? BytesPerDay { get; init; }
 
-    /// <summary>In how many days it is full if it goes on so; <see langword="null"/> if never, or if that is not known yet.</summary>
+    /// <summary>
+    /// Gets the days until the location is full at the current rate, or <see langword="null"/> if it will never fill up or the rate is not known yet.
+    /// </summary>
     public double? DaysLeft { get; init; }
 
-    /// <summary>Whether a person has to give it more room.</summary>
+    /// <summary>Gets whether an operator must add capacity.</summary>
     public bool IsShort { get; init; }
 
-    /// <summary>When it is full, in a few words: "in 40 days".</summary>
+    /// <summary>Returns a short phrase for when the location will be full, such as "in 40 days".</summary>
     public string DescribeEnd() => this switch
     {
-        { FreeBytes: null } => "no limit is known",
+        { FreeBytes: null } => "no known limit",
         { FreeBytes: 0 } => "now",
         { DaysLeft: < 1 } => "within a day",
         { DaysLeft: < 2 } => "in 1 day",
@@ -35,10 +37,10 @@ public sealed record PlaceReport(string Name, long? Bytes, long? FreeBytes)
         _ => "not at this rate",
     };
 
-    /// <summary>Says in a sentence that it is short of room.</summary>
+    /// <summary>Returns a sentence that says that the location is low on space.</summary>
     public string DescribeShortage() => DaysLeft is null || FreeBytes == 0
-        ? $"The room of {Whose} is nearly used up: {RoomReport.Describe(FreeBytes ?? 0)} are free."
-        : $"The room of {Whose} is full {DescribeEnd()}: {RoomReport.Describe(FreeBytes ?? 0)} are free.";
+        ? $"Storage for {Whose} is nearly full: {RoomReport.Describe(FreeBytes ?? 0)} free."
+        : $"Storage for {Whose} will be full {DescribeEnd()}: {RoomReport.Describe(FreeBytes ?? 0)} free.";
 
     private string Whose => Name.Contains(' ', StringComparison.Ordinal) ? Name : $"the {Name}";
 }

@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>An account that was deleted.</summary>
-/// <param name="Id">Whose.</param>
-/// <param name="At">When.</param>
-/// <param name="GoneAt">Until when it can be brought back.</param>
+/// <summary>A deleted account.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="At">The time of the deletion.</param>
+/// <param name="GoneAt">The time until which the account can be restored.</param>
 public sealed record AccountDeleted(string Id, DateTimeOffset At, DateTimeOffset GoneAt);

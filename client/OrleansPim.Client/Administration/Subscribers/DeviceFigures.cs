@@ -1,14 +1,16 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>One device that has an app password.</summary>
-/// <param name="Device">Its label.</param>
-/// <param name="CreatedAt">When its password was made.</param>
-/// <param name="LastUsedAt">When it was used last, to within an hour; <see langword="null"/> if that is not known.</param>
+/// <summary>A device that has an app password.</summary>
+/// <param name="Device">The device label.</param>
+/// <param name="CreatedAt">The time the password was created.</param>
+/// <param name="LastUsedAt">The time of last use, accurate to an hour, or <see langword="null"/> if unknown.</param>
 public sealed record DeviceFigures(string Device, DateTimeOffset CreatedAt, DateTimeOffset? LastUsedAt)
 {
-    /// <summary>Whether somebody of the service made its password for an existing account, and so may know it.</summary>
+    /// <summary>Gets whether an operator created the password for an existing account, and therefore may know it.</summary>
     public bool ByStaff { get; init; }
 
-    /// <summary>When staff made the password from which this one is derived; <see langword="null"/> if it is derived from none.</summary>
+    /// <summary>
+    /// Gets the time an operator created the password from which this one is derived, or <see langword="null"/> if it is not derived from one.
+    /// </summary>
     public DateTimeOffset? StaffOriginAt { get; init; }
 }

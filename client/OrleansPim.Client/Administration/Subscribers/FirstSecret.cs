@@ -1,11 +1,11 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>With what a subscriber of a list gets in for the first time. It is shown this once.</summary>
-/// <param name="Password">The first device's app password; <see langword="null"/> if a link was asked for.</param>
-/// <param name="Link">The path of a page at the gateway's URL that works once; <see langword="null"/> if there is a password.</param>
-/// <param name="Until">When the link ends.</param>
+/// <summary>The initial credential of an imported subscriber. It is returned only once.</summary>
+/// <param name="Password">The first device's app password, or <see langword="null"/> if a link was requested.</param>
+/// <param name="Link">The path of a one-time link, relative to the gateway's URL, or <see langword="null"/> if there is a password.</param>
+/// <param name="Until">The time the link expires.</param>
 public sealed record FirstSecret(string? Password, string? Link, DateTimeOffset? Until)
 {
-    /// <summary>Without the secret, so that no log shows it.</summary>
+    /// <summary>Returns a string that omits the secret, so that it is never logged.</summary>
     public override string ToString() => nameof(FirstSecret);
 }

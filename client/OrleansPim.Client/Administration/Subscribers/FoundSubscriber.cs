@@ -1,8 +1,8 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>One subscriber whom a search has found.</summary>
-/// <param name="Id">Who.</param>
-/// <param name="Profile">As it is now; of somebody who is held, as it was last.</param>
-/// <param name="IsDeleted">Whether the account is deleted: it has no profile then, and is found by its id only.</param>
-/// <param name="IsHeld">Whether the subscriber cannot be served now.</param>
+/// <summary>A subscriber found by a search.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="Profile">The current profile or, for a subscriber on hold, the last known one.</param>
+/// <param name="IsDeleted">Whether the account is deleted. A deleted account has no profile and is found only by its id.</param>
+/// <param name="IsHeld">Whether the subscriber is on hold and cannot be served.</param>
 public sealed record FoundSubscriber(string Id, SubscriberProfile Profile, bool IsDeleted, bool IsHeld);

@@ -1,6 +1,6 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>The blobs of one subscriber that nothing inside the retention window names; nothing was deleted.</summary>
-/// <param name="Id">The subscriber's id.</param>
-/// <param name="Kinds">Kind by kind, those without any left out.</param>
+/// <summary>A subscriber's blobs that nothing within the retention window references. Nothing was deleted.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="Kinds">The blobs by kind, omitting kinds that have none.</param>
 public sealed record GarbageReport(string Id, IReadOnlyList<GarbageKind> Kinds);

@@ -1,6 +1,6 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>One line of a list of subscribers who are to be added.</summary>
-/// <param name="Id">Who.</param>
-/// <param name="Profile">What is known of them; <see langword="null"/> if nothing is.</param>
+/// <summary>One entry in a list of subscribers to add.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="Profile">The subscriber's profile, or <see langword="null"/> if there is none.</param>
 public sealed record NewSubscriber(string Id, SubscriberProfile? Profile = null);

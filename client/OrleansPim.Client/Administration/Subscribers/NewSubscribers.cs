@@ -1,23 +1,25 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>One part of a list of subscribers who are to be added.</summary>
+/// <summary>One part of a list of subscribers to add.</summary>
 /// <param name="Key">
-/// A secret that the sender makes up for the whole list, <see cref="MinimumKeyLength"/> characters at least. With the same key, somebody who was added already gets a new
-/// password in place of one whose answer was lost, as long as nothing else has happened to the account.
+/// A secret of at least <see cref="MinimumKeyLength"/> characters that the sender chooses for the whole list. If a response is lost, a repeat with the same key
+/// gives an already added subscriber a new password, provided that nothing else has happened to the account.
 /// </param>
-/// <param name="Run">Counts from 1 how often the list was begun or gone on with: a request of an earlier run that comes late replaces no password of a later one.</param>
-/// <param name="Subscribers">1 to <see cref="SubscriberList.MaximumLimit"/>, each once.</param>
+/// <param name="Run">
+/// The number of times the import was started or resumed, from 1. A delayed request from an earlier run never replaces a later run's password.
+/// </param>
+/// <param name="Subscribers">The subscribers: 1 to <see cref="SubscriberList.MaximumLimit"/>, without duplicates.</param>
 public sealed record NewSubscribers(string Key, int Run, IReadOnlyList<NewSubscriber> Subscribers)
 {
-    /// <summary>The shortest key, in characters.</summary>
+    /// <summary>The minimum key length, in characters.</summary>
     public const int MinimumKeyLength = 32;
 
-    /// <summary>The first device's label; <see langword="null"/> for the node's default.</summary>
+    /// <summary>Gets the first device's label, or <see langword="null"/> for the node's default.</summary>
     public string? Device { get; init; }
 
-    /// <summary>If given, nobody gets a password, but each a link that works once within so many days.</summary>
+    /// <summary>Gets the lifetime of one-time links in days. If set, each subscriber gets a link instead of a password.</summary>
     public int? LinkDays { get; init; }
 
-    /// <summary>Without the key, so that no log shows it.</summary>
+    /// <summary>Returns a string that omits the key, so that it is never logged.</summary>
     public override string ToString() => $"NewSubscribers {{ Run = {Run} }}";
 }

@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>How far the restore of one subscriber is, which goes on whether or not somebody waits for it.</summary>
-/// <param name="Since">When it began.</param>
-/// <param name="Done">How many items and collections it has looked after.</param>
-/// <param name="Total">Out of how many; 0 while it reads the history.</param>
+/// <summary>The progress of one subscriber's restore, which continues even if no caller waits for it.</summary>
+/// <param name="Since">The time the restore started.</param>
+/// <param name="Done">The number of items and collections processed.</param>
+/// <param name="Total">The total number to process, or 0 while the history is being read.</param>
 public sealed record RestoreFigures(DateTimeOffset Since, int Done, int Total);

@@ -1,23 +1,25 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>What is to be as it was.</summary>
-/// <param name="To">A sequence, or a time as ISO 8601 writes it.</param>
-/// <remarks>A node of a release that knows no choices but <see cref="OnlyRestores"/> brings back everything: it can be undone.</remarks>
+/// <summary>The restore point and the scope of the restore.</summary>
+/// <param name="To">The restore point: a sequence number or an ISO 8601 time.</param>
+/// <remarks>A node whose version supports no option other than <see cref="OnlyRestores"/> restores everything. That restore can be undone.</remarks>
 public sealed record RestoreOrder(string To)
 {
-    /// <summary>Whether only what is missing comes back; otherwise what came or changed since is undone too.</summary>
+    /// <summary>Gets whether to restore only missing items. Otherwise later additions and changes are undone too.</summary>
     public bool OnlyMissing { get; init; }
 
-    /// <summary>Whether only what restores have done since is undone, and what devices changed since stays.</summary>
+    /// <summary>Gets whether to undo only later restores and keep the changes that devices have made since.</summary>
     public bool OnlyRestores { get; init; }
 
-    /// <summary>Only this collection, as kind and name: <c>addressBook/contacts</c>; <see langword="null"/> for all of them.</summary>
+    /// <summary>Gets the collection to restore, as kind and name (<c>addressBook/contacts</c>), or <see langword="null"/> for all collections.</summary>
     public string? Collection { get; init; }
 
-    /// <summary>Only this item of <see cref="Collection"/>, such as <c>x.vcf</c>; <see langword="null"/> for all of them.</summary>
+    /// <summary>Gets the item of <see cref="Collection"/> to restore, such as <c>x.vcf</c>, or <see langword="null"/> for all items.</summary>
     public string? Item { get; init; }
 
-    /// <summary>Whether it is done anew although the same was ordered and done a moment ago: that is taken for a repetition otherwise, which changes nothing.</summary>
+    /// <summary>
+    /// Gets whether to restore again even if the same restore has just completed. Otherwise the request is treated as a retry and changes nothing.
+    /// </summary>
     public bool Again { get; init; }
 
     /// <summary>As the administration reads it.</summary>

@@ -1,14 +1,14 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>What a restore did.</summary>
-/// <param name="Id">Whose data.</param>
-/// <param name="To">The entry after which everything was as it is now.</param>
-/// <param name="Before">The newest entry before the restore: restoring to it undoes it.</param>
-/// <param name="Sequence">The newest entry after it.</param>
-/// <param name="Restored">Items that are as they were.</param>
-/// <param name="Removed">Items that were not there then, and are deleted.</param>
+/// <summary>The result of a restore.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="To">The entry to which the data was restored.</param>
+/// <param name="Before">The newest entry before the restore. Restoring to this entry undoes the restore.</param>
+/// <param name="Sequence">The newest entry after the restore.</param>
+/// <param name="Restored">The number of items restored.</param>
+/// <param name="Removed">The number of items deleted because they did not exist at the restore point.</param>
 public sealed record RestoreReport(string Id, long To, long Before, long Sequence, int Restored, int Removed)
 {
-    /// <summary>Whether the same had been ordered and done before: nothing was changed now.</summary>
+    /// <summary>Gets whether the same restore had already completed, so this request changed nothing.</summary>
     public bool Repeated { get; init; }
 }

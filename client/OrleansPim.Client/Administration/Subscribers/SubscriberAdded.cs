@@ -1,11 +1,11 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>The answer to adding a subscriber or a device: the only time that the password is shown.</summary>
-/// <param name="Id">The subscriber.</param>
+/// <summary>The result of adding a subscriber or a device. The password is returned only this once.</summary>
+/// <param name="Id">The subscriber id.</param>
 /// <param name="Device">The device that the password belongs to.</param>
 /// <param name="Password">The app password, in clear text.</param>
 public sealed record SubscriberAdded(string Id, string Device, string Password)
 {
-    /// <summary>Without the password, so that no log shows it.</summary>
+    /// <summary>Returns a string that omits the password, so that it is never logged.</summary>
     public override string ToString() => $"SubscriberAdded {{ Id = {Id}, Device = {Device} }}";
 }

@@ -1,16 +1,16 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>One subscriber in figures, without contents.</summary>
-/// <param name="Id">Who.</param>
-/// <param name="CreatedAt">When it was provisioned.</param>
+/// <summary>A subscriber's statistics, without contents.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="CreatedAt">The time the subscriber was provisioned.</param>
 /// <param name="Sequence">The newest committed entry.</param>
 /// <param name="Epoch">The ledger's epoch.</param>
-/// <param name="Items">Items of all collections together.</param>
-/// <param name="Bytes">Bytes of all item bodies.</param>
-/// <param name="Segments">Segments that the head names.</param>
-/// <param name="Collections">The collections, in the order of kind and name.</param>
+/// <param name="Items">The number of items in all collections.</param>
+/// <param name="Bytes">The total size of all item bodies, in bytes.</param>
+/// <param name="Segments">The number of segments that the head references.</param>
+/// <param name="Collections">The collections, ordered by kind and name.</param>
 /// <param name="Devices">The devices that have an app password.</param>
-/// <param name="MassDeletions">What one device deleted at once, oldest first.</param>
+/// <param name="MassDeletions">The mass deletions, each by one device, oldest first.</param>
 public sealed record SubscriberFigures(
     string Id,
     DateTimeOffset CreatedAt,
@@ -23,12 +23,12 @@ public sealed record SubscriberFigures(
     IReadOnlyList<DeviceFigures> Devices,
     IReadOnlyList<MassDeletionFigures> MassDeletions)
 {
-    /// <summary>When the account was deleted; <see langword="null"/> if it was not.</summary>
+    /// <summary>Gets the time the account was deleted, or <see langword="null"/> if it is not deleted.</summary>
     public DateTimeOffset? DeletedAt { get; init; }
 
-    /// <summary>A restore that goes on; <see langword="null"/> if there is none.</summary>
+    /// <summary>Gets the restore in progress, or <see langword="null"/> if there is none.</summary>
     public RestoreFigures? Restore { get; init; }
 
-    /// <summary>Who the subscriber is; <see langword="null"/> from a release that knows no profiles.</summary>
+    /// <summary>Gets the subscriber's profile, or <see langword="null"/> from a version that does not support profiles.</summary>
     public SubscriberProfile? Profile { get; init; }
 }

@@ -1,9 +1,9 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>What became of one subscriber of a list.</summary>
-/// <typeparam name="T">What was done.</typeparam>
-/// <param name="Id">Who.</param>
-/// <param name="Report">What was done; <see langword="null"/> if nothing had to be, or nothing could be.</param>
-/// <param name="Failure">Why it could not be done, for people; <see langword="null"/> if nothing failed.</param>
+/// <summary>The outcome of a bulk action for one subscriber.</summary>
+/// <typeparam name="T">The type of the report.</typeparam>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="Report">The report, or <see langword="null"/> if there was nothing to do or the action failed.</param>
+/// <param name="Failure">The human-readable reason for the failure, or <see langword="null"/> if the action did not fail.</param>
 public sealed record SubscriberOutcome<T>(string Id, T? Report, string? Failure)
     where T : class;

@@ -1,11 +1,11 @@
 namespace OrleansPim.Client.Administration;
 
-/// <summary>What reading one subscriber whole, in every region, has found.</summary>
-/// <param name="Id">The subscriber's id.</param>
-/// <param name="Sound">Whether the history is whole, and every region holds everything intact.</param>
-/// <param name="Entries">How many entries follow from each other, from the first.</param>
-/// <param name="Blobs">Kind by kind.</param>
-/// <param name="ProblemCount">How many problems there are.</param>
-/// <param name="Problems">The first of them, for people.</param>
+/// <summary>The result of verifying all of a subscriber's data in every region.</summary>
+/// <param name="Id">The subscriber id.</param>
+/// <param name="Sound">Whether the history is complete and every region stores all data intact.</param>
+/// <param name="Entries">The number of entries that form an unbroken chain from the first.</param>
+/// <param name="Blobs">The results by kind of blob.</param>
+/// <param name="ProblemCount">The total number of problems.</param>
+/// <param name="Problems">Human-readable descriptions of the first problems.</param>
 public sealed record VerificationReport(
     string Id, bool Sound, long Entries, IReadOnlyList<VerifiedKind> Blobs, long ProblemCount, IReadOnlyList<string> Problems);
