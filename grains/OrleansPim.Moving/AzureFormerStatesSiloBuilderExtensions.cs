@@ -4,11 +4,11 @@ using OrleansPim.Clustering.Storage;
 
 namespace OrleansPim.Moving;
 
-/// <summary>Registers what lists the states in Orleans' grain storages in Azure.</summary>
+/// <summary>Registers the services that list the states in Orleans' Azure grain storage providers.</summary>
 public static class AzureFormerStatesSiloBuilderExtensions
 {
     /// <summary>Lets <see cref="GrainStateMover"/> find what <c>AddAzureBlobGrainStorage</c> and <c>AddAzureTableGrainStorage</c> have stored.</summary>
-    /// <param name="silo">The silo.</param>
+    /// <param name="silo">The silo builder.</param>
     public static ISiloBuilder AddAzureFormerStates(this ISiloBuilder silo)
     {
         silo.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IFormerStates, BlobFormerStates>());

@@ -23,7 +23,8 @@ internal sealed class BlobFormerStates(IServiceProvider services) : IFormerState
             $"Grain storage '{storage}' has no {nameof(AzureBlobStorageOptions.BlobServiceClient)}, so its blobs cannot be listed. Set that property.");
         return options.BuildContainerFactory(services, options) is var containers && containers.GetType().Assembly != typeof(AzureBlobStorageOptions).Assembly
             ? throw new OrleansConfigurationException(
-                $"Grain storage '{storage}' chooses containers by a {containers.GetType()}, so nobody knows where all its blobs are. Register an {nameof(IFormerStates)} that lists them, before {nameof(AzureFormerStatesSiloBuilderExtensions.AddAzureFormerStates)}().")
+                $"Grain storage '{storage}' selects containers with a {containers.GetType()}, so its blobs cannot be found automatically. "
+                + $"Register an {nameof(IFormerStates)} that lists them, before {nameof(AzureFormerStatesSiloBuilderExtensions.AddAzureFormerStates)}().")
             : ListAsync(client.GetBlobContainerClient(options.ContainerName), known, cancellationToken);
     }
 

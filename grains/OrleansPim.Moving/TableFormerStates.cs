@@ -40,7 +40,9 @@ internal sealed class TableFormerStates(IServiceProvider services) : IFormerStat
             if (row != Shorten(state.StateName) || partition.Length <= begin.Length || !partition.StartsWith(begin, StringComparison.Ordinal))
                 continue;
             var key = partition[begin.Length..];
-            var doubt = key.Contains('_', StringComparison.Ordinal) ? @"taken for a grain whose key has '_'; in a table a key with '/', '\', '#' or '?' looks the same." : null;
+            var doubt = key.Contains('_', StringComparison.Ordinal)
+                ? @"assumed to be a grain key with '_', but Azure tables also store '/', '\', '#' and '?' as '_'."
+                : null;
             return new FormerState($"{partition}, {row}", state, GrainId.Create(state.GrainType, key), doubt);
         }
 

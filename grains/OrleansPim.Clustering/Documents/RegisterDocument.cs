@@ -75,7 +75,7 @@ internal sealed class RegisterDocument(QuorumRegister register, IIdSource ids) :
                     return new WriteResult(IsDone: true, _version = chosen.Version);
             }
 
-            var lost = new QuorumUnavailableException($"Register {register.Name}: other proposers were faster {MaximumRaces} times.");
+            var lost = new QuorumUnavailableException($"Register {register.Name}: the write lost to concurrent proposers {MaximumRaces} times.");
             throw write.MayBeDone ? write.Unknown(lost) : lost;
         }
         finally
@@ -107,11 +107,13 @@ internal sealed class RegisterDocument(QuorumRegister register, IIdSource ids) :
     private WriteResult Refuse(long expected, UncertainWrite write)
     {
         if (_version < expected)
-            throw new CorruptReplicasException($"Register {register.Name} went back in time: version {expected} was read, now it is at {_version}.");
+            throw new CorruptReplicasException($"Register {register.Name} was rolled back: it was read at version {expected}, but is now at {_version}.");
 
         // Directly after the expected version somebody else's value was chosen, so ours never was. Later than that, ours may lie between.
         if (write.MayBeDone && _version > Math.Max(expected + 1, write.AtLeast))
-            throw new OutcomeUnknownException($"A write of register {register.Name} was sent {write.Attempts} times, and others wrote since.");
+            throw new OutcomeUnknownException(
+                $"A write to register {register.Name} may have committed: "
+                + $"it was sent {write.Attempts} times, and other writers have changed the register since.");
         return new WriteResult(IsDone: false, _version);
     }
 }

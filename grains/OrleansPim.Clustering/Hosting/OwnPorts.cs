@@ -29,7 +29,8 @@ internal sealed class OwnPorts(IOptions<EndpointOptions> options) : ILifecyclePa
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
-            throw new OrleansConfigurationException($"Another process listens on {endpoint} already. Give this silo another {setting}, or end the other process.", exception);
+            throw new OrleansConfigurationException(
+                $"Another process is already listening on {endpoint}. Give this silo a different {setting}, or stop the other process.", exception);
         }
     }
 }

@@ -11,16 +11,18 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Clustering.Hosting;
 
-/// <summary>Registers membership, and the list of silos for clients, on the quorum register.</summary>
+/// <summary>Registers cluster membership and the clients' gateway list on the quorum register.</summary>
 public static class PimMembershipExtensions
 {
     // What waits there for a time of day would stand still as long as a clock was set back. Elsewhere Orleans measures.
     private static readonly string[] SteadyAreas = [TimeProviderNames.Membership, TimeProviderNames.SystemTimers, TimeProviderNames.ActivationManagement];
 
-    /// <summary>Keeps the cluster's membership in the regions; the container must hold a <see cref="RegionSet"/> whose standings are kept.</summary>
-    /// <remarks>Orleans' own loops go on when the machine's clock is set back; grains and their timers keep the <see cref="TimeProvider"/> that they have.</remarks>
-    /// <param name="silo">The silo.</param>
-    /// <param name="configure">Changes the options; checked at start.</param>
+    /// <summary>
+    /// Stores cluster membership in the regions. The service container must provide a <see cref="RegionSet"/> whose standings are kept up to date.
+    /// </summary>
+    /// <remarks>Orleans' own loops keep running if the system clock is set back. Grains and their timers keep their <see cref="TimeProvider"/>.</remarks>
+    /// <param name="silo">The silo builder.</param>
+    /// <param name="configure">Configures the options, which are validated at startup.</param>
     public static ISiloBuilder UsePimMembership(this ISiloBuilder silo, Action<PimMembershipOptions>? configure = null)
     {
         silo.Services.AddMembershipRegister(configure);
@@ -38,9 +40,11 @@ public static class PimMembershipExtensions
         return silo;
     }
 
-    /// <summary>Reads from the regions which silos take calls; the container must hold a <see cref="RegionSet"/> whose standings are kept.</summary>
-    /// <param name="client">The client.</param>
-    /// <param name="configure">Changes the options; checked at start.</param>
+    /// <summary>
+    /// Reads the list of gateway silos from the regions. The service container must provide a <see cref="RegionSet"/> whose standings are kept up to date.
+    /// </summary>
+    /// <param name="client">The client builder.</param>
+    /// <param name="configure">Configures the options, which are validated at startup.</param>
     public static IClientBuilder UsePimGatewayList(this IClientBuilder client, Action<PimMembershipOptions>? configure = null)
     {
         client.Services.AddMembershipRegister(configure);

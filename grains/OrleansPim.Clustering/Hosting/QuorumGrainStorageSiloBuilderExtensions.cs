@@ -19,10 +19,10 @@ namespace OrleansPim.Clustering.Hosting;
 /// <summary>Registers grain storage on the quorum register.</summary>
 public static class QuorumGrainStorageSiloBuilderExtensions
 {
-    /// <summary>Adds a grain storage whose writes are on a quorum of regions; the container must hold a <see cref="RegionSet"/>.</summary>
-    /// <param name="silo">The silo.</param>
-    /// <param name="name">The name that <c>[PersistentState("state", "name")]</c> asks for.</param>
-    /// <param name="configure">Changes the options, for instance the serializer.</param>
+    /// <summary>Adds a grain storage provider that writes to a quorum of regions. The service container must provide a <see cref="RegionSet"/>.</summary>
+    /// <param name="silo">The silo builder.</param>
+    /// <param name="name">The provider name, as used in <c>[PersistentState("state", "name")]</c>.</param>
+    /// <param name="configure">Configures the options, such as the serializer.</param>
     /// <remarks><see cref="QuorumRegionsServiceCollectionExtensions.AddQuorumRegions"/> adds regions to an application that has none.</remarks>
     public static ISiloBuilder AddQuorumGrainStorage(this ISiloBuilder silo, string name, Action<QuorumGrainStorageOptions>? configure = null) =>
         silo.AddQuorumGrainStorage(name, (OptionsBuilder<QuorumGrainStorageOptions> options) =>
@@ -31,12 +31,12 @@ public static class QuorumGrainStorageSiloBuilderExtensions
                 options.Configure(configure);
         });
 
-    /// <summary>The same for states that ask for no storage by name.</summary>
+    /// <summary>Adds quorum grain storage as the default provider, for states that name no provider.</summary>
     /// <inheritdoc cref="AddQuorumGrainStorage(ISiloBuilder, string, Action{QuorumGrainStorageOptions})"/>
     public static ISiloBuilder AddQuorumGrainStorageAsDefault(this ISiloBuilder silo, Action<QuorumGrainStorageOptions>? configure = null) =>
         silo.AddQuorumGrainStorage(ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME, configure);
 
-    /// <summary>The same with options that need other services.</summary>
+    /// <summary>Adds a quorum grain storage provider whose options depend on other services.</summary>
     /// <inheritdoc cref="AddQuorumGrainStorage(ISiloBuilder, string, Action{QuorumGrainStorageOptions})"/>
     public static ISiloBuilder AddQuorumGrainStorage(this ISiloBuilder silo, string name, Action<OptionsBuilder<QuorumGrainStorageOptions>> configure)
     {
@@ -53,13 +53,15 @@ public static class QuorumGrainStorageSiloBuilderExtensions
         return silo;
     }
 
-    /// <summary>Tells of states that grains keep by calling a grain storage themselves, or that generic classes keep, so that <see cref="GrainStateMover"/> can move them.</summary>
-    /// <typeparam name="T">The type that the storage is called with.</typeparam>
-    /// <param name="silo">The silo.</param>
-    /// <param name="storage">The storage's name.</param>
-    /// <param name="grainType">The grains' type.</param>
-    /// <param name="stateName">The state's name.</param>
-    /// <remarks>What grain classes tell need not be declared: attributes and base classes of Orleans, streams, transactions, event sourcing.</remarks>
+    /// <summary>
+    /// Declares a state of a generic class, or of a grain that calls a storage provider directly, so that <see cref="GrainStateMover"/> can migrate it.
+    /// </summary>
+    /// <typeparam name="T">The state type that is passed to the provider.</typeparam>
+    /// <param name="silo">The silo builder.</param>
+    /// <param name="storage">The name of the provider.</param>
+    /// <param name="grainType">The grain type.</param>
+    /// <param name="stateName">The name of the state.</param>
+    /// <remarks>States that use Orleans' attributes and base classes, streams, transactions or event sourcing are discovered automatically.</remarks>
     public static ISiloBuilder AddPersistedState<T>(this ISiloBuilder silo, string storage, string grainType, string stateName)
     {
         silo.Services.AddSingleton<PersistedState>(new TypedState<T>(storage, GrainType.Create(grainType), stateName));
@@ -80,7 +82,8 @@ public static class QuorumGrainStorageSiloBuilderExtensions
         var former = from == name ? null : services.GetKeyedService<IGrainStorage>(from);
         return former is null
             ? throw new OrleansConfigurationException(
-                $"Grain storage '{name}' shall move its states from '{from}', but no other grain storage has that name. Register the former one under it; its states do not depend on its name.")
+                $"Grain storage '{name}' is set to migrate from '{from}', but no other provider has that name. "
+                + "Register the former provider under that name; its states do not depend on the name.")
             : new MovingGrainStorage(former, quorum, options.Home, services.GetRequiredService<ILogger<MovingGrainStorage>>());
     }
 }

@@ -4,39 +4,40 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Clustering.Hosting;
 
-/// <summary>The regions of an application that uses nothing of OrleansPim but its register.</summary>
+/// <summary>Configures the regions of an application that uses only the quorum register of OrleansPim.</summary>
 public sealed class QuorumRegionsOptions
 {
     private readonly List<(RegionName Name, Func<IServiceProvider, IRegionStore> Store)> _regions = [];
 
     /// <summary>
-    /// Whether empty stores are formed at start; default false. Only for the very first start: stores that were lost look the same, and
-    /// would be taken for new ones.
+    /// Gets or sets a value indicating whether empty stores are initialized at startup. The default is false. Set it for the very first start only: lost stores
+    /// look like new ones.
     /// </summary>
     public bool MayForm { get; set; }
 
     /// <summary>
-    /// Whether this process compares the stores and rebuilds one that forgot; default true. A client of a cluster sets it to false: that is
-    /// its silos' work, and what nobody but a client repairs should be seen.
+    /// Gets or sets a value indicating whether this process scrubs the stores and rebuilds one that lost data. The default is true. Set it to false on cluster
+    /// clients: repair is the silos' job, and a repair by a client would hide that no silo performs it.
     /// </summary>
     public bool MayRepair { get; set; } = true;
 
     /// <summary>
-    /// What seals the records in the regions: the first one seals, all of them prove. Without any, new regions are made without seals, and sealed ones can only be read.
+    /// Gets the integrity keys that authenticate (seal) the records in the regions. The first key signs, and all keys verify. Without keys, new regions are
+    /// unauthenticated, and authenticated regions are read-only.
     /// </summary>
     public IList<RecordKey> RecordKeys { get; } = [];
 
     /// <summary>The regions, in order.</summary>
     internal IReadOnlyList<(RegionName Name, Func<IServiceProvider, IRegionStore> Store)> Regions => _regions;
 
-    /// <summary>Adds a region; three or five are needed, always in the same order.</summary>
+    /// <summary>Adds a region. Add three or five, always in the same order.</summary>
     /// <param name="name">1 to 32 characters from <c>a-z 0-9 -</c>.</param>
-    /// <param name="store">Makes its store, which is disposed at the end if it can be.</param>
-    /// <exception cref="ArgumentException">The name is none.</exception>
+    /// <param name="store">Creates the region's store, which is disposed at shutdown if it is disposable.</param>
+    /// <exception cref="ArgumentException">The name is not a valid region name.</exception>
     public QuorumRegionsOptions Add(string name, Func<IServiceProvider, IRegionStore> store)
     {
         if (!RegionName.IsValid(name))
-            throw new ArgumentException($"'{name}' cannot name a region: 1 to {RegionName.MaximumLength} characters from a-z 0-9 -.", nameof(name));
+            throw new ArgumentException($"'{name}' is not a valid region name. Use 1 to {RegionName.MaximumLength} characters from a-z 0-9 -.", nameof(name));
         _regions.Add((new RegionName(name), store));
         return this;
     }

@@ -10,12 +10,12 @@ using OrleansPim.Replication.Repair;
 
 namespace OrleansPim.Clustering.Hosting;
 
-/// <summary>Registers regions for an application that uses nothing of OrleansPim but its register.</summary>
+/// <summary>Registers the regions of an application that uses only the quorum register of OrleansPim.</summary>
 public static class QuorumRegionsServiceCollectionExtensions
 {
-    /// <summary>Adds regions that are watched, compared and rebuilt as long as the host runs.</summary>
-    /// <param name="services">The container.</param>
-    /// <param name="configure">Names the regions.</param>
+    /// <summary>Adds regions that are monitored, scrubbed and rebuilt while the host runs.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the regions.</param>
     public static IServiceCollection AddQuorumRegions(this IServiceCollection services, Action<QuorumRegionsOptions> configure)
     {
         var options = new QuorumRegionsOptions();

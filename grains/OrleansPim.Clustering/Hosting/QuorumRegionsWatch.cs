@@ -28,7 +28,7 @@ internal sealed partial class QuorumRegionsWatch(
             var obstacles = supervisor.SettingsFault ?? string.Join(' ', supervisor.Statuses.Where(status => !status.Region.Standing.HasVote)
                 .Select(status => $"{status.Region.Name}: {(status.Reason.Length > 0 ? status.Reason : status.Region.Standing.Reason)}"));
             if (!options.MayForm && !supervisor.KnowsDeployment)
-                obstacles += " If this is the very first start, set MayForm for it, and never again: regions that were lost look like new ones.";
+                obstacles += " If this is the very first start, set MayForm for this start only: lost regions look like new ones.";
             if (obstacles != said)
                 LogWaiting(said = obstacles);
             await Task.Delay(RetryDelay, time, cancellationToken);
@@ -56,9 +56,9 @@ internal sealed partial class QuorumRegionsWatch(
         }
     }
 
-    [LoggerMessage(7001, LogLevel.Warning, "Too few regions vote, so nothing is served yet; looking again: {Regions}")]
+    [LoggerMessage(7001, LogLevel.Warning, "Waiting for a quorum of voting regions before serving requests: {Regions}")]
     private partial void LogWaiting(string regions);
 
-    [LoggerMessage(7002, LogLevel.Warning, "The regions could not be formed now: {Reason}")]
+    [LoggerMessage(7002, LogLevel.Warning, "The regions could not be initialized yet: {Reason}")]
     private partial void LogNotFormed(string reason);
 }

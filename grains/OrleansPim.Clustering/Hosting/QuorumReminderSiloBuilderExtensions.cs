@@ -10,8 +10,8 @@ namespace OrleansPim.Clustering.Hosting;
 /// <summary>Registers reminders on the quorum register.</summary>
 public static class QuorumReminderSiloBuilderExtensions
 {
-    /// <summary>Keeps the reminders of grains on a quorum of regions; the container must hold a <see cref="RegionSet"/>.</summary>
-    /// <param name="silo">The silo.</param>
+    /// <summary>Stores grain reminders on a quorum of regions. The service container must provide a <see cref="RegionSet"/>.</summary>
+    /// <param name="silo">The silo builder.</param>
     public static ISiloBuilder UseQuorumReminderService(this ISiloBuilder silo)
     {
         silo.AddReminders();

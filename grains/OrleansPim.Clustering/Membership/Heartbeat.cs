@@ -41,7 +41,7 @@ internal sealed record Heartbeat(SiloAddress Silo, DateTime AliveAt)
                     ReadsSeals = message.ReadsSeals,
                     BlobFormat = message.BlobFormat,
                 }
-                : throw new CorruptReplicasException($"A heartbeat needs reader {message.MinimumReader}; this release is reader {Reader}.");
+                : throw new CorruptReplicasException($"A heartbeat needs reader version {message.MinimumReader}, but this build has reader version {Reader}.");
         }
         catch (InvalidProtocolBufferException exception)
         {

@@ -48,6 +48,6 @@ internal sealed partial class JoinPatience(TimeProvider time, ILogger<JoinPatien
         }
     }
 
-    [LoggerMessage(7011, LogLevel.Error, "This silo cannot join its cluster now and serves nothing; it tries again until enough regions answer. {Reason}")]
+    [LoggerMessage(7011, LogLevel.Error, "This silo cannot join its cluster and serves no requests. It retries until enough regions respond. {Reason}")]
     private partial void LogWaiting(string reason);
 }

@@ -79,7 +79,7 @@ internal sealed class MembershipRegister(string cluster, DocumentPool documents)
                 return true;
         }
 
-        throw new QuorumUnavailableException($"The membership was changed by others {MaximumAttempts} times meanwhile.");
+        throw new QuorumUnavailableException($"The membership table update lost to concurrent writers {MaximumAttempts} times.");
     }
 
     /// <summary>Publishes a heartbeat; one write for each region, and no read, as long as nobody else uses its place.</summary>
@@ -98,7 +98,7 @@ internal sealed class MembershipRegister(string cluster, DocumentPool documents)
                 return true;
         }
 
-        throw new QuorumUnavailableException($"The heartbeat of silo {heartbeat.Silo} was overwritten by others {MaximumAttempts} times.");
+        throw new QuorumUnavailableException($"The heartbeat of silo {heartbeat.Silo} was overwritten by concurrent writers {MaximumAttempts} times.");
     }
 
     private async Task<bool> TryBeatAsync(int place, long version, Heartbeat heartbeat, CancellationToken cancellationToken)

@@ -40,11 +40,12 @@ internal sealed class MembershipTable
             var message = TableMessage.Parser.ParseFrom(bytes.Span);
             return message.MinimumReader is > 0 and <= Reader
                 ? new MembershipTable(message)
-                : throw new CorruptReplicasException($"The membership needs reader {message.MinimumReader}; this release is reader {Reader}.");
+                : throw new CorruptReplicasException(
+                    $"The membership table needs reader version {message.MinimumReader}, but this build has reader version {Reader}.");
         }
         catch (InvalidProtocolBufferException exception)
         {
-            throw new CorruptReplicasException("The membership cannot be parsed.", exception);
+            throw new CorruptReplicasException("The membership table cannot be parsed.", exception);
         }
     }
 

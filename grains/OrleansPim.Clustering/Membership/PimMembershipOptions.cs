@@ -4,42 +4,47 @@ using Orleans.Configuration;
 
 namespace OrleansPim.Clustering.Membership;
 
-/// <summary>How fast a silo that is gone is noticed.</summary>
+/// <summary>Configures how quickly a failed silo is detected.</summary>
 /// <remarks>
-/// Far faster than Orleans' own defaults. That costs no safety: a silo that is declared dead and is not is fenced by the registers of
-/// what it served. Silos of one cluster should have the same values.
+/// The defaults are much faster than those of Orleans. This is safe, because a live silo that is declared dead is fenced by the registers that it served. Use
+/// the same values on all silos of a cluster.
 /// </remarks>
 public sealed class PimMembershipOptions
 {
-    /// <summary>How long an answer to a probe is waited for, and how often silos are probed; 100 ms to 60 s, default 1 s.</summary>
+    /// <summary>Gets or sets the probe timeout, which is also the probe interval: 100 ms to 60 s. The default is 1 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan ProbeTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The shortest that it is made when answers are quick; 100 ms to 60 s, default 500 ms.</summary>
+    /// <summary>Gets or sets the lower bound of the probe timeout when responses are fast: 100 ms to 60 s. The default is 500 ms.</summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan MinimumProbeTimeout { get; set; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The longest that it is made when answers are slow; 100 ms to 60 s, default 2 s.</summary>
+    /// <summary>Gets or sets the upper bound of the probe timeout when responses are slow: 100 ms to 60 s. The default is 2 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:01:00")]
     public TimeSpan MaximumProbeTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How many probes a silo may miss before it is suspected; 1 to 100, default 2.</summary>
+    /// <summary>Gets or sets the number of probes that a silo may miss before it is suspected: 1 to 100. The default is 2.</summary>
     [Range(1, 100)]
     public int MissedProbes { get; set; } = 2;
 
-    /// <summary>How many silos have to suspect one; 1 to 10, default 2. In a cluster of two, one suffices.</summary>
+    /// <summary>
+    /// Gets or sets the number of silos that must suspect a silo to declare it dead: 1 to 10. The default is 2. In a cluster of two, one suffices.
+    /// </summary>
     [Range(1, 10)]
     public int Votes { get; set; } = 2;
 
-    /// <summary>The time between two looks at the table that have no cause; 1 s to 10 min, default 5 s.</summary>
+    /// <summary>Gets or sets the interval between periodic reads of the membership table: 1 s to 10 min. The default is 5 s.</summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan TableRefresh { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time between two heartbeats in the table; 1 s to 10 min, default 5 s.</summary>
+    /// <summary>Gets or sets the interval between heartbeats in the membership table: 1 s to 10 min. The default is 5 s.</summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan IAmAlive { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time between two looks of a client for silos; 1 s to 10 min, default 1 s: it sends calls to a silo that hangs until then.</summary>
+    /// <summary>
+    /// Gets or sets the interval at which a client refreshes its list of silos: 1 s to 10 min. The default is 1 s. Until the next refresh, a client keeps
+    /// sending calls to a silo that hangs.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan GatewayListRefresh { get; set; } = TimeSpan.FromSeconds(1);
 

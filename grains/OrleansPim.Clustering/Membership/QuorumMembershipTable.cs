@@ -114,6 +114,6 @@ internal sealed partial class QuorumMembershipTable(
     private static DateTime AsFarBehind(DateTime told, DateTime now) =>
         told <= now ? told : new DateTime(Math.Max(DateTime.MinValue.Ticks, 2 * now.Ticks - told.Ticks), DateTimeKind.Utc);
 
-    [LoggerMessage(7010, LogLevel.Warning, "Silo {Silo} says that it lives, but the cluster has declared it dead or forgotten it.")]
+    [LoggerMessage(7010, LogLevel.Warning, "Silo {Silo} sent a heartbeat, but the cluster has declared it dead or removed it.")]
     private partial void LogNoRow(SiloAddress silo);
 }

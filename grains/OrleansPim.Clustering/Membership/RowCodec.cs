@@ -31,7 +31,7 @@ internal static class RowCodec
         SiloAddress = AddressOf(row.Silo),
         Status = Enum.IsDefined((SiloStatus)row.Status)
             ? (SiloStatus)row.Status
-            : throw new CorruptReplicasException($"The membership has a silo with status {row.Status}, which is none."),
+            : throw new CorruptReplicasException($"The membership table contains the invalid silo status {row.Status}."),
         ProxyPort = row.ProxyPort,
         HostName = row.HostName,
         SiloName = row.SiloName,
@@ -53,7 +53,7 @@ internal static class RowCodec
         }
         catch (Exception exception) when (exception is FormatException or ArgumentException or OverflowException or IndexOutOfRangeException)
         {
-            throw new CorruptReplicasException($"The membership names a silo '{text}', which is no address.", exception);
+            throw new CorruptReplicasException($"The membership table contains the invalid silo address '{text}'.", exception);
         }
     }
 
@@ -61,5 +61,5 @@ internal static class RowCodec
     /// <exception cref="CorruptReplicasException">No calendar has it.</exception>
     public static DateTime TimeOf(long ticks) => ticks >= DateTime.MinValue.Ticks && ticks <= DateTime.MaxValue.Ticks
         ? new DateTime(ticks, DateTimeKind.Utc)
-        : throw new CorruptReplicasException($"The membership has the time {ticks}, which no calendar has.");
+        : throw new CorruptReplicasException($"The membership table contains the invalid timestamp {ticks}.");
 }

@@ -95,7 +95,8 @@ internal sealed class QuorumReminderTable(string service, DocumentPool documents
 
     private static ReminderEntry Read(ReminderMessage row) => new()
     {
-        GrainId = GrainId.TryParse(row.Grain, out var grain) ? grain : throw new CorruptReplicasException($"A reminder is that of '{row.Grain}', which is no grain."),
+        GrainId = GrainId.TryParse(row.Grain, out var grain) ? grain : throw new CorruptReplicasException(
+            $"A reminder has the invalid grain id '{row.Grain}'."),
         ReminderName = row.Name,
         StartAt = new DateTime(row.StartAt, DateTimeKind.Utc),
         Period = new TimeSpan(row.Period),
@@ -128,7 +129,7 @@ internal sealed class QuorumReminderTable(string service, DocumentPool documents
                 return result;
         }
 
-        throw new QuorumUnavailableException($"Register {NameOf(share)}: others wrote it {MaximumRaces} times in between.");
+        throw new QuorumUnavailableException($"Register {NameOf(share)}: the write lost to concurrent writers {MaximumRaces} times.");
     }
 
     private async Task<(long Version, ShareMessage Message)> ReadAsync(int share)
@@ -140,11 +141,11 @@ internal sealed class QuorumReminderTable(string service, DocumentPool documents
             var message = ShareMessage.Parser.ParseFrom(value.Payload.Span);
             return message.MinimumReader <= Reader
                 ? (value.Version, message)
-                : throw new CorruptReplicasException($"Register {NameOf(share)} was written by a newer release, and can only be read by that one.") { IsTooNew = true };
+                : throw new CorruptReplicasException($"Register {NameOf(share)} was written by a newer version. Upgrade to read it.") { IsTooNew = true };
         }
         catch (InvalidProtocolBufferException exception)
         {
-            throw new CorruptReplicasException($"Register {NameOf(share)} holds no reminders.", exception);
+            throw new CorruptReplicasException($"Register {NameOf(share)} does not contain valid reminder data.", exception);
         }
     }
 

@@ -1,8 +1,8 @@
 namespace OrleansPim.Clustering.Storage;
 
-/// <summary>One state in a grain storage that is to be replaced.</summary>
-/// <param name="Name">How it is called there, for messages.</param>
-/// <param name="State">What it is; <see langword="null"/> if no grain class that is known here keeps such a state.</param>
-/// <param name="GrainId">Whose it is; the default if that is unknown.</param>
-/// <param name="Doubt">Why it may be somebody else's; <see langword="null"/> if it cannot.</param>
+/// <summary>A state in the grain storage provider that is being replaced.</summary>
+/// <param name="Name">The name of the state in that provider, for use in messages.</param>
+/// <param name="State">The declaration of the state, or <see langword="null"/> if no known grain class declares it.</param>
+/// <param name="GrainId">The grain that owns the state, or the default value if it is unknown.</param>
+/// <param name="Doubt">The reason why the state may belong to another grain, or <see langword="null"/> if its owner is certain.</param>
 public sealed record FormerState(string Name, PersistedState? State, GrainId GrainId, string? Doubt = null);

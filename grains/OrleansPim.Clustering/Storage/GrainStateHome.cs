@@ -1,13 +1,13 @@
 namespace OrleansPim.Clustering.Storage;
 
-/// <summary>Where states belong while an application moves between two grain storages.</summary>
+/// <summary>Specifies where states belong while an application migrates between two grain storage providers.</summary>
 public enum GrainStateHome
 {
-    /// <summary>In the quorum of regions: a state comes here with its next write.</summary>
+    /// <summary>States belong in the quorum of regions. Each state migrates on its next write.</summary>
     Quorum = 0,
 
     /// <summary>
-    /// In the former storage: what is there stays there. So it begins, until all silos know of both storages, and so it ends for whoever goes back.
+    /// States belong in the former provider, and those in it stay there. Use this value until all silos know both providers, and to roll back.
     /// </summary>
     Former = 1,
 }

@@ -9,40 +9,41 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Clustering.Storage;
 
-/// <summary>Moves the states of a grain storage that no grain has written since it took the place of another one.</summary>
-/// <remarks>Grains go on working meanwhile, and notice nothing. It can be run again at any time, and goes on where it was. Thread-safe.</remarks>
-/// <param name="services">The silo's container.</param>
-/// <param name="logger">Told after each round.</param>
+/// <summary>Migrates the grain states that no grain has written since their storage provider replaced another one.</summary>
+/// <remarks>Grains keep working during the migration, which is transparent to them. You can run it again at any time to resume. Thread-safe.</remarks>
+/// <param name="services">The silo's service provider.</param>
+/// <param name="logger">The logger that receives the result of each round.</param>
 public sealed partial class GrainStateMover(IServiceProvider services, ILogger<GrainStateMover> logger)
 {
-    /// <summary>How often all states are gone over. After the second time there is something left to move only if somebody moves it back.</summary>
+    /// <summary>The maximum number of passes over all states. After the second pass, states remain only if another silo moves them back.</summary>
     public const int MaximumRounds = 10;
 
-    /// <summary>Moves everything to where it belongs, and demands that every name tells of a grain that is known here.</summary>
+    /// <summary>Migrates all states to where they belong. Every state name must match a known grain.</summary>
     /// <inheritdoc cref="RunAsync(string, bool, CancellationToken)"/>
     public Task<GrainStateMove> RunAsync(string storage, CancellationToken cancellationToken) => RunAsync(storage, acceptUnclear: false, cancellationToken);
 
-    /// <summary>The same where names that may be those of other grains as well were looked at, and found right.</summary>
+    /// <summary>Migrates all states to where they belong, optionally accepting ambiguous names that you have verified.</summary>
     /// <inheritdoc cref="RunAsync(string, bool, IReadOnlyCollection{string}, CancellationToken)"/>
     public Task<GrainStateMove> RunAsync(string storage, bool acceptUnclear, CancellationToken cancellationToken) => RunAsync(storage, acceptUnclear, unneeded: [], cancellationToken);
 
-    /// <summary>Moves everything to where it belongs (<see cref="QuorumGrainStorageOptions.Home"/>), reads it back, and compares.</summary>
-    /// <param name="storage">The storage's name. All silos must have its options already.</param>
+    /// <summary>Migrates all states to where they belong (<see cref="QuorumGrainStorageOptions.Home"/>), and reads each back to verify it.</summary>
+    /// <param name="storage">The name of the provider. All silos must already run with its options.</param>
     /// <param name="acceptUnclear">
-    /// Whether the move may count as finished although some names may be those of other grains as well, and may drop members of states that their classes do not have
-    /// any more, as grains do when they write.
+    /// Whether the migration may finish although some names may also belong to other grains, and may drop members that a state's class no longer has, as a
+    /// grain write would.
     /// </param>
     /// <param name="unneeded">
-    /// How the names of states begin, as <see cref="GrainStateMove.Problems"/> gives them, that nobody here needs: they stay in the former storage. Any other state of
-    /// which no grain class tells keeps the move from being finished.
+    /// The name prefixes, as shown in <see cref="GrainStateMove.Problems"/>, of states that this application does not need. They stay in the former provider.
+    /// Any other state that no grain class declares prevents the migration from finishing.
     /// </param>
-    /// <param name="cancellationToken">Stops it; what was moved stays moved.</param>
-    /// <exception cref="OrleansConfigurationException">The storage took the place of no other one, or nothing can list what that one holds.</exception>
-    /// <exception cref="QuorumUnavailableException">Too few regions answer.</exception>
+    /// <param name="cancellationToken">Cancels the migration. States that have migrated stay migrated.</param>
+    /// <exception cref="OrleansConfigurationException">The provider has no former provider, or the states of the former provider cannot be listed.</exception>
+    /// <exception cref="QuorumUnavailableException">Too few regions respond.</exception>
     public async Task<GrainStateMove> RunAsync(string storage, bool acceptUnclear, IReadOnlyCollection<string> unneeded, CancellationToken cancellationToken)
     {
         if (services.GetKeyedService<IGrainStorage>(storage) is not MovingGrainStorage moving)
-            throw new OrleansConfigurationException($"Grain storage '{storage}' has no former storage. Set {nameof(QuorumGrainStorageOptions.MoveFrom)} to its name.");
+            throw new OrleansConfigurationException(
+                $"Grain storage '{storage}' has no provider to migrate from. Set {nameof(QuorumGrainStorageOptions.MoveFrom)} to the former provider's name.");
         var known = PersistedStates.Of(services);
         long moved = 0;
         for (var rounds = 1; ; rounds++)
@@ -57,7 +58,16 @@ public sealed partial class GrainStateMover(IServiceProvider services, ILogger<G
             {
                 if (rounds < MaximumRounds)
                     continue;
-                return result with { Moved = moved, Problems = [$"{result.Moved} states came back {MaximumRounds} times: another silo has another {nameof(QuorumGrainStorageOptions.Home)}.", .. result.Problems] };
+                return result with
+                {
+                    Moved = moved,
+                    Problems =
+                    [
+                        $"States moved back {MaximumRounds} times ({result.Moved} in the last round). "
+                        + $"Stop the silo that runs with a different {nameof(QuorumGrainStorageOptions.Home)}.",
+                        .. result.Problems,
+                    ],
+                };
             }
 
             if (result.Failed > 0 || round.Unknown > 0 || (result.Unclear > 0 && !acceptUnclear))
@@ -83,12 +93,14 @@ public sealed partial class GrainStateMover(IServiceProvider services, ILogger<G
         var former = services.GetRequiredService<IOptionsMonitor<QuorumGrainStorageOptions>>().Get(storage).MoveFrom!;
         return services.GetServices<IFormerStates>().Select(lister => lister.TryList(former, known, cancellationToken)).FirstOrDefault(states => states is not null)
             ?? throw new OrleansConfigurationException(
-                $"Nothing can list what grain storage '{former}' holds. Call AddAzureFormerStates() for Orleans' storages in Azure, or register an {nameof(IFormerStates)}.");
+                $"The states in grain storage '{former}' cannot be listed. "
+                + $"Call AddAzureFormerStates() for Orleans' Azure providers, or register an {nameof(IFormerStates)}.");
     }
 
     private IAsyncEnumerable<FormerState> ListHere(string storage, IReadOnlyList<PersistedState> known, CancellationToken cancellationToken) => QuorumStates.ListAsync(
         services.GetRequiredService<RegionSet>(), services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId, storage, known, cancellationToken);
 
-    [LoggerMessage(7003, LogLevel.Information, "States of grain storage {Storage}: {Moved} moved, {Settled} where they belong, {Unclear} unclear, {Failed} failed.")]
+    [LoggerMessage(7003, LogLevel.Information,
+        "States of grain storage {Storage}: {Moved} moved, {Settled} already in place, {Unclear} unclear, {Failed} failed.")]
     private partial void LogRound(string storage, long moved, long settled, long unclear, long failed);
 }

@@ -2,19 +2,19 @@ using OrleansPim.Clustering.Storage.Moving;
 
 namespace OrleansPim.Clustering.Storage;
 
-/// <summary>A state that the grains of one type keep.</summary>
+/// <summary>Describes a state that the grains of one type persist.</summary>
 public abstract class PersistedState
 {
     private protected PersistedState(string storage, GrainType grainType, string stateName) =>
         (Storage, GrainType, StateName) = (storage, grainType, stateName);
 
-    /// <summary>The name of the grain storage that they keep it in, if it is one for all of them.</summary>
+    /// <summary>Gets the name of the grain storage provider, if all grains of the type use the same one.</summary>
     public string Storage { get; }
 
-    /// <summary>The grains' type.</summary>
+    /// <summary>Gets the grain type.</summary>
     public GrainType GrainType { get; }
 
-    /// <summary>The state's name.</summary>
+    /// <summary>Gets the name of the state.</summary>
     public string StateName { get; }
 
     /// <summary>The name of the grain storage that one of them keeps it in.</summary>

@@ -110,7 +110,9 @@ internal sealed class QuorumGrainStorage(
         catch (Exception exception)
         {
             // Whatever a serializer throws.
-            throw new OrleansException($"State {stateName} of {grainId.Type} is not stored: {Serializer} cannot write a {typeof(T)}: {exception.GetBaseException().Message}", exception);
+            throw new OrleansException(
+                $"State {stateName} of {grainId.Type} was not stored: {Serializer} cannot serialize a {typeof(T)}: "
+                + $"{exception.GetBaseException().Message}", exception);
         }
     }
 
@@ -128,7 +130,8 @@ internal sealed class QuorumGrainStorage(
         {
             // Whatever a serializer throws.
             throw new OrleansException(
-                $"State {stateName} of {grainId.Type} is not stored: {Serializer} can write a {typeof(T)}, but not read it again: {exception.GetBaseException().Message}", exception);
+                $"State {stateName} of {grainId.Type} was not stored: {Serializer} can serialize a {typeof(T)}, but cannot deserialize it: "
+                + $"{exception.GetBaseException().Message}", exception);
         }
     }
 
@@ -143,13 +146,15 @@ internal sealed class QuorumGrainStorage(
         catch (Exception exception)
         {
             // Whatever a serializer throws.
-            throw Unreadable(stateName, grainId, "regions", exception, $" The serializer is {Serializer} now: if it was another one, set that again.");
+            throw Unreadable(stateName, grainId, "regions", exception,
+                $" The current serializer is {Serializer}. If the state was written with another one, configure that one again.");
         }
     }
 
     /// <summary>Says which state cannot be read, and that it is not lost.</summary>
     internal static OrleansException Unreadable(string stateName, GrainId grainId, string place, Exception exception, string advice = "") => new(
-        $"State {stateName} of {grainId.Type} cannot be read in the {place}, and stays there as it is: {exception.GetBaseException().Message}{advice}", exception);
+        $"State {stateName} of {grainId.Type} cannot be read from the {place}, and is left unchanged: "
+        + $"{exception.GetBaseException().Message}{advice}", exception);
 
     /// <summary>Whether a register can hold it.</summary>
     internal static bool HasRoom(StateFrame frame) => frame.Length <= RegisterRecord.MaximumPayloadLength;
@@ -159,7 +164,7 @@ internal sealed class QuorumGrainStorage(
     internal static void DemandRoom(string stateName, GrainId grainId, StateFrame frame)
     {
         if (!HasRoom(frame))
-            throw new ArgumentException($"State {stateName} of {grainId.Type} takes {frame.Body.Length} bytes; at most {MaximumLength} can be stored.", nameof(frame));
+            throw new ArgumentException($"State {stateName} of {grainId.Type} has {frame.Body.Length} bytes; the limit is {MaximumLength}.", nameof(frame));
     }
 
     /// <summary>Makes a state of what a register holds that <see cref="StateFrame.IsHere"/>, or of none.</summary>
@@ -209,7 +214,8 @@ internal sealed class QuorumGrainStorage(
         if (stored.Frame.Kind == StateKind.Came && stored.Frame.FormerTag == tag)
             return await register.TryWriteAsync(stored.Version, frame, cancellationToken);
         throw new InconsistentStateException(
-            $"The writer has read the state of register {register.Name} under the tag {tag}, which is that of another storage. If states are to come from there, set {nameof(QuorumGrainStorageOptions.MoveFrom)} to its name.",
+            $"The writer read the state of register {register.Name} with ETag {tag}, which belongs to another provider. "
+            + $"To migrate from that provider, set {nameof(QuorumGrainStorageOptions.MoveFrom)} to its name.",
             stored.Version == 0 ? null : TagOf(stored.Version),
             tag);
     }

@@ -2,18 +2,20 @@ using Orleans.Storage;
 
 namespace OrleansPim.Clustering.Storage;
 
-/// <summary>How one grain storage keeps its states.</summary>
+/// <summary>Configures a quorum grain storage provider.</summary>
 public sealed class QuorumGrainStorageOptions : IStorageProviderSerializerOptions
 {
-    /// <summary>What turns states into bytes; by default what the silo uses for all its storages.</summary>
+    /// <summary>Gets or sets the serializer for states. The default is the silo's default grain storage serializer.</summary>
     public IGrainStorageSerializer GrainStorageSerializer { get; set; } = null!;
 
     /// <summary>
-    /// The name under which the storage is registered that had these states before; <see langword="null"/> if none had. A state is read there until it was
-    /// written once. Leave it out again only after the rest was moved has moved the rest.
+    /// Gets or sets the name of the provider that previously stored these states, or <see langword="null"/> if there is none. A state is read from that
+    /// provider until its first write. Remove the setting only after <see cref="GrainStateMover"/> has migrated the remaining states.
     /// </summary>
     public string? MoveFrom { get; set; }
 
-    /// <summary>Where states belong while there is a former storage: <see cref="GrainStateHome.Former"/> until all silos know of both, or to go back.</summary>
+    /// <summary>
+    /// Gets or sets where states belong during a migration. Use <see cref="GrainStateHome.Former"/> until all silos know both providers, and to roll back.
+    /// </summary>
     public GrainStateHome Home { get; set; }
 }

@@ -52,16 +52,17 @@ internal readonly record struct StateFrame(StateKind Kind, ReadOnlyMemory<byte> 
     {
         var span = bytes.Span;
         if (span.Length < HeaderLength || !span[..4].SequenceEqual(Magic))
-            throw new CorruptReplicasException("The register holds no grain state.");
+            throw new CorruptReplicasException("The register does not contain a grain state.");
         if (span[4] > Format || span[5] > (byte)StateKind.Came)
-            throw new CorruptReplicasException($"The grain state was written by a newer release (format {span[4]}, kind {span[5]}), and can only be read by that one.") { IsTooNew = true };
+            throw new CorruptReplicasException(
+                $"The grain state was written by a newer version (format {span[4]}, kind {span[5]}). Upgrade to read it.") { IsTooNew = true };
         var body = bytes[HeaderLength..];
         return (StateKind)span[5] switch
         {
             StateKind.State => new StateFrame(StateKind.State, body),
             StateKind.Cleared or StateKind.Coming when body.IsEmpty => new StateFrame((StateKind)span[5]),
             StateKind.Away or StateKind.Came => ReadTagged((StateKind)span[5], body),
-            _ => throw new CorruptReplicasException("The register holds neither a grain state nor the trace of one."),
+            _ => throw new CorruptReplicasException("The register contains neither a grain state nor a tombstone."),
         };
     }
 
@@ -69,7 +70,7 @@ internal readonly record struct StateFrame(StateKind Kind, ReadOnlyMemory<byte> 
     {
         var length = rest.Length < sizeof(ushort) ? int.MaxValue : BinaryPrimitives.ReadUInt16BigEndian(rest.Span);
         if (rest.Length - sizeof(ushort) < length)
-            throw new CorruptReplicasException("The grain state is cut off.");
+            throw new CorruptReplicasException("The grain state is truncated.");
         rest = rest[sizeof(ushort)..];
         return new StateFrame(kind, rest[length..], length == 0 ? null : Encoding.UTF8.GetString(rest.Span[..length]));
     }

@@ -7,6 +7,6 @@ namespace OrleansPim.Contracts.Access;
 [GenerateSerializer, Immutable, Alias("pim.AccountRollback")]
 public sealed record AccountRollback([property: Id(0)] DateTimeOffset At, [property: Id(1)] DateTimeOffset Since)
 {
-    /// <summary>How long a rollback is reported unless the subscriber dismisses it.</summary>
+    /// <summary>The period for which a rollback is reported, unless the subscriber dismisses it.</summary>
     public static readonly TimeSpan NoticePeriod = TimeSpan.FromDays(30);
 }

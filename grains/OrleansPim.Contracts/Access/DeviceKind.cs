@@ -1,15 +1,18 @@
 namespace OrleansPim.Contracts.Access;
 
-/// <summary>What a device's password is for, and so what it may do to the account.</summary>
+/// <summary>Specifies the purpose of a device's password, which determines its rights on the account.</summary>
 [GenerateSerializer, Alias("pim.DeviceKind")]
 public enum DeviceKind
 {
-    /// <summary>Came with the account, or from a program, and nobody knows where it is kept: it owns the account until there is one of <see cref="Account"/>.</summary>
+    /// <summary>
+    /// A password that was issued with the account or to a program, and whose location is unknown. It owns the account until an <see cref="Account"/> password
+    /// exists.
+    /// </summary>
     First = 0,
 
-    /// <summary>The account's own password, which is kept on no phone. There is at most one.</summary>
+    /// <summary>The account password, which is not stored on any phone. An account has at most one.</summary>
     Account = 1,
 
-    /// <summary>Kept on a phone or computer, which may be lost: it does everything but own the account.</summary>
+    /// <summary>A password stored on a phone or computer, which may get lost. It has all rights except owning the account.</summary>
     Phone = 2,
 }

@@ -1,9 +1,9 @@
 namespace OrleansPim.Contracts.Access;
 
-/// <summary>A link that has not been used yet, without its secret.</summary>
-/// <param name="Purpose">What it gives.</param>
-/// <param name="Name">What the device will be called; <see langword="null"/> if nobody said.</param>
-/// <param name="Until">When it ends.</param>
-/// <param name="By">Who made it.</param>
+/// <summary>An unused one-time link, without its secret.</summary>
+/// <param name="Purpose">The kind of password that the link issues.</param>
+/// <param name="Name">The name of the future device, or <see langword="null"/> if none was specified.</param>
+/// <param name="Until">The expiry time.</param>
+/// <param name="By">The creator of the link.</param>
 [GenerateSerializer, Immutable, Alias("pim.LinkInfo")]
 public sealed record LinkInfo([property: Id(0)] LinkPurpose Purpose, [property: Id(1)] string? Name, [property: Id(2)] DateTimeOffset Until, [property: Id(3)] DeviceId By);

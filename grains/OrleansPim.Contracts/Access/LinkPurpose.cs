@@ -1,12 +1,12 @@
 namespace OrleansPim.Contracts.Access;
 
-/// <summary>What a link that works once gives.</summary>
+/// <summary>Specifies the kind of password that a one-time link issues.</summary>
 [GenerateSerializer, Alias("pim.LinkPurpose")]
 public enum LinkPurpose
 {
-    /// <summary>The password of a further phone.</summary>
+    /// <summary>A password for an additional phone.</summary>
     Phone = 0,
 
-    /// <summary>The account's own password, in place of the one before.</summary>
+    /// <summary>The account password, which replaces the previous one.</summary>
     Account = 1,
 }

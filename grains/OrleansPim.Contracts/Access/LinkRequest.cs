@@ -1,36 +1,39 @@
 namespace OrleansPim.Contracts.Access;
 
-/// <summary>Asks for a link that works once.</summary>
-/// <param name="Purpose">What it gives.</param>
-/// <param name="By">Who asks: a device, with which the link ends, or <see cref="DeviceId.Administration"/>.</param>
+/// <summary>A request to create a one-time link.</summary>
+/// <param name="Purpose">The kind of password that the link issues.</param>
+/// <param name="By">The requester: a device, whose revocation also revokes the link, or <see cref="DeviceId.Administration"/>.</param>
 [GenerateSerializer, Immutable, Alias("pim.LinkRequest")]
 public sealed record LinkRequest([property: Id(0)] LinkPurpose Purpose, [property: Id(1)] DeviceId By)
 {
-    /// <summary>The longest name of a device, in characters.</summary>
+    /// <summary>The maximum length of a device name, in characters.</summary>
     public const int MaximumNameLength = 60;
 
-    /// <summary>How long a link works unless something else is asked for.</summary>
+    /// <summary>The default lifetime of a link.</summary>
     public static readonly TimeSpan DefaultLifetime = TimeSpan.FromMinutes(10);
 
-    /// <summary>How long a link works at most: a letter may lie around.</summary>
+    /// <summary>The maximum lifetime of a link. It allows for links that are sent by post.</summary>
     public static readonly TimeSpan MaximumLifetime = TimeSpan.FromDays(90);
 
-    /// <summary>How long it works.</summary>
+    /// <summary>Gets the lifetime of the link.</summary>
     [Id(2)]
     public TimeSpan Lifetime { get; init; } = DefaultLifetime;
 
-    /// <summary>What people call the device: "Ann's phone".</summary>
+    /// <summary>Gets the display name of the device, such as "Ann's phone".</summary>
     [Id(3)]
     public string? Name { get; init; }
 
-    /// <summary>Whether somebody of the service sees the link, or chose where it goes: whatever its purpose, its password is then that of a phone, made by staff.</summary>
+    /// <summary>
+    /// Gets a value indicating whether staff can see the link or chose its recipient. If so, it issues a phone password marked as created by staff, whatever
+    /// its purpose.
+    /// </summary>
     [Id(4)]
     public bool IsSeenByStaff { get; init; }
 
-    /// <summary>The phone that gets a new password; <see langword="null"/> for a further one.</summary>
+    /// <summary>Gets the phone that gets a new password, or <see langword="null"/> to add a phone.</summary>
     [Id(5)]
     public DeviceId? Replaces { get; init; }
 
-    /// <summary>Tells whether a device can have this name.</summary>
+    /// <summary>Determines whether a text is a valid device name.</summary>
     public static bool IsName(string text) => text.Length <= MaximumNameLength && !text.Any(char.IsControl);
 }

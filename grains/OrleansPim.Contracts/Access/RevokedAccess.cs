@@ -1,10 +1,10 @@
 namespace OrleansPim.Contracts.Access;
 
-/// <summary>What was revoked together with a device, because it was derived from that device's password.</summary>
-/// <param name="RecoveryCodes">Unused recovery codes that the device had made.</param>
-/// <param name="Links">Unused one-time links that it had made.</param>
-/// <param name="CalendarLinks">Secret calendar links that it had made, if staff made its password.</param>
-/// <param name="Devices">Devices that were added through it, directly or not, if staff made its password.</param>
+/// <summary>The access that was revoked together with a device, because it was derived from that device's password.</summary>
+/// <param name="RecoveryCodes">The unused recovery codes that the device created.</param>
+/// <param name="Links">The unused one-time links that the device created.</param>
+/// <param name="CalendarLinks">The secret calendar URLs that the device created, if staff created its password.</param>
+/// <param name="Devices">The devices that were added through the device, directly or indirectly, if staff created its password.</param>
 [GenerateSerializer, Immutable, Alias("pim.RevokedAccess")]
 public sealed record RevokedAccess(
     [property: Id(0)] int RecoveryCodes, [property: Id(1)] int Links, [property: Id(2)] int CalendarLinks, [property: Id(3)] int Devices);

@@ -1,16 +1,21 @@
 namespace OrleansPim.Contracts.Access;
 
-/// <summary>A device that was signed out lately, and can be let in again.</summary>
-/// <param name="Device">The device as it was.</param>
-/// <param name="At">When.</param>
-/// <param name="By">Who did it: a device, or <see cref="DeviceId.Administration"/>.</param>
+/// <summary>A device that was recently signed out and can be reinstated.</summary>
+/// <param name="Device">The device before it was signed out.</param>
+/// <param name="At">The time of the sign-out.</param>
+/// <param name="By">The device that signed it out, or <see cref="DeviceId.Administration"/>.</param>
 [GenerateSerializer, Immutable, Alias("pim.SignedOutDevice")]
 public sealed record SignedOutDevice([property: Id(0)] DeviceInfo Device, [property: Id(1)] DateTimeOffset At, [property: Id(2)] DeviceId By)
 {
-    /// <summary>What was revoked with it, and stays revoked if it is let in again; <see langword="null"/> from a silo of an older release.</summary>
+    /// <summary>
+    /// Gets the access that was revoked with the device, or <see langword="null"/> from an older silo. It stays revoked if the device is reinstated.
+    /// </summary>
     [Id(45)]
     public RevokedAccess? Revoked { get; init; }
 
-    /// <summary>Whether a device may let it in again: who owns the account, and who signed it out.</summary>
+    /// <summary>
+    /// Determines whether a device may reinstate this one. A device that owns the account may. So may the device that signed it out, unless it is the account
+    /// password.
+    /// </summary>
     public bool MayBeLetInBy(DeviceInfo device) => device.OwnsAccount || (device.Id == By && Device.Kind != DeviceKind.Account);
 }

@@ -1,6 +1,6 @@
 namespace OrleansPim.Contracts.Changes;
 
-/// <summary>One thing to change; a <see cref="ChangeRequest"/> commits its changes together or not at all.</summary>
+/// <summary>A single change. A <see cref="ChangeRequest"/> commits its changes atomically.</summary>
 [GenerateSerializer, Immutable, Alias("pim.Change")]
 public abstract record Change
 {
@@ -8,7 +8,7 @@ public abstract record Change
     {
     }
 
-    /// <summary>The collection that is changed.</summary>
+    /// <summary>Gets the collection to change.</summary>
     [Id(0)]
     public required CollectionId Collection { get; init; }
 }

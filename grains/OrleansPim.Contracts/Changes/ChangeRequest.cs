@@ -2,57 +2,59 @@ using System.Text;
 
 namespace OrleansPim.Contracts.Changes;
 
-/// <summary>A change of one subscriber's data: all of it is committed as one entry, or nothing.</summary>
+/// <summary>A request to change one subscriber's data. Its changes are committed atomically, as one ledger entry.</summary>
 [GenerateSerializer, Immutable, Alias("pim.ChangeRequest")]
 public sealed record ChangeRequest
 {
-    /// <summary>The most changes of one request.</summary>
+    /// <summary>The maximum number of changes in a request.</summary>
     public const int MaximumChanges = 100;
 
-    /// <summary>The most bytes of inline bodies in one request: 32 KiB.</summary>
+    /// <summary>The maximum total size of the inline bodies in a request, in bytes (32 KiB).</summary>
     public const int MaximumBytes = 32 * 1024;
 
-    /// <summary>The most bytes of one request as it is stored, with names, UIDs and properties: 47 KiB.</summary>
+    /// <summary>The maximum stored size of a request, including names, UIDs and properties, in bytes (47 KiB).</summary>
     public const int MaximumStoredBytes = 47 * 1024;
 
-    /// <summary>The longest name of a release, in characters.</summary>
+    /// <summary>The maximum length of <see cref="Release"/>, in characters.</summary>
     public const int MaximumReleaseLength = 64;
 
-    /// <summary>Names the intention; a retry carries the same.</summary>
+    /// <summary>Gets the idempotency key. A retry must use the same id.</summary>
     [Id(0)]
     public required RequestId RequestId { get; init; }
 
-    /// <summary>The device on whose behalf it is made.</summary>
+    /// <summary>Gets the device on whose behalf the request is made.</summary>
     [Id(1)]
     public required DeviceId Device { get; init; }
 
-    /// <summary>What to change, in order: 1 to <see cref="MaximumChanges"/>.</summary>
+    /// <summary>Gets the changes, in order: 1 to <see cref="MaximumChanges"/>.</summary>
     [Id(2)]
     public required IReadOnlyList<Change> Changes { get; init; }
 
-    /// <summary>What the subscriber's bodies may add up to after a change that adds to them, in bytes; <see langword="null"/> for no limit.</summary>
+    /// <summary>
+    /// Gets the maximum total size of the subscriber's bodies after a change that increases it, in bytes, or <see langword="null"/> for no limit.
+    /// </summary>
     [Id(3)]
     public long? Quota { get; init; }
 
     /// <summary>
-    /// Whether the same request was made before, with an answer that is not known: a refusal is then remembered as well, so that the earlier
-    /// attempt is not done after it. Whoever is refused in this way asks again under a new id.
+    /// Gets a value indicating whether the request was sent before with an unknown outcome. If so, a refusal is recorded too, so that the earlier attempt
+    /// cannot commit afterwards. After such a refusal, use a new id.
     /// </summary>
     [Id(4)]
     public bool IsRepeated { get; init; }
 
     /// <summary>
-    /// The release of the program that asks, so that what a bad one wrote through good silos is found as well; <see langword="null"/> or longer than
-    /// <see cref="MaximumReleaseLength"/> if it is not known.
+    /// Gets the software version of the caller, so that writes by a faulty client through healthy silos can be found too. A value that is
+    /// <see langword="null"/> or longer than <see cref="MaximumReleaseLength"/> counts as unknown.
     /// </summary>
     [Id(5)]
     public string? Release { get; init; }
 
-    /// <summary>The user action that the request is part of; <see langword="null"/> lets the history group it by device, kind and time.</summary>
+    /// <summary>Gets the user action that the request is part of. If <see langword="null"/>, the history groups the request by device, kind and time.</summary>
     [Id(35)]
     public ChangeBatch? Batch { get; init; }
 
-    /// <summary>How many bytes of inline bodies fit into one request beside the names of its puts and deletions.</summary>
+    /// <summary>Returns the number of bytes of inline bodies that fit into one request, in addition to the names of its puts and deletions.</summary>
     public static int InlineBytesFor(IEnumerable<Change> changes) => Math.Min(MaximumBytes, MaximumStoredBytes - changes.Sum(LengthBesideBody));
 
     /// <summary>What a change takes of its entry without an inline body, at most: its names, and the hashes of a body that is stored apart.</summary>

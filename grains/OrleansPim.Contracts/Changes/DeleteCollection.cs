@@ -1,10 +1,13 @@
 namespace OrleansPim.Contracts.Changes;
 
-/// <summary>Deletes a collection with all its items and, for photos, the folders below it. History keeps them.</summary>
+/// <summary>Deletes a collection with all its items and, for photos, its subfolders. They remain in the history.</summary>
 [GenerateSerializer, Immutable, Alias("pim.DeleteCollection")]
 public sealed record DeleteCollection : Change
 {
-    /// <summary>Whether to refuse it (<see cref="RefusalReason.CollectionNotEmpty"/>) when an item is in it or below it: of what the caller has moved out nothing may have come after.</summary>
+    /// <summary>
+    /// Gets a value indicating whether to refuse with <see cref="RefusalReason.CollectionNotEmpty"/> if the collection or a subfolder contains an item. This
+    /// protects items that were added after the caller emptied the collection.
+    /// </summary>
     [Id(0)]
     public bool MustBeEmpty { get; init; }
 }

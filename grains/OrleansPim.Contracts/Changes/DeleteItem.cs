@@ -1,14 +1,14 @@
 namespace OrleansPim.Contracts.Changes;
 
-/// <summary>Deletes one item, leaving a tombstone that other devices learn of.</summary>
+/// <summary>Deletes one item, and leaves a tombstone that reports the deletion to other devices.</summary>
 [GenerateSerializer, Immutable, Alias("pim.DeleteItem")]
 public sealed record DeleteItem : Change
 {
-    /// <summary>The item's name.</summary>
+    /// <summary>Gets the name of the item.</summary>
     [Id(0)]
     public required ItemName Name { get; init; }
 
-    /// <summary>Commit only if the item has this tag now.</summary>
+    /// <summary>Gets the ETag that the item must have for the change to commit.</summary>
     [Id(1)]
     public ETag? IfMatch { get; init; }
 }

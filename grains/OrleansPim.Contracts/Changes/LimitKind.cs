@@ -1,24 +1,24 @@
 namespace OrleansPim.Contracts.Changes;
 
-/// <summary>What a subscriber may have only so much of.</summary>
+/// <summary>Specifies a per-subscriber limit.</summary>
 [GenerateSerializer, Alias("pim.LimitKind")]
 public enum LimitKind
 {
-    /// <summary>Contacts, events, tasks and photos in all collections together.</summary>
+    /// <summary>The number of contacts, events, tasks and photos in all collections.</summary>
     Items = 1,
 
-    /// <summary>Address books, calendars and folders.</summary>
+    /// <summary>The number of address books, calendars and folders.</summary>
     Collections = 2,
 
-    /// <summary>Bytes of all contacts, events, tasks and photos.</summary>
+    /// <summary>The total size of all contacts, events, tasks and photos, in bytes.</summary>
     Bytes = 3,
 
-    /// <summary>Bytes of the properties that clients gave to items and collections.</summary>
+    /// <summary>The total size of the properties that clients set on items and collections, in bytes.</summary>
     PropertyBytes = 4,
 
-    /// <summary>Properties of one item or collection.</summary>
+    /// <summary>The number of properties of one item or collection.</summary>
     Properties = 5,
 
-    /// <summary>Bytes that one device may store, anew or again, in a time; it can go on later.</summary>
+    /// <summary>The number of bytes that one device may write in a period, including overwrites. The device can continue later.</summary>
     DeviceBytes = 6,
 }

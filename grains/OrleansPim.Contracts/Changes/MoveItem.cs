@@ -4,27 +4,27 @@ namespace OrleansPim.Contracts.Changes;
 [GenerateSerializer, Immutable, Alias("pim.MoveItem")]
 public sealed record MoveItem : Change
 {
-    /// <summary>The item's name in <see cref="Change.Collection"/>.</summary>
+    /// <summary>Gets the name of the item in <see cref="Change.Collection"/>.</summary>
     [Id(0)]
     public required ItemName Name { get; init; }
 
-    /// <summary>The collection it goes to; of the same kind.</summary>
+    /// <summary>Gets the destination collection, which must be of the same kind.</summary>
     [Id(1)]
     public required CollectionId Destination { get; init; }
 
-    /// <summary>Its name there.</summary>
+    /// <summary>Gets the name of the item in the destination.</summary>
     [Id(2)]
     public required ItemName DestinationName { get; init; }
 
-    /// <summary>Whether an item of that name may be replaced.</summary>
+    /// <summary>Gets a value indicating whether an existing item with the destination name may be replaced.</summary>
     [Id(3)]
     public bool Overwrite { get; init; }
 
-    /// <summary>Whether the source stays.</summary>
+    /// <summary>Gets a value indicating whether the source is kept.</summary>
     [Id(4)]
     public bool Copy { get; init; }
 
-    /// <summary>Commit only if the item has this tag now.</summary>
+    /// <summary>Gets the ETag that the item must have for the change to commit.</summary>
     [Id(5)]
     public ETag? IfMatch { get; init; }
 }

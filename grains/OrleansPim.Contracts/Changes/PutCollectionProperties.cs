@@ -4,13 +4,15 @@ namespace OrleansPim.Contracts.Changes;
 [GenerateSerializer, Immutable, Alias("pim.PutCollectionProperties")]
 public sealed record PutCollectionProperties : Change
 {
-    /// <summary>The longest value, in characters: room for a time zone with all its changes since 1847, which a new calendar may come with.</summary>
+    /// <summary>
+    /// The maximum length of a value, in characters. It fits a time zone with all its transitions since 1847, which a new calendar may include.
+    /// </summary>
     public const int MaximumValueLength = 7 * 1_024;
 
-    /// <summary>The most properties of one collection or item.</summary>
+    /// <summary>The maximum number of properties of one collection or item.</summary>
     public const int MaximumCount = 64;
 
-    /// <summary>By expanded name <c>{namespace}local</c>: the new value, or <see langword="null"/> to remove it.</summary>
+    /// <summary>Gets the new values by expanded name (<c>{namespace}local</c>). A <see langword="null"/> value removes the property.</summary>
     [Id(0)]
     public required IReadOnlyDictionary<string, string?> Properties { get; init; }
 }

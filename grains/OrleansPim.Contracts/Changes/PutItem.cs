@@ -1,49 +1,49 @@
 namespace OrleansPim.Contracts.Changes;
 
-/// <summary>Stores one item, new or in place of the one of that name.</summary>
+/// <summary>Creates an item, or replaces the item with the same name.</summary>
 [GenerateSerializer, Immutable, Alias("pim.PutItem")]
 public sealed record PutItem : Change
 {
-    /// <summary>The longest body that travels and is stored inline, in bytes: 8 KiB; longer ones are uploaded as content first.</summary>
+    /// <summary>The maximum length of a body that is sent and stored inline, in bytes (8 KiB). Upload longer bodies as content first.</summary>
     public const int MaximumInlineLength = 8 * 1024;
 
-    /// <summary>The item's name.</summary>
+    /// <summary>Gets the name of the item.</summary>
     [Id(0)]
     public required ItemName Name { get; init; }
 
-    /// <summary>The body byte for byte, up to <see cref="MaximumInlineLength"/>; <see langword="null"/> when <see cref="Content"/> is given.</summary>
+    /// <summary>Gets the exact bytes of the body, up to <see cref="MaximumInlineLength"/>, or <see langword="null"/> if <see cref="Content"/> is set.</summary>
     [Id(1)]
     public byte[]? Body { get; init; }
 
-    /// <summary>Where a longer body was uploaded to.</summary>
+    /// <summary>Gets the reference to a longer body that was uploaded beforehand.</summary>
     [Id(2)]
     public ContentReference? Content { get; init; }
 
-    /// <summary>The media type, at most 128 characters.</summary>
+    /// <summary>Gets the media type, at most 128 characters.</summary>
     [Id(3)]
     public required string ContentType { get; init; }
 
-    /// <summary>The UID found in the body, at most 255 characters; required for vCards and calendar objects.</summary>
+    /// <summary>Gets the UID in the body, at most 255 characters. It is required for vCards and calendar objects.</summary>
     [Id(4)]
     public string? Uid { get; init; }
 
-    /// <summary>The component found in the body; must be one that the calendar accepts.</summary>
+    /// <summary>Gets the component in the body. The calendar must accept it.</summary>
     [Id(5)]
     public string? Component { get; init; }
 
-    /// <summary>Commit only if the item has this tag now (<c>If-Match</c>).</summary>
+    /// <summary>Gets the ETag that the item must have for the change to commit (<c>If-Match</c>).</summary>
     [Id(6)]
     public ETag? IfMatch { get; init; }
 
-    /// <summary>Commit only if there is no item of that name (<c>If-None-Match: *</c>).</summary>
+    /// <summary>Gets a value indicating whether the change commits only if no item has this name (<c>If-None-Match: *</c>).</summary>
     [Id(7)]
     public bool MustNotExist { get; init; }
 
-    /// <summary>Commit only if there is an item of that name (<c>If-Match: *</c>).</summary>
+    /// <summary>Gets a value indicating whether the change commits only if an item has this name (<c>If-Match: *</c>).</summary>
     [Id(8)]
     public bool MustExist { get; init; }
 
-    /// <summary>When the photo says it was taken, as in <see cref="ItemInfo.TakenAt"/>; <see langword="null"/> if it does not say.</summary>
+    /// <summary>Gets the capture time of the photo, as in <see cref="ItemInfo.TakenAt"/>, or <see langword="null"/> if the photo records none.</summary>
     [Id(9)]
     public string? TakenAt { get; init; }
 }

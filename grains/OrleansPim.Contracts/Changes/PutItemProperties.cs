@@ -1,14 +1,14 @@
 namespace OrleansPim.Contracts.Changes;
 
-/// <summary>Sets and removes dead properties of one item; its body and ETag stay.</summary>
+/// <summary>Sets and removes dead properties of one item. Its body and ETag do not change.</summary>
 [GenerateSerializer, Immutable, Alias("pim.PutItemProperties")]
 public sealed record PutItemProperties : Change
 {
-    /// <summary>The item's name.</summary>
+    /// <summary>Gets the name of the item.</summary>
     [Id(0)]
     public required ItemName Name { get; init; }
 
-    /// <summary>By expanded name <c>{namespace}local</c>: the new value, or <see langword="null"/> to remove it.</summary>
+    /// <summary>Gets the new values by expanded name (<c>{namespace}local</c>). A <see langword="null"/> value removes the property.</summary>
     [Id(1)]
     public required IReadOnlyDictionary<string, string?> Properties { get; init; }
 }

@@ -1,22 +1,22 @@
 namespace OrleansPim.Contracts.Changes;
 
-/// <summary>What did not hold when a change was decided.</summary>
+/// <summary>Specifies why a change was refused.</summary>
 [GenerateSerializer, Alias("pim.RefusalReason")]
 public enum RefusalReason
 {
-    /// <summary>The item has another tag, or exists although it must not.</summary>
+    /// <summary>The item has a different ETag, or exists although it must not.</summary>
     PreconditionFailed = 1,
 
-    /// <summary>No item of that name.</summary>
+    /// <summary>The item does not exist.</summary>
     ItemMissing = 2,
 
-    /// <summary>No such collection, or no such parent folder.</summary>
+    /// <summary>The collection or its parent folder does not exist.</summary>
     CollectionMissing = 3,
 
-    /// <summary>The collection exists already, or an item has its name.</summary>
+    /// <summary>The collection already exists, or an item has its name.</summary>
     CollectionExists = 4,
 
-    /// <summary>Another item of the collection has the UID, or the item to be replaced has another one.</summary>
+    /// <summary>Another item in the collection has the UID, or the item to replace has a different UID.</summary>
     UidConflict = 5,
 
     /// <summary>The calendar does not accept the component.</summary>
@@ -25,15 +25,15 @@ public enum RefusalReason
     /// <summary>The subscriber's limit on items, collections or devices is reached.</summary>
     LimitReached = 7,
 
-    /// <summary>Not allowed on this collection, for example copying it into itself.</summary>
+    /// <summary>The operation is not allowed on this collection, for example copying it into itself.</summary>
     NotAllowed = 8,
 
-    /// <summary>The subscriber would store more bytes than it may.</summary>
+    /// <summary>The change would exceed the subscriber's storage quota.</summary>
     QuotaExceeded = 9,
 
-    /// <summary>There are items in the collection, or below it, although it must be empty.</summary>
+    /// <summary>The collection must be empty, but it or a subfolder contains items.</summary>
     CollectionNotEmpty = 10,
 
-    /// <summary>Every subscriber has this collection: it is neither deleted, nor moved away, nor replaced.</summary>
+    /// <summary>The collection is a default collection, which cannot be deleted, moved or replaced.</summary>
     DefaultCollection = 11,
 }

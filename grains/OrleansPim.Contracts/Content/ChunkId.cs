@@ -1,6 +1,6 @@
 namespace OrleansPim.Contracts.Content;
 
-/// <summary>Names one chunk of content by what is in it.</summary>
+/// <summary>Identifies a chunk of content by its hash.</summary>
 /// <param name="Value">64 lower-case hexadecimal digits: the chunk's SHA-256.</param>
 [GenerateSerializer, Immutable, Alias("pim.ChunkId")]
 public readonly record struct ChunkId([property: Id(0)] string Value)

@@ -1,12 +1,12 @@
 namespace OrleansPim.Contracts.Errors;
 
-/// <summary>The request can never succeed as it is; fix it. Nothing was done.</summary>
-/// <param name="reason">Which rule it broke.</param>
-/// <param name="message">The rule, with its limit.</param>
+/// <summary>The exception that is thrown when a request is invalid and cannot succeed as it is. Nothing changed.</summary>
+/// <param name="reason">The rule that the request violates.</param>
+/// <param name="message">A description of the rule, including its limit.</param>
 [GenerateSerializer, Alias("pim.InvalidException")]
 public sealed class InvalidException(InvalidReason reason, string message) : PimException(message)
 {
-    /// <summary>Which rule the request broke.</summary>
+    /// <summary>Gets the rule that the request violates.</summary>
     [Id(0)]
     public InvalidReason Reason { get; } = reason;
 }

@@ -1,67 +1,69 @@
 namespace OrleansPim.Contracts.Errors;
 
-/// <summary>Which rule a request broke.</summary>
+/// <summary>Specifies the rule that a request violates.</summary>
 [GenerateSerializer, Alias("pim.InvalidReason")]
 public enum InvalidReason
 {
-    /// <summary>Not a subscriber id.</summary>
+    /// <summary>The subscriber id is invalid.</summary>
     SubscriberId = 1,
 
-    /// <summary>No such subscriber was ever provisioned.</summary>
+    /// <summary>The subscriber was never provisioned.</summary>
     UnknownSubscriber = 2,
 
-    /// <summary>Not a collection id.</summary>
+    /// <summary>The collection id is invalid.</summary>
     CollectionId = 3,
 
-    /// <summary>Not an item name.</summary>
+    /// <summary>The item name is invalid.</summary>
     ItemName = 4,
 
-    /// <summary>Not a device id.</summary>
+    /// <summary>The device id is invalid.</summary>
     DeviceId = 5,
 
-    /// <summary>The empty request id, or one that was used for something else before: nothing was done.</summary>
+    /// <summary>The request id is empty, or was already used for a different request. Nothing changed.</summary>
     RequestId = 6,
 
-    /// <summary>No change, or more than <see cref="ChangeRequest.MaximumChanges"/>.</summary>
+    /// <summary>The request has no changes, or more than <see cref="ChangeRequest.MaximumChanges"/>.</summary>
     ChangeCount = 7,
 
-    /// <summary>An item, a property or the whole request is over its limit.</summary>
+    /// <summary>An item, a property or the whole request exceeds its size limit.</summary>
     TooLarge = 8,
 
-    /// <summary>A page limit outside its range.</summary>
+    /// <summary>A page limit is out of range.</summary>
     Limit = 9,
 
-    /// <summary>A content reference that is malformed.</summary>
+    /// <summary>A content reference is malformed.</summary>
     Content = 10,
 
-    /// <summary>A property's name or value.</summary>
+    /// <summary>The name or value of a property is invalid.</summary>
     Property = 11,
 
-    /// <summary>Content that was not uploaded, or was deleted as garbage before anything named it: upload it again.</summary>
+    /// <summary>The content was not uploaded, or was garbage-collected before an item referred to it. Upload it again.</summary>
     ContentMissing = 12,
 
-    /// <summary>The silo that answers runs the release whose changes are to be reverted: replace the silos first.</summary>
+    /// <summary>The responding silo runs the version whose changes are to be reverted. Replace the silos first.</summary>
     ReleaseInUse = 13,
 
-    /// <summary>The subscriber is not held, or for something that cannot be accepted.</summary>
+    /// <summary>The subscriber is not on hold, or the reason for the hold is not a loss that can be accepted.</summary>
     NotHeld = 14,
 
-    /// <summary>The history has a gap since a part of it is lost, and what was asked for lies in it.</summary>
+    /// <summary>The requested point is in a part of the history that is lost.</summary>
     HistoryLost = 15,
 
     /// <summary>The account is not deleted.</summary>
     NotDeleted = 16,
 
-    /// <summary>A body that is no vCard or calendar object, or not the one that its change names. The client library finds it, before anything is sent.</summary>
+    /// <summary>
+    /// The body is not a vCard or calendar object, or does not match its change. The client library detects this before it sends the request.
+    /// </summary>
     Format = 17,
 
-    /// <summary>There is no such collection, and so nothing to list or to follow. The client library says it.</summary>
+    /// <summary>The collection to list or watch does not exist. The client library reports this.</summary>
     CollectionMissing = 18,
 
-    /// <summary>A part of a profile has not the shape that it needs, or the account is deleted.</summary>
+    /// <summary>A profile field is malformed, or the account is deleted.</summary>
     Profile = 19,
 
-    /// <summary>A share with oneself, with nobody, or of what is neither a calendar nor an address book.</summary>
+    /// <summary>The share names the owner or no subscriber as its recipient, or its collection is neither a calendar nor an address book.</summary>
     Share = 30,
 
     /// <summary>An argument is malformed, or does not fit the other arguments or the account.</summary>
@@ -70,9 +72,9 @@ public enum InvalidReason
     /// <summary>The change, item or moment that the request names is not in the history.</summary>
     NotFound = 36,
 
-    /// <summary>A secret link or a feed has not the shape that it needs.</summary>
+    /// <summary>A secret calendar URL or a feed is malformed.</summary>
     Feed = 40,
 
-    /// <summary>The caller has written into another subscriber's ledger too often. Unlike the other reasons this one passes: ask again later.</summary>
+    /// <summary>The caller has written to another subscriber's ledger too often. Unlike the other reasons, this one is transient: retry later.</summary>
     RateLimited = 55,
 }

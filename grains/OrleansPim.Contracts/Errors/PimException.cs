@@ -1,6 +1,6 @@
 namespace OrleansPim.Contracts.Errors;
 
-/// <summary>What a call can fail with; the five kinds differ in what the caller does next.</summary>
+/// <summary>The base class of the exceptions that a call can throw. Each of the five derived types requires a different reaction from the caller.</summary>
 [GenerateSerializer, Alias("pim.PimException")]
 public abstract class PimException : Exception
 {

@@ -1,12 +1,15 @@
 namespace OrleansPim.Contracts.Errors;
 
-/// <summary>Nothing was done; retry later. Also thrown while a subscriber is held: its state exists but cannot be trusted now.</summary>
-/// <param name="message">What was needed, what succeeded, and each region's failure.</param>
-/// <param name="innerException">What caused it.</param>
+/// <summary>
+/// The exception that is thrown when the service is unavailable. Nothing changed: retry later. It is also thrown while a subscriber is on hold, which means
+/// that the state exists but cannot currently be trusted.
+/// </summary>
+/// <param name="message">A description of what was required, what succeeded, and each region's failure.</param>
+/// <param name="innerException">The exception that caused this one.</param>
 [GenerateSerializer, Alias("pim.UnavailableException")]
 public sealed class UnavailableException(string message, Exception? innerException = null) : PimException(message, innerException)
 {
-    /// <summary>Set if the silo is overloaded: how long to wait before the next attempt. The client library does not retry such a refusal.</summary>
+    /// <summary>Gets the time to wait before the next attempt, if the silo is overloaded. The client library does not retry in this case.</summary>
     [Id(0)]
     public TimeSpan? RetryAfter { get; init; }
 }

@@ -1,56 +1,56 @@
 namespace OrleansPim.Contracts.Feeds;
 
-/// <summary>A calendar that is made anew and never stored: the birthdays of contacts, or an outside calendar that is fetched.</summary>
+/// <summary>A calendar that is generated on demand and never stored: the birthdays of contacts, or a fetched external calendar.</summary>
 [GenerateSerializer, Immutable, Alias("pim.Feed")]
 public sealed record Feed
 {
-    /// <summary>The most outside calendars of one subscriber.</summary>
+    /// <summary>The maximum number of external calendars per subscriber.</summary>
     public const int MaximumCount = 12;
 
-    /// <summary>The longest <see cref="Source"/>, in characters.</summary>
+    /// <summary>The maximum length of <see cref="Source"/>, in characters.</summary>
     public const int MaximumSourceLength = 2_000;
 
     private const string Prefix = "feed-";
 
-    /// <summary>The address of the birthdays.</summary>
+    /// <summary>Gets the address of the birthday calendar.</summary>
     public static CollectionId Birthdays { get; } = new(CollectionKind.Calendar, Prefix + "birthdays");
 
-    /// <summary>Its address in the subscriber's home.</summary>
+    /// <summary>Gets the address of the feed in the subscriber's home.</summary>
     [Id(0)]
     public required CollectionId Id { get; init; }
 
-    /// <summary>The URL of an outside calendar, which may hold a password; <see langword="null"/> for the birthdays.</summary>
+    /// <summary>Gets the URL of an external calendar, which may contain a password, or <see langword="null"/> for the birthday calendar.</summary>
     [Id(1)]
     public string? Source { get; init; }
 
-    /// <summary>Whether it is in the home.</summary>
+    /// <summary>Gets a value indicating whether the feed appears in the subscriber's home.</summary>
     [Id(2)]
     public required bool IsOn { get; init; }
 
-    /// <summary>Name, colour and the like, as in <see cref="CollectionInfo.Properties"/>.</summary>
+    /// <summary>Gets the properties, such as name and colour, as in <see cref="CollectionInfo.Properties"/>.</summary>
     [Id(3)]
     public required IReadOnlyDictionary<string, string> Properties { get; init; }
 
-    /// <summary>How it is made.</summary>
+    /// <summary>Gets the settings of the feed.</summary>
     [Id(4)]
     public required FeedSettings Settings { get; init; }
 
-    /// <summary>When it was added.</summary>
+    /// <summary>Gets the time when the feed was added.</summary>
     [Id(5)]
     public required DateTimeOffset AddedAt { get; init; }
 
-    /// <summary>The newest reading that a gateway has told of; <see langword="null"/> if none has.</summary>
+    /// <summary>Gets the newest fetch that a gateway has reported, or <see langword="null"/> if there is none.</summary>
     [Id(6)]
     public FeedReading? Reading { get; init; }
 
-    /// <summary>The address of the outside calendar that a request adds.</summary>
+    /// <summary>Returns the address of the external calendar that a request adds.</summary>
     public static CollectionId AddressOf(RequestId request) => new(CollectionKind.Calendar, $"{Prefix}{request.Value:N}");
 
-    /// <summary>Whether an address is one of those that are kept for feeds.</summary>
+    /// <summary>Determines whether an address is reserved for feeds.</summary>
     public static bool IsAddress(CollectionId id) => id == Birthdays
         || (id is { Kind: CollectionKind.Calendar, Name: { } name } && name.StartsWith(Prefix, StringComparison.Ordinal)
             && Guid.TryParseExact(name.AsSpan(Prefix.Length), "N", out _));
 
-    /// <summary>Without the source, so that no log shows it.</summary>
+    /// <summary>Returns a string that omits the source, to keep it out of logs.</summary>
     public override string ToString() => $"Feed {{ Id = {Id} }}";
 }

@@ -1,5 +1,5 @@
 namespace OrleansPim.Contracts.Feeds;
 
-/// <summary>One change of a subscriber's secret links or feeds.</summary>
+/// <summary>A change to a subscriber's secret calendar URLs or feeds.</summary>
 [GenerateSerializer, Immutable, Alias("pim.FeedChange")]
 public abstract record FeedChange;

@@ -1,26 +1,28 @@
 namespace OrleansPim.Contracts.Feeds;
 
-/// <summary>How a <see cref="Feed"/> is made.</summary>
+/// <summary>The settings of a <see cref="Feed"/>.</summary>
 [GenerateSerializer, Immutable, Alias("pim.FeedSettings")]
 public sealed record FeedSettings
 {
-    /// <summary>Of an outside calendar, after how many minutes it is read again: 15 to 10,080. By default after an hour, or up to a day if it says so.</summary>
+    /// <summary>
+    /// Gets the refresh interval of an external calendar, in minutes: 15 to 10,080. The default is an hour, or up to a day if the calendar requests it.
+    /// </summary>
     [Id(0)]
     public int? Minutes { get; init; }
 
-    /// <summary>Of an outside calendar, whether its reminders ring.</summary>
+    /// <summary>Gets a value indicating whether the reminders of an external calendar are kept.</summary>
     [Id(1)]
     public bool KeepsReminders { get; init; }
 
-    /// <summary>Of birthdays, how many days before them a reminder rings at nine: 0 to 28. By default none does.</summary>
+    /// <summary>Gets the number of days before a birthday on which a reminder rings at 09:00: 0 to 28. By default there is no reminder.</summary>
     [Id(2)]
     public int? ReminderDays { get; init; }
 
-    /// <summary>Of birthdays, the names of the address books that are left out; 50 at most.</summary>
+    /// <summary>Gets the names of the address books that the birthday calendar excludes, at most 50.</summary>
     [Id(3)]
     public IReadOnlyList<string> SkippedBooks { get; init; } = [];
 
-    /// <summary>Whether all of them are within their ranges.</summary>
+    /// <summary>Gets a value indicating whether all settings are within their ranges.</summary>
     public bool IsValid => Minutes is null or (>= 15 and <= 10_080) && ReminderDays is null or (>= 0 and <= 28)
         && SkippedBooks is { Count: <= 50 } && SkippedBooks.All(ItemName.IsValid);
 }

@@ -1,11 +1,11 @@
 namespace OrleansPim.Contracts.Feeds;
 
-/// <summary>A subscriber's secret links and feeds, each oldest first.</summary>
-/// <param name="Links">Those that were not ended.</param>
-/// <param name="Calendars">The birthdays, if they ever were on, and outside calendars.</param>
+/// <summary>A subscriber's secret calendar URLs and feeds, each oldest first.</summary>
+/// <param name="Links">The secret calendar URLs that have not been revoked.</param>
+/// <param name="Calendars">The external calendars, and the birthday calendar if it was ever enabled.</param>
 [GenerateSerializer, Immutable, Alias("pim.FeedsInfo")]
 public sealed record FeedsInfo([property: Id(0)] IReadOnlyList<CalendarLink> Links, [property: Id(1)] IReadOnlyList<Feed> Calendars)
 {
-    /// <summary>Of somebody who has neither.</summary>
+    /// <summary>Gets an instance with no URLs and no feeds.</summary>
     public static FeedsInfo None { get; } = new([], []);
 }

@@ -1,33 +1,36 @@
 namespace OrleansPim.Contracts.Feeds;
 
-/// <summary>Changes a feed; what is <see langword="null"/> stays. It adds the birthdays when they are first switched, and what has a <see cref="Source"/>.</summary>
+/// <summary>
+/// Changes a feed. Properties that are <see langword="null"/> are left unchanged. The change adds the birthday calendar when it is first switched, and an
+/// external calendar if <see cref="Source"/> is set.
+/// </summary>
 [GenerateSerializer, Immutable, Alias("pim.PutFeed")]
 public sealed record PutFeed : FeedChange
 {
-    /// <summary>See <see cref="Feed.Id"/>.</summary>
+    /// <summary>Gets the address of the feed; see <see cref="Feed.Id"/>.</summary>
     [Id(0)]
     public required CollectionId Id { get; init; }
 
-    /// <summary>The URL of an outside calendar that is new.</summary>
+    /// <summary>Gets the URL of a new external calendar.</summary>
     [Id(1)]
     public string? Source { get; init; }
 
-    /// <summary>Whether it is in the home; a new one is.</summary>
+    /// <summary>Gets a value indicating whether the feed appears in the subscriber's home. A new feed does.</summary>
     [Id(2)]
     public bool? IsOn { get; init; }
 
-    /// <summary>Properties to set, or with <see langword="null"/> to remove.</summary>
+    /// <summary>Gets the properties to set. A <see langword="null"/> value removes the property.</summary>
     [Id(3)]
     public IReadOnlyDictionary<string, string?>? Properties { get; init; }
 
-    /// <summary>Replaces all settings.</summary>
+    /// <summary>Gets the new settings, which replace all existing ones.</summary>
     [Id(4)]
     public FeedSettings? Settings { get; init; }
 
-    /// <summary>Counts if it is newer than the one that is known.</summary>
+    /// <summary>Gets a fetch to record. It is ignored unless it is newer than the recorded one.</summary>
     [Id(5)]
     public FeedReading? Reading { get; init; }
 
-    /// <summary>Without the source, so that no log shows it.</summary>
+    /// <summary>Returns a string that omits the source, to keep it out of logs.</summary>
     public override string ToString() => $"PutFeed {{ Id = {Id} }}";
 }

@@ -1,34 +1,34 @@
 namespace OrleansPim.Contracts.History;
 
-/// <summary>What one entry did to one item or collection, with both versions.</summary>
+/// <summary>The change that one entry made to one item or collection, with the versions before and after.</summary>
 [GenerateSerializer, Immutable, Alias("pim.ChangeDetail")]
 public sealed record ChangeDetail
 {
-    /// <summary>Which change.</summary>
+    /// <summary>Gets the id of the change.</summary>
     [Id(0)]
     public required ChangeId Id { get; init; }
 
-    /// <summary>When, by the clock of the silo that wrote it.</summary>
+    /// <summary>Gets the time of the change, by the clock of the silo that wrote it.</summary>
     [Id(1)]
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>Where it happened, and what; the count is 1.</summary>
+    /// <summary>Gets the collection and the kind of change. The count is 1.</summary>
     [Id(2)]
     public required ChangeCount What { get; init; }
 
-    /// <summary>The item before; <see langword="null"/> if it was added, and for a collection.</summary>
+    /// <summary>Gets the item before the change, or <see langword="null"/> for an added item or a collection.</summary>
     [Id(3)]
     public Item? Before { get; init; }
 
-    /// <summary>The item after; <see langword="null"/> if it was removed, and for a collection.</summary>
+    /// <summary>Gets the item after the change, or <see langword="null"/> for a removed item or a collection.</summary>
     [Id(4)]
     public Item? After { get; init; }
 
-    /// <summary>Of a collection that was there before, the display name that it had.</summary>
+    /// <summary>Gets the previous display name of a collection that existed before the change.</summary>
     [Id(5)]
     public string? FormerDisplayName { get; init; }
 
-    /// <summary>Of what was removed, whether it is there again now.</summary>
+    /// <summary>Gets a value indicating whether the removed item or collection exists again.</summary>
     [Id(6)]
     public bool IsBack { get; init; }
 }

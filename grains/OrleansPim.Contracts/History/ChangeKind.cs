@@ -1,18 +1,18 @@
 namespace OrleansPim.Contracts.History;
 
-/// <summary>What a change did.</summary>
+/// <summary>Specifies the effect of a change.</summary>
 [GenerateSerializer, Alias("pim.ChangeKind")]
 public enum ChangeKind
 {
-    /// <summary>It was not there before.</summary>
+    /// <summary>The item or collection was added.</summary>
     Added = 1,
 
-    /// <summary>An item got another body, or a collection other properties.</summary>
+    /// <summary>The body of an item or the properties of a collection changed.</summary>
     Changed = 2,
 
-    /// <summary>It is not there after.</summary>
+    /// <summary>The item or collection was removed.</summary>
     Removed = 3,
 
-    /// <summary>The item has another name or collection. Its body may have changed as well.</summary>
+    /// <summary>The item was renamed or moved to another collection. Its body may have changed too.</summary>
     Moved = 4,
 }

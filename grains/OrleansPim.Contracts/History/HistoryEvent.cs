@@ -1,41 +1,43 @@
 namespace OrleansPim.Contracts.History;
 
-/// <summary>What people take for one change: an entry, a restore, or like entries of one device in a row, as when it deletes 46 contacts one by one.</summary>
+/// <summary>
+/// A change as a subscriber perceives it: one entry, a restore, or consecutive similar entries of one device, such as 46 contacts deleted one by one.
+/// </summary>
 [GenerateSerializer, Immutable, Alias("pim.HistoryEvent")]
 public sealed record HistoryEvent
 {
-    /// <summary>The most changes of one event that are told in detail.</summary>
+    /// <summary>The maximum number of changes that an event reports in detail.</summary>
     public const int MaximumSamples = 5;
 
-    /// <summary>Its entries and their author, who is <see cref="DeviceId.Administration"/> for staff.</summary>
+    /// <summary>Gets the entries and their author. For staff, the author is <see cref="DeviceId.Administration"/>.</summary>
     [Id(0)]
     public required ChangeSpan Span { get; init; }
 
-    /// <summary>The time of its first entry.</summary>
+    /// <summary>Gets the time of the first entry.</summary>
     [Id(1)]
     public required DateTimeOffset Began { get; init; }
 
-    /// <summary>The time of its last entry.</summary>
+    /// <summary>Gets the time of the last entry.</summary>
     [Id(2)]
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>Whether it brought something back, or undid something.</summary>
+    /// <summary>Gets a value indicating whether the event is a restore or an undo.</summary>
     [Id(3)]
     public bool IsRestore { get; init; }
 
-    /// <summary>All that it did; never empty.</summary>
+    /// <summary>Gets the counts of all changes in the event. The list is never empty.</summary>
     [Id(4)]
     public required IReadOnlyList<ChangeCount> Counts { get; init; }
 
-    /// <summary>The first of its changes; none unless contents were asked for.</summary>
+    /// <summary>Gets the first changes of the event. The list is empty unless contents were requested.</summary>
     [Id(5)]
     public IReadOnlyList<ChangeDetail> Samples { get; init; } = [];
 
-    /// <summary>Whether it removed items, and all of them are there again now.</summary>
+    /// <summary>Gets a value indicating whether the event removed items and all of them exist again.</summary>
     [Id(6)]
     public bool IsBack { get; init; }
 
-    /// <summary>The name of the imported file; <see langword="null"/> for other events, and unless contents were requested.</summary>
+    /// <summary>Gets the name of the imported file. It is <see langword="null"/> for other events, and unless contents were requested.</summary>
     [Id(7)]
     public string? FileName { get; init; }
 }

@@ -1,45 +1,47 @@
 namespace OrleansPim.Contracts.History;
 
-/// <summary>Asks for one page of what happened, newest first.</summary>
+/// <summary>A request for a page of the history, newest first.</summary>
 [GenerateSerializer, Immutable, Alias("pim.HistoryRequest")]
 public sealed record HistoryRequest
 {
-    /// <summary>The most events of one page.</summary>
+    /// <summary>The maximum number of events in a page.</summary>
     public const int MaximumLimit = 100;
 
-    /// <summary>The longest text that is searched for, in characters.</summary>
+    /// <summary>The maximum length of the search text, in characters.</summary>
     public const int MaximumTextLength = 100;
 
-    /// <summary>Only changes before this entry, as given by <see cref="HistoryPage.Earlier"/>; <see langword="null"/> for the newest.</summary>
+    /// <summary>
+    /// Gets the entry before which changes are returned, from <see cref="HistoryPage.Earlier"/>, or <see langword="null"/> to start with the newest.
+    /// </summary>
     /// <remarks>An event that continues beyond the entry is cut there.</remarks>
     [Id(0)]
     public long? Before { get; init; }
 
-    /// <summary>Only events that end after this entry.</summary>
+    /// <summary>Gets the entry after which an event must end to be returned.</summary>
     [Id(1)]
     public long After { get; init; }
 
-    /// <summary>Only events up to this time, for which the whole history is read; counts for the first page alone.</summary>
+    /// <summary>Gets the time up to which events are returned. It applies to the first page only, and causes the whole history to be read.</summary>
     [Id(2)]
     public DateTimeOffset? Until { get; init; }
 
-    /// <summary>Only those of this author.</summary>
+    /// <summary>Gets the author to filter by.</summary>
     [Id(3)]
     public DeviceId? Author { get; init; }
 
-    /// <summary>Only those that removed items.</summary>
+    /// <summary>Gets a value indicating whether to return only events that removed items.</summary>
     [Id(4)]
     public bool OnlyRemovals { get; init; }
 
-    /// <summary>Only changes of items in whose name or title this stands, in any case; each is an event of its own.</summary>
+    /// <summary>Gets the text that an item's name or title must contain, ignoring case. Each matching change is returned as a separate event.</summary>
     [Id(5)]
     public string? Text { get; init; }
 
-    /// <summary>1 to <see cref="MaximumLimit"/>; default 30.</summary>
+    /// <summary>Gets the maximum number of events: 1 to <see cref="MaximumLimit"/>. The default is 30.</summary>
     [Id(6)]
     public int Limit { get; init; } = 30;
 
-    /// <summary>Whether events have <see cref="HistoryEvent.Samples"/>; otherwise nothing of any item is told.</summary>
+    /// <summary>Gets a value indicating whether events include <see cref="HistoryEvent.Samples"/>. Otherwise they reveal nothing about any item.</summary>
     [Id(7)]
     public bool WithContents { get; init; }
 }

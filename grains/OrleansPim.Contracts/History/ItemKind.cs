@@ -1,19 +1,19 @@
 namespace OrleansPim.Contracts.History;
 
-/// <summary>What a change is about.</summary>
+/// <summary>Specifies the kind of object that a change affects.</summary>
 [GenerateSerializer, Alias("pim.ItemKind")]
 public enum ItemKind
 {
-    /// <summary>A contact, or a group of them.</summary>
+    /// <summary>A contact or a contact group.</summary>
     Contact = 1,
 
-    /// <summary>Whatever lies in a calendar and is no task.</summary>
+    /// <summary>Any calendar item other than a task.</summary>
     Event = 2,
 
     /// <summary>A task.</summary>
     Task = 3,
 
-    /// <summary>Whatever lies in a folder of photos.</summary>
+    /// <summary>Any item in a photo folder.</summary>
     Photo = 4,
 
     /// <summary>An address book, calendar or folder itself.</summary>

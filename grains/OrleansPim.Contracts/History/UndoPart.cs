@@ -1,9 +1,9 @@
 namespace OrleansPim.Contracts.History;
 
-/// <summary>Names one <see cref="ChangeCount"/> of an undo's preview, or one item of it.</summary>
-/// <param name="Collection">As in the count.</param>
-/// <param name="Kind">As in the count.</param>
-/// <param name="Change">As in the count.</param>
+/// <summary>Identifies one <see cref="ChangeCount"/> of an undo preview, or one item in it.</summary>
+/// <param name="Collection">The collection of the count.</param>
+/// <param name="Kind">The item kind of the count.</param>
+/// <param name="Change">The change kind of the count.</param>
 /// <param name="Item">The item's name in <paramref name="Collection"/>; <see langword="null"/> for everything that the count includes.</param>
 [GenerateSerializer, Immutable, Alias("pim.UndoPart")]
 public sealed record UndoPart(

@@ -1,30 +1,30 @@
 namespace OrleansPim.Contracts.Identity;
 
-/// <summary>Names one collection of a subscriber.</summary>
-/// <param name="Kind">What it holds; names are unique within a kind.</param>
+/// <summary>Identifies a collection of a subscriber.</summary>
+/// <param name="Kind">The kind of collection. Names are unique within a kind.</param>
 /// <param name="Name">
-/// Last part of its URL: for address books and calendars one segment as in <see cref="ItemName"/>; for photos a path of up to
-/// <see cref="MaximumDepth"/> such segments joined by <c>/</c>, the empty string being the root folder.
+/// The last part of the collection's URL. For address books and calendars, it is one segment, as in <see cref="ItemName"/>. For photos, it is a path of up to
+/// <see cref="MaximumDepth"/> such segments joined by <c>/</c>; the empty string is the root folder.
 /// </param>
 [GenerateSerializer, Immutable, Alias("pim.CollectionId")]
 public readonly record struct CollectionId([property: Id(0)] CollectionKind Kind, [property: Id(1)] string Name)
 {
-    /// <summary>The deepest folder.</summary>
+    /// <summary>The maximum folder depth.</summary>
     public const int MaximumDepth = 16;
 
-    /// <summary>The address book that every subscriber has.</summary>
+    /// <summary>Gets the default address book, which every subscriber has.</summary>
     public static CollectionId Contacts { get; } = new(CollectionKind.AddressBook, "contacts");
 
-    /// <summary>The calendar of events that every subscriber has.</summary>
+    /// <summary>Gets the default event calendar, which every subscriber has.</summary>
     public static CollectionId Calendar { get; } = new(CollectionKind.Calendar, "calendar");
 
-    /// <summary>The calendar of tasks that every subscriber has.</summary>
+    /// <summary>Gets the default task list, which every subscriber has.</summary>
     public static CollectionId Tasks { get; } = new(CollectionKind.Calendar, "tasks");
 
-    /// <summary>The root folder of photos that every subscriber has.</summary>
+    /// <summary>Gets the root photo folder, which every subscriber has.</summary>
     public static CollectionId Photos { get; } = new(CollectionKind.Photos, string.Empty);
 
-    /// <summary>Tells whether kind and name are within the rules above.</summary>
+    /// <summary>Gets a value indicating whether the kind and the name are valid.</summary>
     public bool IsValid => Kind switch
     {
         CollectionKind.AddressBook or CollectionKind.Calendar => ItemName.IsValid(Name),

@@ -1,6 +1,6 @@
 namespace OrleansPim.Contracts.Identity;
 
-/// <summary>What a collection holds, and which protocol serves it.</summary>
+/// <summary>Specifies the contents of a collection and the protocol that serves it.</summary>
 /// <remarks>The numbers are stored: never reuse one.</remarks>
 [GenerateSerializer, Alias("pim.CollectionKind")]
 public enum CollectionKind

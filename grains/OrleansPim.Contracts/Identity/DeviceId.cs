@@ -2,40 +2,40 @@ using System.Text;
 
 namespace OrleansPim.Contracts.Identity;
 
-/// <summary>Names one device of a subscriber: the label under which its app password is listed and revoked.</summary>
+/// <summary>Identifies a device of a subscriber. It is the label under which the device's app password is listed and revoked.</summary>
 /// <param name="Value">1 to 64 characters from <c>a-z 0-9 . _ -</c>.</param>
 [GenerateSerializer, Immutable, Alias("pim.DeviceId")]
 public readonly record struct DeviceId([property: Id(0)] string Value)
 {
-    /// <summary>The longest id, in characters.</summary>
+    /// <summary>The maximum length of an id, in characters.</summary>
     public const int MaximumLength = 64;
 
     private const string Browser = "browser.";
     private const string OtherPerson = "person.";
 
-    /// <summary>Whoever acts with the administration's credential.</summary>
+    /// <summary>Gets the id of a caller that uses the admin credential.</summary>
     public static DeviceId Administration { get; } = new("administration");
 
-    /// <summary>Whoever is signed in to the pages with this device's password: the name in which changes are made there.</summary>
+    /// <summary>Returns the id under which changes are recorded when this device's password is used to sign in to the web portal.</summary>
     public DeviceId InBrowser() => new((Browser + Value)[..Math.Min(Browser.Length + Value.Length, MaximumLength)]);
 
-    /// <summary>Of a name made by <see cref="InBrowser"/>, the device whose password it was; <see langword="null"/> for any other name.</summary>
+    /// <summary>Returns the device behind an id that <see cref="InBrowser"/> created, or <see langword="null"/> for any other id.</summary>
     public DeviceId? SignedInWith() => Value.StartsWith(Browser, StringComparison.Ordinal) ? new DeviceId(Value[Browser.Length..]) : null;
 
-    /// <summary>Somebody with whom a collection is shared, whichever device they use: the name in which their changes stand in the owner's ledger.</summary>
-    /// <remarks>An id of more than 57 characters is cut; <c>_</c>, <c>@</c> and <c>+</c> count twice.</remarks>
+    /// <summary>Returns the id under which the owner's ledger records the changes of a share recipient, on any of the recipient's devices.</summary>
+    /// <remarks>A subscriber id longer than 57 characters is truncated; <c>_</c>, <c>@</c> and <c>+</c> count twice.</remarks>
     public static DeviceId OfPerson(SubscriberId person)
     {
         var name = OtherPerson + string.Concat(person.Value.Select(one => one switch { '_' => "_u", '@' => "_a", '+' => "_p", _ => one.ToString() }));
         return new DeviceId(name[..Math.Min(name.Length, MaximumLength)]);
     }
 
-    /// <summary>Of a name made by <see cref="OfPerson"/>, the person's id; <see langword="null"/> for any other name.</summary>
+    /// <summary>Returns the subscriber id behind an id that <see cref="OfPerson"/> created, or <see langword="null"/> for any other id.</summary>
     public string? Person() => Value.StartsWith(OtherPerson, StringComparison.Ordinal)
         ? new StringBuilder(Value[OtherPerson.Length..]).Replace("_a", "@").Replace("_p", "+").Replace("_u", "_").ToString()
         : null;
 
-    /// <summary>Tells whether <paramref name="text"/> can name a device.</summary>
+    /// <summary>Determines whether <paramref name="text"/> is a valid device id.</summary>
     public static bool IsValid(string? text) => text is { Length: > 0 and <= MaximumLength }
         && text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '.' or '_' or '-');
 

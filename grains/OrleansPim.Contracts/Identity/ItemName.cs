@@ -2,15 +2,15 @@ using System.Text;
 
 namespace OrleansPim.Contracts.Identity;
 
-/// <summary>Names one item within its collection: the decoded last segment of its URL.</summary>
+/// <summary>Identifies an item within its collection. It is the decoded last segment of the item's URL.</summary>
 /// <param name="Value">1 to <see cref="MaximumLength"/> bytes of UTF-8 without <c>/</c> and control characters; not <c>.</c> or <c>..</c>.</param>
 [GenerateSerializer, Immutable, Alias("pim.ItemName")]
 public readonly record struct ItemName([property: Id(0)] string Value) : IComparable<ItemName>
 {
-    /// <summary>The longest name, in bytes of UTF-8.</summary>
+    /// <summary>The maximum length of a name, in bytes of UTF-8.</summary>
     public const int MaximumLength = 255;
 
-    /// <summary>Tells whether <paramref name="name"/> can name an item.</summary>
+    /// <summary>Determines whether <paramref name="name"/> is a valid item name.</summary>
     public static bool IsValid(string? name)
     {
         if (string.IsNullOrEmpty(name) || name is "." or ".." || Encoding.UTF8.GetByteCount(name) > MaximumLength)
@@ -23,7 +23,9 @@ public readonly record struct ItemName([property: Id(0)] string Value) : ICompar
         return true;
     }
 
-    /// <summary>Tells whether something new may be named so: U+FFFE and U+FFFF, which no XML can carry, are in older names at most.</summary>
+    /// <summary>
+    /// Determines whether a name is valid for a new item or collection. U+FFFE and U+FFFF, which XML cannot represent, are allowed only in existing names.
+    /// </summary>
     public static bool IsValidForNew(string? name) => IsValid(name) && name.AsSpan().IndexOfAny('\uFFFE', '\uFFFF') < 0;
 
     /// <inheritdoc/>

@@ -2,12 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace OrleansPim.Contracts.Identity;
 
-/// <summary>Names one subscriber for ever: the key of the grain, of the ledger, and a segment of every URL.</summary>
+/// <summary>Permanently identifies a subscriber. It is the key of the grain and of the ledger, and a segment of every URL.</summary>
 /// <remarks>1 to <see cref="MaximumLength"/> characters from <c>a-z 0-9 . _ - + @</c>, beginning with a letter or digit.</remarks>
 [GenerateSerializer, Immutable, Alias("pim.SubscriberId")]
 public readonly record struct SubscriberId
 {
-    /// <summary>The longest id, in characters.</summary>
+    /// <summary>The maximum length of an id, in characters.</summary>
     public const int MaximumLength = 64;
 
     [Id(0)]
@@ -15,15 +15,15 @@ public readonly record struct SubscriberId
 
     private SubscriberId(string value) => _value = value;
 
-    /// <summary>The text of the id; empty for <see langword="default"/>, which names nobody.</summary>
+    /// <summary>Gets the text of the id. It is empty for <see langword="default"/>, which identifies no subscriber.</summary>
     public string Value => _value ?? string.Empty;
 
-    /// <summary>Reads an id.</summary>
-    /// <exception cref="InvalidException">The text is no subscriber id.</exception>
+    /// <summary>Parses a subscriber id.</summary>
+    /// <exception cref="InvalidException">The text is not a valid subscriber id.</exception>
     public static SubscriberId Parse(string text) =>
         TryParse(text, out var id) ? id : throw new InvalidException(InvalidReason.SubscriberId, "A subscriber id has 1 to 64 characters from a-z 0-9 . _ - + @ and begins with a letter or digit.");
 
-    /// <summary>Reads an id; letters must be lower case already, since two spellings would be two subscribers.</summary>
+    /// <summary>Tries to parse a subscriber id. Letters must already be lower case, because two spellings would be two subscribers.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out SubscriberId id)
     {
         id = default;

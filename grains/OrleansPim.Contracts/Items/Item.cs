@@ -1,16 +1,16 @@
 namespace OrleansPim.Contracts.Items;
 
-/// <summary>One item with its body, when that is inline.</summary>
+/// <summary>An item, with its body if the body is inline.</summary>
 [GenerateSerializer, Immutable, Alias("pim.Item")]
 public sealed record Item
 {
-    /// <summary>Everything but the body.</summary>
+    /// <summary>Gets the metadata of the item.</summary>
     [Id(0)]
     public required ItemInfo Info { get; init; }
 
     /// <summary>
-    /// The body byte for byte as it was stored, never to be changed by who receives it; <see langword="null"/> when it was not asked for, or
-    /// has to be fetched from where <see cref="ItemInfo.Content"/> tells.
+    /// Gets the exact bytes of the stored body, which the caller must not modify. It is <see langword="null"/> if the body was not requested or must be read
+    /// from <see cref="ItemInfo.Content"/>.
     /// </summary>
     [Id(1)]
     public byte[]? Body { get; init; }

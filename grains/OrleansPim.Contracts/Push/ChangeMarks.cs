@@ -1,10 +1,12 @@
 namespace OrleansPim.Contracts.Push;
 
-/// <summary>How far everything in a subscriber's homes has come: two of them tell what has changed in between.</summary>
-/// <param name="Sequence">The newest committed entry.</param>
-/// <param name="Hints">How many <see cref="LinkHint"/>s the activation has had.</param>
-/// <param name="Stamp">The <see cref="DeviceInfo.Stamp"/> of the device that asks; <see langword="null"/> if it is signed out.</param>
-/// <param name="Collections">The sequence of each collection; of a link that of its newest hint, or 0 if the activation has had none.</param>
+/// <summary>The current position of every collection in a subscriber's homes. Compare two instances to find out what changed between them.</summary>
+/// <param name="Sequence">The sequence number of the newest committed entry.</param>
+/// <param name="Hints">The number of <see cref="LinkHint"/>s that the activation has received.</param>
+/// <param name="Stamp">The <see cref="DeviceInfo.Stamp"/> of the requesting device, or <see langword="null"/> if it is signed out.</param>
+/// <param name="Collections">
+/// The sequence number of each collection. For a share mount, it is that of the newest hint, or 0 if the activation has received none.
+/// </param>
 [GenerateSerializer, Immutable, Alias("pim.ChangeMarks")]
 public sealed record ChangeMarks(
     [property: Id(0)] long Sequence,
@@ -12,7 +14,7 @@ public sealed record ChangeMarks(
     [property: Id(2)] long? Stamp,
     [property: Id(3)] IReadOnlyDictionary<CollectionId, long> Collections)
 {
-    /// <summary>What has changed, come or gone since earlier marks.</summary>
+    /// <summary>Returns the collections that were changed, added or removed since earlier marks.</summary>
     public IEnumerable<CollectionId> ChangedSince(ChangeMarks earlier) => Collections
         .Where(now => !earlier.Collections.TryGetValue(now.Key, out var then) || (now.Value != then && now.Value != 0))
         .Select(now => now.Key)

@@ -1,12 +1,12 @@
 namespace OrleansPim.Contracts.Push;
 
-/// <summary>Takes what a silo's grains have to tell after a commit. A silo without one in its container tells nobody.</summary>
-/// <remarks>Thread-safe. No method waits or throws: what finds no room is lost, as any hint may be.</remarks>
+/// <summary>Receives the notifications that a silo's grains send after a commit. A silo without a registered implementation sends none.</summary>
+/// <remarks>Thread-safe. No method blocks or throws. A notification that exceeds the capacity is dropped; delivery is always best effort.</remarks>
 public interface IPushOutlet
 {
-    /// <summary>The collection of a registration has changed.</summary>
+    /// <summary>Notifies a registered device that its collection has changed.</summary>
     void Send(SubscriberId subscriber, PushRegistration registration);
 
-    /// <summary>A collection has changed that is shared with somebody, whose grain knows their devices.</summary>
+    /// <summary>Forwards a change of a shared collection to the recipient's grain, which knows the recipient's devices.</summary>
     void Forward(SubscriberId holder, LinkHint hint);
 }

@@ -1,10 +1,10 @@
 namespace OrleansPim.Contracts.Push;
 
-/// <summary>What became of a registration.</summary>
+/// <summary>The result of a push registration.</summary>
 /// <param name="Refusal">
-/// <see langword="null"/> if it holds; <see cref="RefusalReason.CollectionMissing"/>, <see cref="RefusalReason.LimitReached"/>, or
-/// <see cref="RefusalReason.NotAllowed"/> if its device is signed out.
+/// <see langword="null"/> on success; otherwise <see cref="RefusalReason.CollectionMissing"/>, <see cref="RefusalReason.LimitReached"/>, or
+/// <see cref="RefusalReason.NotAllowed"/> if the device is signed out.
 /// </param>
-/// <param name="Until">When it ends unless it is renewed.</param>
+/// <param name="Until">The time when the registration expires unless it is renewed.</param>
 [GenerateSerializer, Immutable, Alias("pim.PushResult")]
 public sealed record PushResult([property: Id(0)] RefusalReason? Refusal, [property: Id(1)] DateTimeOffset Until);

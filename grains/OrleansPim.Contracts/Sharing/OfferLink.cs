@@ -1,6 +1,6 @@
 namespace OrleansPim.Contracts.Sharing;
 
-/// <summary>In the other person's ledger: an invitation, or news of a share that was accepted. Dropped without a word where there is no room.</summary>
-/// <param name="Link">As the owner's grain has made it.</param>
+/// <summary>Records an invitation, or an update to an accepted share, in the recipient's ledger. It is silently dropped if the limit is reached.</summary>
+/// <param name="Link">The share mount, as created by the owner's grain.</param>
 [GenerateSerializer, Immutable, Alias("pim.OfferLink")]
 public sealed record OfferLink([property: Id(0)] ShareLink Link) : ShareChange;

@@ -1,12 +1,12 @@
 namespace OrleansPim.Contracts.Sharing;
 
-/// <summary>What the other person may do. The numbers are stored.</summary>
+/// <summary>Specifies the access level of a share's recipient. The numeric values are stored.</summary>
 [GenerateSerializer, Alias("pim.ShareAccess")]
 public enum ShareAccess
 {
-    /// <summary>See it, without private events.</summary>
+    /// <summary>The recipient can read the collection, except for private events.</summary>
     Read = 1,
 
-    /// <summary>See all of it, and add, change and delete items.</summary>
+    /// <summary>The recipient can read everything, and add, change and delete items.</summary>
     ReadWrite = 2,
 }

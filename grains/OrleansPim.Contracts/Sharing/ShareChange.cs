@@ -1,6 +1,6 @@
 namespace OrleansPim.Contracts.Sharing;
 
-/// <summary>One change of a grant or of a link, in one ledger.</summary>
+/// <summary>A change to a grant or a share mount, in one ledger.</summary>
 [GenerateSerializer, Immutable, Alias("pim.ShareChange")]
 public abstract record ShareChange
 {

@@ -1,68 +1,70 @@
 namespace OrleansPim.Contracts.Sharing;
 
-/// <summary>Somebody else's collection in a subscriber's home, or the invitation to it.</summary>
-/// <remarks>It gives no right. What it says of the collection is a copy, for the time in which the owner cannot be read.</remarks>
+/// <summary>A share mount: another subscriber's collection in the recipient's home, or the invitation to it.</summary>
+/// <remarks>A share mount grants no rights. Its data about the collection is a copy, which is used while the owner's ledger is unreadable.</remarks>
 [GenerateSerializer, Immutable, Alias("pim.ShareLink")]
 public sealed record ShareLink
 {
-    /// <summary>Which share.</summary>
+    /// <summary>Gets the id of the share.</summary>
     [Id(0)]
     public required ShareId Id { get; init; }
 
-    /// <summary>Whose collection it is.</summary>
+    /// <summary>Gets the owner of the collection.</summary>
     [Id(1)]
     public required SubscriberId Owner { get; init; }
 
-    /// <summary>The name in the owner's profile, or else the owner's id.</summary>
+    /// <summary>Gets the name in the owner's profile, or the owner's id if there is none.</summary>
     [Id(2)]
     public required string OwnerName { get; init; }
 
-    /// <summary>Its address in the owner's home.</summary>
+    /// <summary>Gets the address of the collection in the owner's home.</summary>
     [Id(3)]
     public required CollectionId Collection { get; init; }
 
-    /// <summary>What the owner calls it.</summary>
+    /// <summary>Gets the owner's name for the collection.</summary>
     [Id(4)]
     public required string Name { get; init; }
 
-    /// <summary>What a calendar accepts.</summary>
+    /// <summary>Gets the components that a calendar accepts.</summary>
     [Id(5)]
     public IReadOnlyList<string> Components { get; init; } = [];
 
-    /// <summary>What was granted.</summary>
+    /// <summary>Gets the granted access level.</summary>
     [Id(6)]
     public required ShareAccess Access { get; init; }
 
-    /// <summary>What the subscriber has said.</summary>
+    /// <summary>Gets the recipient's answer.</summary>
     [Id(7)]
     public required ShareState State { get; init; }
 
-    /// <summary>The subscriber's own name, colour and order for it, as in <see cref="CollectionInfo.Properties"/>.</summary>
+    /// <summary>Gets the recipient's own name, colour and sort order for the collection, as in <see cref="CollectionInfo.Properties"/>.</summary>
     [Id(8)]
     public IReadOnlyDictionary<string, string> Properties { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>When it came into its state.</summary>
+    /// <summary>Gets the time when the share mount entered its current state.</summary>
     [Id(9)]
     public required DateTimeOffset ChangedAt { get; init; }
 
-    /// <summary>The epoch of the owner's ledger in which the grant was seen.</summary>
+    /// <summary>Gets the epoch of the owner's ledger in which the grant was seen.</summary>
     [Id(10)]
     public required Guid Epoch { get; init; }
 
-    /// <summary>The entry in which it was seen there.</summary>
+    /// <summary>Gets the sequence number of the owner's entry in which the grant was seen.</summary>
     [Id(11)]
     public required long Sequence { get; init; }
 
-    /// <summary>Whether a program of the subscriber has dismissed the notification of the invitation, which can still be answered.</summary>
+    /// <summary>
+    /// Gets a value indicating whether one of the recipient's apps has dismissed the invitation's notification. The invitation can still be answered.
+    /// </summary>
     [Id(55)]
     public bool IsDismissed { get; init; }
 
-    /// <summary>For how long one that was declined or left can be taken after all.</summary>
+    /// <summary>Gets the period in which a share that was declined or left can still be accepted.</summary>
     public static TimeSpan Grace { get; } = TimeSpan.FromDays(30);
 
-    /// <summary>Its address in the subscriber's home.</summary>
+    /// <summary>Gets the address of the share mount in the recipient's home.</summary>
     public CollectionId Address => Id.AddressIn(Collection.Kind);
 
-    /// <summary>What the subscriber shows to the owner's grain.</summary>
+    /// <summary>Returns the pass that the recipient presents to the owner's grain.</summary>
     public SharePass PassOf(SubscriberId holder) => new(Id, holder, Epoch, Sequence);
 }

@@ -1,10 +1,10 @@
 namespace OrleansPim.Contracts.Sharing;
 
-/// <summary>What became of a <see cref="ShareChange"/>.</summary>
+/// <summary>The result of a <see cref="ShareChange"/>.</summary>
 /// <param name="Refusal">
-/// Why nothing was done: <see cref="RefusalReason.CollectionMissing"/>, <see cref="RefusalReason.ItemMissing"/> if there is no such share, or
-/// <see cref="RefusalReason.LimitReached"/>; <see langword="null"/> if it is committed.
+/// <see langword="null"/> if the change is committed; otherwise <see cref="RefusalReason.CollectionMissing"/>, <see cref="RefusalReason.ItemMissing"/> if the
+/// share does not exist, or <see cref="RefusalReason.LimitReached"/>.
 /// </param>
-/// <param name="Offer">Of a <see cref="GiveShare"/>, what is to be offered to the other person.</param>
+/// <param name="Offer">For a <see cref="GiveShare"/>, the share mount to offer to the recipient.</param>
 [GenerateSerializer, Immutable, Alias("pim.ShareResult")]
 public sealed record ShareResult([property: Id(0)] RefusalReason? Refusal, [property: Id(1)] ShareLink? Offer = null);

@@ -1,18 +1,18 @@
 namespace OrleansPim.Contracts.Sharing;
 
-/// <summary>Whether a grant lets somebody in now, as the owner's ledger tells.</summary>
+/// <summary>Specifies whether a grant currently gives access, according to the owner's ledger.</summary>
 [GenerateSerializer, Alias("pim.ShareStanding")]
 public enum ShareStanding
 {
-    /// <summary>It does.</summary>
+    /// <summary>The grant gives access.</summary>
     Open = 1,
 
-    /// <summary>The owner's ledger has lost entries, among which its end may have been: it holds again once the owner gives it again.</summary>
+    /// <summary>The owner's ledger has lost entries, which may have included a revocation. Access resumes when the owner grants it again.</summary>
     Paused = 2,
 
-    /// <summary>The collection or the owner's account is deleted: it holds again if that is brought back.</summary>
+    /// <summary>The collection or the owner's account is deleted. Access resumes if it is restored.</summary>
     Gone = 3,
 
-    /// <summary>The owner has ended it, for ever.</summary>
+    /// <summary>The owner has permanently revoked the grant.</summary>
     Ended = 4,
 }

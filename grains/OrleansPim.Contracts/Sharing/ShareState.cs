@@ -1,18 +1,18 @@
 namespace OrleansPim.Contracts.Sharing;
 
-/// <summary>What the other person has said to a share. The numbers are stored.</summary>
+/// <summary>Specifies the recipient's answer to a share. The numeric values are stored.</summary>
 [GenerateSerializer, Alias("pim.ShareState")]
 public enum ShareState
 {
-    /// <summary>Nothing yet.</summary>
+    /// <summary>The recipient has not answered yet.</summary>
     Invited = 1,
 
-    /// <summary>It is on their devices.</summary>
+    /// <summary>The recipient accepted, and the collection appears on their devices.</summary>
     Accepted = 2,
 
-    /// <summary>They did not want it.</summary>
+    /// <summary>The recipient declined.</summary>
     Declined = 3,
 
-    /// <summary>They have removed it from their devices.</summary>
+    /// <summary>The recipient removed the collection from their devices.</summary>
     Left = 4,
 }

@@ -1,39 +1,43 @@
 namespace OrleansPim.Contracts.Sharing;
 
-/// <summary>The answer to a <see cref="SharedRead"/>. Unless the grant is <see cref="ShareStanding.Open"/> it tells nothing else.</summary>
-/// <remarks>Items are as they are stored. Where the grant <see cref="ShareGrant.IsFiltered"/> they come with their bodies, by which the client library judges them.</remarks>
+/// <summary>The result of a <see cref="SharedRead"/>. Unless the grant is <see cref="ShareStanding.Open"/>, it contains only the standing.</summary>
+/// <remarks>
+/// Items are returned as stored. If <see cref="ShareGrant.IsFiltered"/> is set, they include their bodies, which the client library uses to filter them.
+/// </remarks>
 [GenerateSerializer, Immutable, Alias("pim.SharedAnswer")]
 public sealed record SharedAnswer
 {
-    /// <summary>Whether the grant holds.</summary>
+    /// <summary>Gets the standing of the grant.</summary>
     [Id(0)]
     public required ShareStanding Standing { get; init; }
 
-    /// <summary>The grant.</summary>
+    /// <summary>Gets the grant.</summary>
     [Id(1)]
     public ShareGrant? Grant { get; init; }
 
-    /// <summary>The link as it would be offered now, with the epoch of the owner's ledger.</summary>
+    /// <summary>Gets the share mount as it would be offered now, with the epoch of the owner's ledger.</summary>
     [Id(2)]
     public ShareLink? Offer { get; init; }
 
-    /// <summary>The collection; its sequence is also that of the last change of what the grant shows.</summary>
+    /// <summary>Gets the collection. Its sequence number also reflects the last change to what the grant shows.</summary>
     [Id(3)]
     public CollectionInfo? Collection { get; init; }
 
-    /// <summary>The page that was asked for.</summary>
+    /// <summary>Gets the requested page.</summary>
     [Id(4)]
     public ItemPage? Page { get; init; }
 
-    /// <summary>The items that were asked for; for a filtered grant also the first of those that have changed.</summary>
+    /// <summary>Gets the requested items. For a filtered grant, it also carries the first changed items of a sync.</summary>
     [Id(5)]
     public IReadOnlyList<Item?>? Items { get; init; }
 
-    /// <summary>What has changed.</summary>
+    /// <summary>Gets the changes.</summary>
     [Id(6)]
     public SyncPage? Sync { get; init; }
 
-    /// <summary>Why <see cref="SharedRead.Trial"/> would be refused; <see langword="null"/> if it would not, or the silo is of an older release.</summary>
+    /// <summary>
+    /// Gets the reason why <see cref="SharedRead.Trial"/> would be refused, or <see langword="null"/> if it would succeed or the silo runs an older version.
+    /// </summary>
     [Id(55)]
     public ChangeRefusal? TrialRefusal { get; init; }
 }

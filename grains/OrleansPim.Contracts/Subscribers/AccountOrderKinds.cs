@@ -1,35 +1,35 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>What <see cref="AccountOrder.Kind"/> may be. They are stored, and a later release may have more.</summary>
+/// <summary>The values of <see cref="AccountOrder.Kind"/>. They are stored, and later versions may add more.</summary>
 public static class AccountOrderKinds
 {
-    /// <summary>Something was brought back.</summary>
+    /// <summary>Data was restored.</summary>
     public const string Restore = "restore";
 
-    /// <summary>Changes or restores were taken back.</summary>
+    /// <summary>Changes or restores were undone.</summary>
     public const string Undo = "undo";
 
-    /// <summary>A password was made for a device.</summary>
+    /// <summary>A password was created for a device.</summary>
     public const string AddDevice = "add-device";
 
     /// <summary>A device was signed out.</summary>
     public const string RevokeDevice = "revoke-device";
 
-    /// <summary>No order: when a device that was signed out had been used last, in <see cref="AccountOrder.LastUsedAt"/>.</summary>
+    /// <summary>Not an action: reports in <see cref="AccountOrder.LastUsedAt"/> when a signed-out device was last used.</summary>
     public const string LastUse = "last-use";
 
-    /// <summary>A device that was signed out was let in again.</summary>
+    /// <summary>A signed-out device was reinstated.</summary>
     public const string ReturnDevice = "return-device";
 
-    /// <summary>A link that works once was made.</summary>
+    /// <summary>A one-time link was created.</summary>
     public const string SendLink = "send-link";
 
-    /// <summary>All open links were ended.</summary>
+    /// <summary>All unused one-time links were revoked.</summary>
     public const string WithdrawLink = "withdraw-link";
 
-    /// <summary>Name, phone number or e-mail address were changed.</summary>
+    /// <summary>The name, phone number or e-mail address was changed.</summary>
     public const string Profile = "profile";
 
-    /// <summary>The deleted account was brought back.</summary>
+    /// <summary>The deleted account was restored.</summary>
     public const string ReturnAccount = "return-account";
 }

@@ -1,42 +1,50 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>One device that may act for a subscriber.</summary>
-/// <param name="Id">Its label.</param>
-/// <param name="CreatedAt">When its app password was made.</param>
+/// <summary>Describes a device that may act for a subscriber.</summary>
+/// <param name="Id">The label of the device.</param>
+/// <param name="CreatedAt">The time when its app password was created.</param>
 /// <param name="LastUsedAt">
-/// When it was used last, to within an hour: its newest change, or a later login that the silo remembers; <see langword="null"/> if neither is known.
+/// The time of last use, to within an hour: the newest change, or a later sign-in that the silo remembers. It is <see langword="null"/> if neither is known.
 /// </param>
 [GenerateSerializer, Immutable, Alias("pim.DeviceInfo")]
 public sealed record DeviceInfo(
     [property: Id(0)] DeviceId Id, [property: Id(1)] DateTimeOffset CreatedAt, [property: Id(2)] DateTimeOffset? LastUsedAt = null)
 {
-    /// <summary>Whether somebody of the service made its password for an existing account, and so may know it: such a device cannot delete the account.</summary>
+    /// <summary>
+    /// Gets a value indicating whether staff created the password for an existing account, and may therefore know it. Such a device cannot delete the account.
+    /// </summary>
     [Id(3)]
     public bool IsByStaff { get; init; }
 
-    /// <summary>What people call it; <see langword="null"/> if it has only its label.</summary>
+    /// <summary>Gets the display name, or <see langword="null"/> if the device has only a label.</summary>
     [Id(4)]
     public string? Name { get; init; }
 
-    /// <summary>What its password is for.</summary>
+    /// <summary>Gets the purpose of the device's password.</summary>
     [Id(5)]
     public DeviceKind Kind { get; init; }
 
-    /// <summary>Differs whenever a device of this label is made or let in again, so what is bound to it ends with the device. No secret; 0 from a silo of an older release.</summary>
+    /// <summary>
+    /// Gets a value that changes whenever a device with this label is created or reinstated, so that anything bound to it expires with the device. It is not a
+    /// secret, and is 0 from an older silo.
+    /// </summary>
     [Id(6)]
     public long Stamp { get; init; }
 
-    /// <summary>Who made the link by which it came; <see langword="null"/> if it came in another way.</summary>
+    /// <summary>Gets the creator of the link that added the device, or <see langword="null"/> if it was added in another way.</summary>
     [Id(7)]
     public DeviceId? AddedBy { get; init; }
 
     /// <summary>
-    /// If <see cref="IsByStaff"/>: when staff made the password from which this one is derived, by adding, renewing or letting in again.
-    /// <see langword="null"/> if that is <see cref="CreatedAt"/>.
+    /// Gets, if <see cref="IsByStaff"/> is set, the time when staff created the password from which this one was derived by adding, renewing or reinstating. It
+    /// is <see langword="null"/> if that time is <see cref="CreatedAt"/>.
     /// </summary>
     [Id(45)]
     public DateTimeOffset? StaffOriginAt { get; init; }
 
-    /// <summary>Whether it may delete the account, and open ways to own it: recovery codes, the account's own password, the address to which links are sent.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the device may delete the account and set up ways to own it: recovery codes, the account password, and the address to
+    /// which links are sent.
+    /// </summary>
     public bool OwnsAccount => Kind != DeviceKind.Phone && !IsByStaff;
 }

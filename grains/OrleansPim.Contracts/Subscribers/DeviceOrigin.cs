@@ -1,14 +1,16 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>Says beside a call of <see cref="ISubscriberGrain.AddDeviceAsync"/> that somebody of the service asks for the password, and not the subscriber.</summary>
-/// <remarks>It goes with the call and is no parameter: a silo of an older release makes the password all the same, and does not note down by whom.</remarks>
+/// <summary>Marks a call to <see cref="ISubscriberGrain.AddDeviceAsync"/> as made by staff rather than by the subscriber.</summary>
+/// <remarks>
+/// The mark is sent in the request context, not as a parameter. An older silo still creates the password, but does not record who requested it.
+/// </remarks>
 public static class DeviceOrigin
 {
     private const string Key = "pim.by-staff";
 
-    /// <summary>Whether the present call says so.</summary>
+    /// <summary>Gets a value indicating whether the current call is marked as made by staff.</summary>
     public static bool IsStaff => RequestContext.Get(Key) is true;
 
-    /// <summary>Lets all calls say so that the caller makes from now on, until it returns.</summary>
+    /// <summary>Marks all later calls of the calling method as made by staff, until that method returns.</summary>
     public static void SetStaff() => RequestContext.Set(Key, true);
 }

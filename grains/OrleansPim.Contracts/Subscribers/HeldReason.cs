@@ -1,24 +1,24 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>Why a subscriber's state cannot be trusted now.</summary>
+/// <summary>Specifies why a subscriber is on hold, which means that its state cannot currently be trusted.</summary>
 [GenerateSerializer, Alias("pim.HeldReason")]
 public enum HeldReason
 {
-    /// <summary>The subscriber exists, but no head is to be found.</summary>
+    /// <summary>The subscriber exists, but its head cannot be found.</summary>
     Lost = 1,
 
-    /// <summary>Something that the head names is lost or damaged everywhere.</summary>
+    /// <summary>Data that the head refers to is lost or damaged in every region.</summary>
     Corrupt = 2,
 
-    /// <summary>A device has seen a sequence that the ledger does not have.</summary>
+    /// <summary>A device has seen a sequence number that the ledger does not have.</summary>
     TokenAhead = 3,
 
-    /// <summary>The ledger is behind what this node saw of it before.</summary>
+    /// <summary>The ledger is behind the state that this node saw earlier.</summary>
     RolledBack = 4,
 
-    /// <summary>A device, or this node, has seen another epoch of the ledger.</summary>
+    /// <summary>A device or this node has seen a different epoch of the ledger.</summary>
     OtherEpoch = 5,
 
-    /// <summary>The whole deployment recovers, and nobody has looked yet whether this subscriber lacks anything.</summary>
+    /// <summary>The whole deployment is recovering, and this subscriber has not been checked for lost data yet.</summary>
     Recovering = 6,
 }

@@ -2,12 +2,12 @@ using Orleans.Concurrency;
 
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>What operators did to one subscriber's account. The grain's key is the <see cref="SubscriberId"/>'s text.</summary>
+/// <summary>Provides the admin actions on one subscriber's account. The grain key is the text of the <see cref="SubscriberId"/>.</summary>
 [Alias("pim.IAccountOrdersGrain")]
 public interface IAccountOrdersGrain : IGrainWithStringKey
 {
-    /// <summary>The newest orders, oldest first.</summary>
-    /// <exception cref="UnavailableException">It cannot be told now.</exception>
+    /// <summary>Returns the most recent admin actions, oldest first.</summary>
+    /// <exception cref="UnavailableException">The actions cannot currently be read.</exception>
     [Alias("Get"), ReadOnly]
     Task<IReadOnlyList<AccountOrder>> GetAsync(CancellationToken cancellationToken);
 }

@@ -1,12 +1,14 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>One device deleted more than <see cref="MinimumItems"/> items within <see cref="Window"/>. There is one record for each collection.</summary>
+/// <summary>
+/// Records that one device deleted more than <see cref="MinimumItems"/> items within <see cref="Window"/>. There is one record per collection.
+/// </summary>
 /// <param name="Device">The device.</param>
-/// <param name="Collection">What it deleted from.</param>
+/// <param name="Collection">The collection from which items were deleted.</param>
 /// <param name="Before">The newest entry before the first deletion.</param>
-/// <param name="At">When the first deletion was.</param>
-/// <param name="Items">How many items were deleted, those among them that came while it went on.</param>
-/// <param name="OutOf">How many there were when it began.</param>
+/// <param name="At">The time of the first deletion.</param>
+/// <param name="Items">The number of deleted items, including those that were added while the deletion was in progress.</param>
+/// <param name="OutOf">The number of items when the deletion began.</param>
 [GenerateSerializer, Immutable, Alias("pim.MassDeletion")]
 public sealed record MassDeletion(
     [property: Id(0)] DeviceId Device,
@@ -22,20 +24,24 @@ public sealed record MassDeletion(
     /// <summary>A mass deletion of more than this percentage of a collection also sends a message and counts for alerts.</summary>
     public const int MinimumPercent = 25;
 
-    /// <summary>Deletions of one device count together for so long after the first.</summary>
+    /// <summary>The period after a device's first deletion in which its deletions count together.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
 
-    /// <summary>How long the portal and the desk offer to undo a mass deletion.</summary>
+    /// <summary>The period for which the web portal and the support desk offer to undo a mass deletion.</summary>
     public static readonly TimeSpan OfferPeriod = TimeSpan.FromDays(30);
 
-    /// <summary>Whether nobody has to look any more: what it took is back, or the subscriber said that it was on purpose.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the deletion needs no more attention, because the items are restored or the subscriber marked it as intentional.
+    /// </summary>
     [Id(6)]
     public bool IsSettled { get; init; }
 
-    /// <summary>Which deletions one command undoes: the newest and whatever else its device wiped at that time, or all since a time.</summary>
-    /// <param name="all">All that are known, oldest first.</param>
-    /// <param name="since">From when on; <see langword="null"/> for the newest incident only.</param>
-    /// <returns>Oldest first.</returns>
+    /// <summary>
+    /// Returns the deletions that one command undoes: the newest one and the others that its device made at that time, or all since a given time.
+    /// </summary>
+    /// <param name="all">All known deletions, oldest first.</param>
+    /// <param name="since">The start time, or <see langword="null"/> for the newest incident only.</param>
+    /// <returns>The deletions, oldest first.</returns>
     public static IReadOnlyList<MassDeletion> ToUndo(IReadOnlyList<MassDeletion> all, DateTimeOffset? since)
     {
         if (since is { } earliest)
@@ -44,10 +50,10 @@ public sealed record MassDeletion(
         return [.. all.Where(deletion => deletion.Device == newest!.Device && newest.At - deletion.At <= Window)];
     }
 
-    /// <summary>The mass deletions that are offered for undo: not settled, and younger than <see cref="OfferPeriod"/>.</summary>
-    /// <param name="all">All that are known, oldest first.</param>
+    /// <summary>Returns the mass deletions that are offered for undo: those that are not settled and are younger than <see cref="OfferPeriod"/>.</summary>
+    /// <param name="all">All known deletions, oldest first.</param>
     /// <param name="now">The current time.</param>
-    /// <returns>Newest first, grouped as <see cref="ToUndo"/> does.</returns>
+    /// <returns>The deletions, newest first, grouped as by <see cref="ToUndo"/>.</returns>
     public static IReadOnlyList<IReadOnlyList<MassDeletion>> Open(IEnumerable<MassDeletion> all, DateTimeOffset now)
     {
         var open = all.Where(deletion => !deletion.IsSettled && now - deletion.At < OfferPeriod).ToList();
@@ -61,6 +67,6 @@ public sealed record MassDeletion(
         return incidents;
     }
 
-    /// <summary>Whether a deletion is above both <see cref="MinimumItems"/> and <see cref="MinimumPercent"/>.</summary>
+    /// <summary>Determines whether a deletion exceeds both <see cref="MinimumItems"/> and <see cref="MinimumPercent"/>.</summary>
     public static bool IsMass(long items, long outOf) => items > MinimumItems && items * 100 > outOf * MinimumPercent;
 }

@@ -1,6 +1,6 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>One part of a <see cref="SubscriberProfile"/>.</summary>
+/// <summary>Specifies a field of a <see cref="SubscriberProfile"/>.</summary>
 public enum ProfileField
 {
     /// <summary><see cref="SubscriberProfile.Name"/>.</summary>

@@ -1,28 +1,28 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>Makes a subscriber with the default collections and a first device.</summary>
+/// <summary>A request to create a subscriber with the default collections and a first device.</summary>
 [GenerateSerializer, Immutable, Alias("pim.ProvisionRequest")]
 public sealed record ProvisionRequest
 {
-    /// <summary>Names the intention; a retry carries the same.</summary>
+    /// <summary>Gets the idempotency key. A retry must use the same id.</summary>
     [Id(0)]
     public required RequestId RequestId { get; init; }
 
-    /// <summary>The first device, which gets an app password.</summary>
+    /// <summary>Gets the first device, which gets an app password.</summary>
     [Id(1)]
     public required DeviceId Device { get; init; }
 
-    /// <summary>Who the subscriber is, committed with the rest; <see langword="null"/> if nobody knows.</summary>
+    /// <summary>Gets the profile, which is committed with the subscriber, or <see langword="null"/> if it is unknown.</summary>
     [Id(2)]
     public SubscriberProfile? Profile { get; init; }
 
-    /// <summary>If given, no device and no password is made, but a link that works once for so long, and gives the account's own password.</summary>
-    /// <remarks>A silo of an older release makes the device all the same, and answers with its credential.</remarks>
+    /// <summary>Gets the lifetime of a one-time link for the account password. If set, the link is created instead of a device and its password.</summary>
+    /// <remarks>An older silo creates the device anyway, and returns its credential.</remarks>
     [Id(3)]
     public TimeSpan? LinkLifetime { get; init; }
 
-    /// <summary>For a subscriber of a list: which run of the list asks, from 1. The subscriber is then left in memory for nobody.</summary>
-    /// <remarks>A retry replaces the first password or link only if no later run has done so, and nothing else has happened to the account.</remarks>
+    /// <summary>Gets the run number, starting at 1, if the subscriber is provisioned from a list. The subscriber is then not kept in memory.</summary>
+    /// <remarks>A retry replaces the first password or link only if no later run has replaced it and the account is otherwise unchanged.</remarks>
     [Id(4)]
     public int? Run { get; init; }
 }

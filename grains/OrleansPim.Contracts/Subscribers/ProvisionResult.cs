@@ -1,22 +1,24 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>What became of a <see cref="ProvisionRequest"/>.</summary>
+/// <summary>The result of a <see cref="ProvisionRequest"/>.</summary>
 [GenerateSerializer, Immutable, Alias("pim.ProvisionResult")]
 public sealed record ProvisionResult
 {
-    /// <summary>Whether this request made the subscriber; <see langword="false"/> if it existed before, and nothing was done.</summary>
+    /// <summary>Gets a value indicating whether this request created the subscriber. If the subscriber already existed, nothing changed.</summary>
     [Id(0)]
     public required bool Created { get; init; }
 
-    /// <summary>The first device's credential; <see langword="null"/> if the subscriber existed before. It is shown this once.</summary>
+    /// <summary>Gets the credential of the first device, or <see langword="null"/> if the subscriber already existed. It is shown only once.</summary>
     [Id(1)]
     public DeviceCredential? Credential { get; init; }
 
-    /// <summary>Whether the subscriber that was made has a profile: a silo of an older release makes it without the one that was asked for.</summary>
+    /// <summary>Gets a value indicating whether the new subscriber has a profile. An older silo ignores the requested profile.</summary>
     [Id(2)]
     public bool HasProfile { get; init; }
 
-    /// <summary>The link that was asked for in place of a credential. It is shown this once; a retry gets another, which takes its place.</summary>
+    /// <summary>
+    /// Gets the one-time link, if one was requested instead of a credential. It is shown only once; a retry returns a new link that replaces it.
+    /// </summary>
     [Id(3)]
     public OneTimeLink? Link { get; init; }
 }

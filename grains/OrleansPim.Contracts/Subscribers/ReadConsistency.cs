@@ -1,12 +1,12 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>How fresh a read must be.</summary>
+/// <summary>Specifies how fresh a read must be.</summary>
 [GenerateSerializer, Alias("pim.ReadConsistency")]
 public enum ReadConsistency
 {
-    /// <summary>From memory, at most 5 s behind a commit acknowledged through another activation; always sees this activation's commits.</summary>
+    /// <summary>Reads from memory. It sees all commits of this activation, and is at most 5 s behind a commit that another activation acknowledged.</summary>
     Bounded = 0,
 
-    /// <summary>Sees every commit acknowledged anywhere before the call: confirms the head with a quorum first.</summary>
+    /// <summary>Confirms the head with a quorum first, and so sees every commit that was acknowledged anywhere before the call.</summary>
     Linearizable = 1,
 }

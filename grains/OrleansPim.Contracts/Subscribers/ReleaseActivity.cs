@@ -1,12 +1,12 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>What one release of the service wrote to a subscriber's ledger.</summary>
-/// <param name="Release">As it names itself in every entry; at most 64 characters.</param>
-/// <param name="Entries">How many.</param>
-/// <param name="FirstSequence">The first of them.</param>
-/// <param name="FirstAt">When it was made, by the clock of its writer.</param>
-/// <param name="LastSequence">The last of them.</param>
-/// <param name="LastAt">When it was made, by the clock of its writer.</param>
+/// <summary>Summarizes the entries that one software version wrote to a subscriber's ledger.</summary>
+/// <param name="Release">The version, as recorded in each entry; at most 64 characters.</param>
+/// <param name="Entries">The number of entries.</param>
+/// <param name="FirstSequence">The sequence number of the first entry.</param>
+/// <param name="FirstAt">The time of the first entry, by the clock of its writer.</param>
+/// <param name="LastSequence">The sequence number of the last entry.</param>
+/// <param name="LastAt">The time of the last entry, by the clock of its writer.</param>
 [GenerateSerializer, Immutable, Alias("pim.ReleaseActivity")]
 public readonly record struct ReleaseActivity(
     [property: Id(0)] string Release,

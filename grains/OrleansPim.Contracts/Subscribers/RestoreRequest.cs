@@ -1,61 +1,76 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>Brings back what a subscriber had, as new entries: every phone receives it as changes, and the history keeps both.</summary>
+/// <summary>
+/// A request to restore a subscriber's earlier data by writing new entries. Devices receive the restore as changes, and the history keeps both states.
+/// </summary>
 [GenerateSerializer, Immutable, Alias("pim.RestoreRequest")]
 public sealed record RestoreRequest
 {
-    /// <summary>The entry after which everything was as it is to be again; 1 to the newest.</summary>
+    /// <summary>Gets the entry whose resulting state is restored: from 1 to the newest.</summary>
     [Id(0)]
     public required long Sequence { get; init; }
 
-    /// <summary>Only this collection, with the folders below it; <see langword="null"/> for all of them.</summary>
+    /// <summary>Gets the collection to restore, including its subfolders, or <see langword="null"/> for all collections.</summary>
     [Id(1)]
     public CollectionId? Collection { get; init; }
 
-    /// <summary>Whether only what is missing now comes back; otherwise what came or changed since is undone too.</summary>
-    /// <remarks>From before a <see cref="MassDeletion"/> of <see cref="Collection"/>, all that it took comes back, also what came while it went on.</remarks>
+    /// <summary>Gets a value indicating whether to restore only missing items. Otherwise, later additions and changes are undone too.</summary>
+    /// <remarks>
+    /// A restore to the point before a <see cref="MassDeletion"/> in <see cref="Collection"/> restores all deleted items, including those that were added while
+    /// it was in progress.
+    /// </remarks>
     [Id(2)]
     public bool OnlyMissing { get; init; }
 
-    /// <summary>Whether only what restores have done since is undone, and what devices changed since stays.</summary>
-    /// <remarks>A silo of a release that does not know this takes back both.</remarks>
+    /// <summary>Gets a value indicating whether to undo only later restores, and keep later changes by devices.</summary>
+    /// <remarks>An older silo that does not know this property undoes both.</remarks>
     [Id(3)]
     public bool OnlyRestores { get; init; }
 
-    /// <summary>Whether nothing is done if the newest restore has led to the same: a list that is worked off twice leaves alone what devices changed in between.</summary>
-    /// <remarks>A silo of a release that does not know this restores again.</remarks>
+    /// <summary>
+    /// Gets a value indicating whether to do nothing if the newest restore had the same target. This preserves changes by devices if a list of restores is
+    /// processed twice.
+    /// </summary>
+    /// <remarks>An older silo that does not know this property restores again.</remarks>
     [Id(4)]
     public bool OnlyOnce { get; init; }
 
-    /// <summary>Only what these entries have done since is undone: the first and the last of each run of them, in order; <see langword="null"/> for no such limit.</summary>
-    /// <remarks>Whoever sets it sets <see cref="OnlyRestores"/> as well: a silo of a release that does not know this would take back everything otherwise.</remarks>
+    /// <summary>
+    /// Gets the entries whose changes are undone, as the first and last sequence number of each range, in order, or <see langword="null"/> for no such limit.
+    /// </summary>
+    /// <remarks>Set <see cref="OnlyRestores"/> too. Otherwise an older silo that does not know this property undoes everything.</remarks>
     [Id(5)]
     public IReadOnlyList<long>? OnlyEntries { get; init; }
 
-    /// <summary>Only this item of <see cref="Collection"/>, which becomes as it was; <see langword="null"/> for all of them.</summary>
-    /// <remarks>Whoever sets it sets <see cref="OnlyMissing"/> as well: a silo of a release that does not know this brings back what is missing in the collection.</remarks>
+    /// <summary>Gets the single item of <see cref="Collection"/> to restore, or <see langword="null"/> for all items.</summary>
+    /// <remarks>Set <see cref="OnlyMissing"/> too. An older silo that does not know this property then restores the missing items of the collection.</remarks>
     [Id(6)]
     public ItemName? Item { get; init; }
 
-    /// <summary>Names the order: sent again under the same id it has one effect, and the answer of the first.</summary>
+    /// <summary>Gets the idempotency key. A request that is resent with the same id takes effect once and returns the first result.</summary>
     /// <remarks>
-    /// Without one, the same order within five minutes of its end, or within a day if it broke off, is taken for a repetition, unless something else was restored
-    /// since. A silo of a release that does not know this restores again.
+    /// Without an id, an identical request counts as a retry within five minutes of completion, or within a day of an interruption, unless another restore ran
+    /// in between. An older silo that does not know this property restores again.
     /// </remarks>
     [Id(7)]
     public RequestId? Order { get; init; }
 
-    /// <summary>After how long it is told how far the restore is, which goes on; <see langword="null"/> to be told only of its end.</summary>
-    /// <remarks>A silo of a release that does not know this tells only of its end.</remarks>
+    /// <summary>
+    /// Gets the time after which the call returns its progress while the restore continues, or <see langword="null"/> to wait for completion.
+    /// </summary>
+    /// <remarks>An older silo that does not know this property always waits for completion.</remarks>
     [Id(8)]
     public TimeSpan? Patience { get; init; }
 
-    /// <summary>Whether of <see cref="OnlyEntries"/> only those of restores count: what devices changed between two entries of a restore stays.</summary>
-    /// <remarks>A silo of a release that does not know this undoes all of them.</remarks>
+    /// <summary>
+    /// Gets a value indicating whether only the restore entries in <see cref="OnlyEntries"/> are undone, so that changes by devices between two entries of a
+    /// restore are kept.
+    /// </summary>
+    /// <remarks>An older silo that does not know this property undoes all the entries.</remarks>
     [Id(9)]
     public bool OnlyEntriesOfRestores { get; init; }
 
-    /// <summary>The device that orders it, as the history will tell; <see langword="null"/> for staff.</summary>
+    /// <summary>Gets the requesting device that the history records, or <see langword="null"/> for staff.</summary>
     [Id(10)]
     public DeviceId? By { get; init; }
 }

@@ -1,20 +1,22 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>What a restore did.</summary>
-/// <param name="Before">The newest entry before it: a restore to that sequence undoes it.</param>
-/// <param name="Sequence">The newest entry after it; equal to <paramref name="Before"/> if there was nothing to do.</param>
-/// <param name="Restored">Items that were missing or different, and are as they were.</param>
-/// <param name="Removed">Items that were not there then, and are deleted.</param>
+/// <summary>The result of a restore.</summary>
+/// <param name="Before">The newest entry before the restore. Restoring to this sequence number undoes the restore.</param>
+/// <param name="Sequence">The newest entry after the restore. It equals <paramref name="Before"/> if there was nothing to do.</param>
+/// <param name="Restored">The number of missing or changed items that were restored.</param>
+/// <param name="Removed">The number of items that were deleted because they did not exist at the restore point.</param>
 [GenerateSerializer, Immutable, Alias("pim.RestoreResult")]
 public readonly record struct RestoreResult(
     [property: Id(0)] long Before, [property: Id(1)] long Sequence, [property: Id(2)] int Restored, [property: Id(3)] int Removed)
 {
-    /// <summary>How far it is, if it goes on; <see langword="null"/> if it has ended.</summary>
-    /// <remarks>While it goes on, <see cref="Sequence"/> is the newest entry before it began; 0 from a silo of a release that does not tell.</remarks>
+    /// <summary>Gets the progress of a running restore, or <see langword="null"/> if it has finished.</summary>
+    /// <remarks>While the restore runs, <see cref="Sequence"/> is the newest entry before it began, or 0 from an older silo.</remarks>
     [Id(4)]
     public RestoreUnderWay? UnderWay { get; init; }
 
-    /// <summary>Whether it had been ordered and done before: nothing was changed now, and this is the answer of the first time.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the request was a retry of a completed restore. If so, nothing changed, and this is the original result.
+    /// </summary>
     [Id(5)]
     public bool IsRepeated { get; init; }
 }

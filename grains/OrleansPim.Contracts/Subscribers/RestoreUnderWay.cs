@@ -1,8 +1,8 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>How far a restore is that goes on, whether or not somebody waits for it.</summary>
-/// <param name="Since">When it began, or went on after a silo had ended.</param>
-/// <param name="Done">How many items and collections it has looked after.</param>
-/// <param name="Total">Out of how many that may not be as they were; 0 while it reads the history.</param>
+/// <summary>The progress of a running restore. A restore continues whether or not a caller waits for it.</summary>
+/// <param name="Since">The time when the restore began, or resumed after a silo stopped.</param>
+/// <param name="Done">The number of items and collections that have been processed.</param>
+/// <param name="Total">The number of items and collections that may need restoring, or 0 while the history is being read.</param>
 [GenerateSerializer, Immutable, Alias("pim.RestoreUnderWay")]
 public sealed record RestoreUnderWay([property: Id(0)] DateTimeOffset Since, [property: Id(1)] int Done, [property: Id(2)] int Total);

@@ -1,19 +1,21 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>Takes back what was overwritten or deleted through one release of the service, as new entries.</summary>
-/// <remarks>Times are those of the entries, by the clocks of their writers. What the release wrote outside of them counts as everybody else's doing.</remarks>
+/// <summary>A request to restore the data that one software version overwrote or deleted, by writing new entries.</summary>
+/// <remarks>
+/// Times are those of the entries, by the clocks of their writers. The version's writes outside the time range are treated like writes by any other version.
+/// </remarks>
 [GenerateSerializer, Immutable, Alias("pim.RevertRequest")]
 public sealed record RevertRequest
 {
-    /// <summary>As <see cref="ReleaseActivity.Release"/> names it.</summary>
+    /// <summary>Gets the version, as in <see cref="ReleaseActivity.Release"/>.</summary>
     [Id(0)]
     public required string Release { get; init; }
 
-    /// <summary>Only what it wrote from this time on (inclusive); <see langword="null"/> from the beginning.</summary>
+    /// <summary>Gets the inclusive start of the time range, or <see langword="null"/> for no lower bound.</summary>
     [Id(1)]
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>Only what it wrote before this time (exclusive); <see langword="null"/> to the end.</summary>
+    /// <summary>Gets the exclusive end of the time range, or <see langword="null"/> for no upper bound.</summary>
     [Id(2)]
     public DateTimeOffset? Until { get; init; }
 

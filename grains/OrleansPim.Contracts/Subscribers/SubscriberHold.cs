@@ -1,42 +1,46 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>That a subscriber is held, and what is known of it.</summary>
-/// <remarks>It is remembered by the silo that answers for the subscriber, and found anew by the next one: from the stores, from a node's memory or from the next sync of a phone.</remarks>
+/// <summary>Describes why a subscriber is on hold.</summary>
+/// <remarks>
+/// The silo that serves the subscriber keeps the hold in memory. The next silo detects it again from the stores, a node's memory or a device's next sync.
+/// </remarks>
 [GenerateSerializer, Immutable, Alias("pim.SubscriberHold")]
 public sealed record SubscriberHold
 {
-    /// <summary>Why.</summary>
+    /// <summary>Gets the reason for the hold.</summary>
     [Id(0)]
     public required HeldReason Reason { get; init; }
 
-    /// <summary>Since when, as the silo knows.</summary>
+    /// <summary>Gets the start of the hold, as far as the silo knows.</summary>
     [Id(1)]
     public required DateTimeOffset Since { get; init; }
 
-    /// <summary>The newest entry that can be read; <see langword="null"/> if none can.</summary>
+    /// <summary>Gets the sequence number of the newest readable entry, or <see langword="null"/> if no entry is readable.</summary>
     [Id(2)]
     public long? Sequence { get; init; }
 
-    /// <summary>The sequence that a witness has seen; <see langword="null"/> if there is none.</summary>
+    /// <summary>Gets the sequence number that a device or node saw earlier, or <see langword="null"/> if there is none.</summary>
     [Id(3)]
     public long? Witnessed { get; init; }
 
-    /// <summary>Whether that was in the same epoch of the ledger, so that the two sequences can be compared.</summary>
+    /// <summary>
+    /// Gets a value indicating whether <see cref="Witnessed"/> is from the same epoch of the ledger, so that the two sequence numbers are comparable.
+    /// </summary>
     [Id(4)]
     public bool IsSameEpoch { get; init; }
 
-    /// <summary>The devices whose sync tokens were the witnesses; empty where the silo's own memory was, or none.</summary>
+    /// <summary>Gets the devices whose sync tokens revealed the loss. The list is empty if the evidence was the silo's own memory, or there was none.</summary>
     [Id(5)]
     public IReadOnlyList<DeviceId> Devices { get; init; } = [];
 
-    /// <summary>What cannot be read, for people; empty if there is nothing to say.</summary>
+    /// <summary>Gets a human-readable description of the unreadable data, or an empty string.</summary>
     [Id(6)]
     public string Detail { get; init; } = string.Empty;
 
-    /// <summary>How many changes were found to be missing; <see langword="null"/> if they were not looked for.</summary>
+    /// <summary>Gets the number of changes that were found to be missing, or <see langword="null"/> if no check was made.</summary>
     [Id(7)]
     public long? Missing { get; init; }
 
-    /// <summary>How many acknowledged changes may be missing, at most; <see langword="null"/> if nobody can tell.</summary>
+    /// <summary>Gets the maximum number of acknowledged changes that may be missing, or <see langword="null"/> if it is unknown.</summary>
     public long? MayBeMissing => Missing is { } found ? found : Witnessed is { } witnessed && IsSameEpoch ? Math.Max(0, witnessed - (Sequence ?? 0)) : null;
 }

@@ -2,83 +2,91 @@ using OrleansPim.Contracts.Feeds;
 
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>One subscriber as an operator sees it: figures, no contents.</summary>
+/// <summary>The operator's view of a subscriber: metadata and statistics, without item contents.</summary>
 [GenerateSerializer, Immutable, Alias("pim.SubscriberInfo")]
 public sealed record SubscriberInfo
 {
-    /// <summary>Who.</summary>
+    /// <summary>Gets the id of the subscriber.</summary>
     [Id(0)]
     public required SubscriberId Id { get; init; }
 
-    /// <summary>The newest committed entry.</summary>
+    /// <summary>Gets the sequence number of the newest committed entry.</summary>
     [Id(1)]
     public required long Sequence { get; init; }
 
-    /// <summary>The ledger's epoch: random, made at provisioning; another epoch of the ledger has another, and is not believed by whoever saw this one.</summary>
+    /// <summary>
+    /// Gets the ledger's epoch, a random id that is created at provisioning. A reader that has seen this epoch does not trust a ledger with a different one.
+    /// </summary>
     [Id(2)]
     public required Guid Epoch { get; init; }
 
-    /// <summary>When it was provisioned.</summary>
+    /// <summary>Gets the time of provisioning.</summary>
     [Id(3)]
     public required DateTimeOffset CreatedAt { get; init; }
 
-    /// <summary>Its collections.</summary>
+    /// <summary>Gets the collections.</summary>
     [Id(4)]
     public required IReadOnlyList<CollectionInfo> Collections { get; init; }
 
-    /// <summary>Its devices.</summary>
+    /// <summary>Gets the devices.</summary>
     [Id(5)]
     public required IReadOnlyList<DeviceInfo> Devices { get; init; }
 
-    /// <summary>Bytes of all item bodies.</summary>
+    /// <summary>Gets the total size of all item bodies, in bytes.</summary>
     [Id(6)]
     public required long Bytes { get; init; }
 
-    /// <summary>Segments that the head names.</summary>
+    /// <summary>Gets the number of segments that the head refers to.</summary>
     [Id(7)]
     public required int Segments { get; init; }
 
-    /// <summary>What it shares, and what is shared with it; <see langword="null"/> only from a silo of a release that knows no shares.</summary>
+    /// <summary>Gets the subscriber's grants and share mounts. It is <see langword="null"/> only from an older silo without sharing.</summary>
     [Id(30)]
     public SharingInfo? Shares { get; init; }
 
-    /// <summary>Its secret links, birthdays and outside calendars; <see langword="null"/> only from a silo of a release that knows none.</summary>
+    /// <summary>
+    /// Gets the secret calendar URLs, the birthday calendar and the external calendars. It is <see langword="null"/> only from an older silo without feeds.
+    /// </summary>
     [Id(40)]
     public FeedsInfo? Feeds { get; init; }
 
-    /// <summary>Mass deletions that are remembered, oldest first.</summary>
+    /// <summary>Gets the recorded mass deletions, oldest first.</summary>
     [Id(8)]
     public IReadOnlyList<MassDeletion> MassDeletions { get; init; } = [];
 
-    /// <summary>From when on one can go back to every moment, once older history was given up; <see langword="null"/> while all of it is there.</summary>
+    /// <summary>
+    /// Gets the time from which every point can be restored, if older history was discarded, or <see langword="null"/> if the history is complete.
+    /// </summary>
     [Id(9)]
     public DateTimeOffset? HistorySince { get; init; }
 
-    /// <summary>Single moments before that to which one can go back as well, oldest first.</summary>
+    /// <summary>Gets the individual earlier points in time that can also be restored, oldest first.</summary>
     [Id(10)]
     public IReadOnlyList<DateTimeOffset> EarlierMoments { get; init; } = [];
 
-    /// <summary>When the account was deleted; <see langword="null"/> if it was not.</summary>
+    /// <summary>Gets the time when the account was deleted, or <see langword="null"/> if it is not deleted.</summary>
     [Id(11)]
     public DateTimeOffset? DeletedAt { get; init; }
 
-    /// <summary>A restore that goes on; <see langword="null"/> if there is none.</summary>
+    /// <summary>Gets the progress of a running restore, or <see langword="null"/> if there is none.</summary>
     [Id(12)]
     public RestoreUnderWay? Restore { get; init; }
 
-    /// <summary>Who the subscriber is; <see langword="null"/> only from a silo of a release that knows no profiles.</summary>
+    /// <summary>Gets the profile. It is <see langword="null"/> only from an older silo without profiles.</summary>
     [Id(13)]
     public SubscriberProfile? Profile { get; init; }
 
-    /// <summary>Whether somebody of the service put the profile's e-mail address in the place of the subscriber's own: what is sent to it may reach them.</summary>
+    /// <summary>
+    /// Gets a value indicating whether staff replaced the subscriber's own e-mail address in the profile. If so, messages to that address may reach staff.
+    /// </summary>
     [Id(14)]
     public bool IsEmailByStaff { get; init; }
 
-    /// <summary>The devices that hear of changes at once; <see langword="null"/> only from a silo of a release that knows no push.</summary>
+    /// <summary>Gets the devices that receive push notifications. It is <see langword="null"/> only from an older silo without push.</summary>
     [Id(50)]
     public IReadOnlyList<DeviceId>? PushDevices { get; init; }
 
-    /// <summary>A recent rollback that the subscriber has not dismissed; <see langword="null"/> if there is none.</summary>
+    /// <summary>Gets a recent rollback that the subscriber has not dismissed, or <see langword="null"/> if there is none.</summary>
     [Id(45)]
     public AccountRollback? Rollback { get; init; }
 }

@@ -2,41 +2,43 @@ using System.Text.RegularExpressions;
 
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>Who a subscriber is and how to speak to them. Every part is optional.</summary>
-/// <remarks>Phones do not see it, and no restore changes it. Only the shape of each part is checked: nobody has proven an address or a number.</remarks>
+/// <summary>A subscriber's name, contact details, language and time zone. Every field is optional.</summary>
+/// <remarks>
+/// Devices do not see the profile, and restores do not change it. Only the format of each field is checked: addresses and numbers are not verified.
+/// </remarks>
 [GenerateSerializer, Immutable, Alias("pim.SubscriberProfile")]
 public sealed partial record SubscriberProfile
 {
-    /// <summary>The longest part, in characters.</summary>
+    /// <summary>The maximum length of a field, in characters.</summary>
     public const int MaximumLength = 254;
 
-    /// <summary>Says nothing.</summary>
+    /// <summary>Gets a profile with no fields set.</summary>
     public static SubscriberProfile Empty { get; } = new();
 
-    /// <summary>The whole name, on one line.</summary>
+    /// <summary>Gets the full name, on one line.</summary>
     [Id(0)]
     public string? Name { get; init; }
 
-    /// <summary>An e-mail address.</summary>
+    /// <summary>Gets the e-mail address.</summary>
     [Id(1)]
     public string? Email { get; init; }
 
-    /// <summary>A phone number, written as people do: <c>+49 (0)171 123-4567</c>.</summary>
+    /// <summary>Gets the phone number in any usual notation, such as <c>+49 (0)171 123-4567</c>.</summary>
     [Id(2)]
     public string? Phone { get; init; }
 
-    /// <summary>A language tag: <c>de</c>, <c>es-MX</c>.</summary>
+    /// <summary>Gets the language tag, such as <c>de</c> or <c>es-MX</c>.</summary>
     [Id(3)]
     public string? Language { get; init; }
 
-    /// <summary>A name of the tz database: <c>Europe/Berlin</c>.</summary>
+    /// <summary>Gets the name of the time zone in the tz database, such as <c>Europe/Berlin</c>.</summary>
     [Id(4)]
     public string? TimeZone { get; init; }
 
-    /// <summary>As it is stored: without spaces around its parts, and without blank parts.</summary>
+    /// <summary>Returns the profile as it is stored, with fields trimmed and blank fields removed.</summary>
     public SubscriberProfile Trimmed() => new() { Name = Trim(Name), Email = Trim(Email), Phone = Trim(Phone), Language = Trim(Language), TimeZone = Trim(TimeZone) };
 
-    /// <summary>The first part for which it would be refused; <see langword="null"/> if there is none.</summary>
+    /// <summary>Returns the first invalid field, or <see langword="null"/> if all are valid.</summary>
     public ProfileField? FindInvalid() =>
         !Fits(Name, NameShape()) ? ProfileField.Name
         : !Fits(Email, EmailShape()) ? ProfileField.Email
@@ -45,8 +47,8 @@ public sealed partial record SubscriberProfile
         : !Fits(TimeZone, ZoneShape()) ? ProfileField.TimeZone
         : null;
 
-    /// <summary>Refuses it if a part is not as it has to be.</summary>
-    /// <exception cref="InvalidException"><see cref="InvalidReason.Profile"/>, with the rule that is broken.</exception>
+    /// <summary>Validates the profile.</summary>
+    /// <exception cref="InvalidException">A field is invalid (<see cref="InvalidReason.Profile"/>). The message states the violated rule.</exception>
     public void Check()
     {
         if (FindInvalid() is { } field)

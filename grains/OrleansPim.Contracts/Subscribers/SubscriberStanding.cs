@@ -1,14 +1,14 @@
 namespace OrleansPim.Contracts.Subscribers;
 
-/// <summary>Whether a subscriber's state can be trusted now.</summary>
-/// <param name="Exists">Whether such a subscriber was ever provisioned.</param>
-/// <param name="Sequence">The newest entry; <see langword="null"/> if none can be read.</param>
-/// <param name="Hold">Why phones get 503; <see langword="null"/> if they are served.</param>
+/// <summary>Describes whether a subscriber's state can currently be trusted.</summary>
+/// <param name="Exists">Whether the subscriber was ever provisioned.</param>
+/// <param name="Sequence">The sequence number of the newest entry, or <see langword="null"/> if no entry is readable.</param>
+/// <param name="Hold">The hold that causes devices to get 503, or <see langword="null"/> if they are served.</param>
 [GenerateSerializer, Immutable, Alias("pim.SubscriberStanding")]
 public sealed record SubscriberStanding(
     [property: Id(0)] bool Exists, [property: Id(1)] long? Sequence, [property: Id(2)] SubscriberHold? Hold)
 {
-    /// <summary>Whether the account was deleted and something is left in it: the deletion broke off.</summary>
+    /// <summary>Gets a value indicating whether the account is deleted but still contains data, because the deletion was interrupted.</summary>
     [Id(3)]
     public bool IsLeaving { get; init; }
 }

@@ -1,39 +1,39 @@
 namespace OrleansPim.Contracts.Sync;
 
-/// <summary>One page of what changed in a collection, in the order of sequences.</summary>
+/// <summary>A page of the changes to a collection, ordered by sequence number.</summary>
 [GenerateSerializer, Immutable, Alias("pim.SyncPage")]
 public sealed record SyncPage
 {
-    /// <summary>How the token was judged; the rest is meaningful only when <see cref="SyncTokenState.Valid"/>.</summary>
+    /// <summary>Gets the state of the sync token. The other properties are meaningful only if it is <see cref="SyncTokenState.Valid"/>.</summary>
     [Id(0)]
     public required SyncTokenState Token { get; init; }
 
-    /// <summary>The changes of this page; an item that changed often is in it once, as it is now.</summary>
+    /// <summary>Gets the changes of this page. An item that changed several times appears once, in its current state.</summary>
     [Id(1)]
     public required IReadOnlyList<ItemChange> Changes { get; init; }
 
     /// <summary>
-    /// What to pass as <see cref="SyncRequest.Since"/> next time. After the last page that is the collection's own newest
-    /// sequence (<see cref="Collections.CollectionInfo.Sequence"/>), and never less than what was passed this time.
+    /// Gets the value to pass as <see cref="SyncRequest.Since"/> in the next request. On the last page, it is the collection's newest sequence number
+    /// (<see cref="Collections.CollectionInfo.Sequence"/>), and never less than the value that was passed.
     /// </summary>
     [Id(2)]
     public required long Sequence { get; init; }
 
-    /// <summary>Whether more changes follow now.</summary>
+    /// <summary>Gets a value indicating whether more changes are available now.</summary>
     [Id(3)]
     public required bool HasMore { get; init; }
 
-    /// <summary>The ledger's epoch, to be carried in tokens.</summary>
+    /// <summary>Gets the ledger's epoch, which sync tokens must carry.</summary>
     [Id(4)]
     public required Guid Epoch { get; init; }
 
-    /// <summary>How far the ledger had come where this page was read: to pass as <see cref="SyncRequest.AtLeast"/> for the next page.</summary>
+    /// <summary>Gets the ledger's sequence number when this page was read. Pass it as <see cref="SyncRequest.AtLeast"/> for the next page.</summary>
     [Id(5)]
     public long LedgerSequence { get; init; }
 
     /// <summary>
-    /// Of a folder of photos, the folders in it that were made, changed or removed, each once; they count towards the limit.
-    /// <see langword="null"/> from a silo of a release that did not tell.
+    /// Gets the subfolders of a photo folder that were created, changed or removed, each once. They count towards the limit. It is <see langword="null"/> from
+    /// an older silo.
     /// </summary>
     [Id(6)]
     public IReadOnlyList<FolderChange>? Folders { get; init; }

@@ -1,62 +1,65 @@
 namespace OrleansPim.Contracts.Sync;
 
-/// <summary>Asks what changed in a collection since a sequence.</summary>
+/// <summary>A request for the changes to a collection since a sequence number.</summary>
 [GenerateSerializer, Immutable, Alias("pim.SyncRequest")]
 public sealed record SyncRequest
 {
-    /// <summary>The most changes of one page.</summary>
+    /// <summary>The maximum value of <see cref="Limit"/>.</summary>
     public const int MaximumLimit = 1_000;
 
-    /// <summary>The longest <see cref="Wait"/>.</summary>
+    /// <summary>The maximum value of <see cref="Wait"/>.</summary>
     public static readonly TimeSpan MaximumWait = TimeSpan.FromSeconds(20);
 
-    /// <summary>Which collection.</summary>
+    /// <summary>Gets the collection to sync.</summary>
     [Id(0)]
     public required CollectionId Collection { get; init; }
 
-    /// <summary>The sequence that the caller has seen (exclusive); 0 for everything there is now.</summary>
+    /// <summary>Gets the last sequence number that the caller has seen, or 0 to get all current items.</summary>
     [Id(1)]
     public required long Since { get; init; }
 
     /// <summary>
-    /// How many changes end a page, 1 to <see cref="MaximumLimit"/>. A page never ends inside an entry, since no token could say so: it
-    /// may hold more by what is left of its last entry, at most <see cref="Changes.ChangeRequest.MaximumChanges"/> - 1. The
-    /// first page of a first sync holds all that is older than the tombstones that are left, if some were forgotten.
+    /// Gets the number of changes after which a page ends: 1 to <see cref="MaximumLimit"/>. A token cannot point into an entry, so a page includes the rest of
+    /// its last entry: at most <see cref="Changes.ChangeRequest.MaximumChanges"/> - 1 more changes. If tombstones were discarded, the first page of an initial
+    /// sync contains everything older than the remaining tombstones.
     /// </summary>
     [Id(2)]
     public int Limit { get; init; } = MaximumLimit;
 
-    /// <summary>The ledger's epoch that the caller's token carries; <see langword="null"/> on a first sync.</summary>
+    /// <summary>Gets the ledger epoch in the caller's token, or <see langword="null"/> for an initial sync.</summary>
     [Id(3)]
     public Guid? Epoch { get; init; }
 
     /// <summary>
-    /// How far the ledger had come where the page before was read: an activation that is behind that reads the newest first, or
-    /// what changed in between would be in neither page. 0 where no page came before.
+    /// Gets the ledger's sequence number when the previous page was read, or 0 if there was none. An activation that is behind it catches up first, so that no
+    /// change is lost between the pages.
     /// </summary>
     [Id(4)]
     public long AtLeast { get; init; }
 
-    /// <summary>Who asks: if the token proves a loss, an operator is told whose token it was. <see langword="null"/> if that is not known.</summary>
+    /// <summary>
+    /// Gets the requesting device, or <see langword="null"/> if it is unknown. If the token reveals a data loss, the device is reported to operators.
+    /// </summary>
     [Id(5)]
     public DeviceId? Device { get; init; }
 
     /// <summary>
-    /// Whether nobody can prove that the token was ever given: then <see cref="AtLeast"/> says how far it claims to be, and <see cref="Since"/> is 0. It is
-    /// refused as too old where only the key is another, holds a subscriber who is new here, and is answered with everything there is otherwise.
+    /// Gets a value indicating whether the token cannot be verified as one that the service issued. If so, <see cref="AtLeast"/> is the position that it
+    /// claims, and <see cref="Since"/> is 0. Such a token is refused as too old if only the key differs, puts a subscriber who is new to this service on hold,
+    /// and otherwise gets all current items.
     /// </summary>
     [Id(6)]
     public bool IsUnproven { get; init; }
 
     /// <summary>
-    /// How long the answer may wait for a change if there is none; 0, which is the default, to <see cref="MaximumWait"/>. It may come earlier without any. What another
-    /// cluster changes is seen at the end of the wait.
+    /// Gets how long to wait for a change if there is none: 0 (the default) to <see cref="MaximumWait"/>. The call may return earlier without changes. Changes
+    /// made through another cluster are seen at the end of the wait.
     /// </summary>
-    /// <remarks>A silo of a release that does not know this answers at once.</remarks>
+    /// <remarks>An older silo that does not know this property returns immediately.</remarks>
     [Id(7)]
     public TimeSpan Wait { get; init; }
 
-    /// <summary>The request that follows a page; keep it as the sync token. It never skips a change.</summary>
+    /// <summary>Returns the request that follows a page. Store it as the sync token. It never skips a change.</summary>
     /// <remarks>
     /// After <see cref="SyncTokenState.TooOld"/> it starts from the beginning, which reports no deletions: discard the local copy first.
     /// After <see cref="SyncTokenState.Ahead"/> it is this request again: keep the local copy, and retry later.

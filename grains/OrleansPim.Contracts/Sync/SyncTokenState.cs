@@ -1,15 +1,17 @@
 namespace OrleansPim.Contracts.Sync;
 
-/// <summary>How a sync token was judged.</summary>
+/// <summary>Specifies the state of a sync token.</summary>
 [GenerateSerializer, Alias("pim.SyncTokenState")]
 public enum SyncTokenState
 {
-    /// <summary>It names a sequence of this collection's history.</summary>
+    /// <summary>The token refers to a point in this collection's history.</summary>
     Valid = 1,
 
-    /// <summary>It names a sequence before this collection was made, or before its tombstones: the client must sync from the beginning.</summary>
+    /// <summary>The token is older than the collection or its retained tombstones. The client must sync from the beginning.</summary>
     TooOld = 2,
 
-    /// <summary>It is ahead of the ledger, or of another epoch, although a linearizable read was made: a witness that we lost data. The subscriber is held.</summary>
+    /// <summary>
+    /// The token is ahead of the ledger or from another epoch, even after a linearizable read. This is evidence of data loss, so the subscriber is put on hold.
+    /// </summary>
     Ahead = 3,
 }

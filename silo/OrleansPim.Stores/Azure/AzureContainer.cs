@@ -6,19 +6,19 @@ using Azure.Storage.Blobs.Specialized;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>Makes the client of the container that the options name.</summary>
+/// <summary>Creates the client for the container that the options specify.</summary>
 public static class AzureContainer
 {
-    /// <summary>The address of the account, by which two regions in one account are recognised; no secret.</summary>
-    /// <param name="options">Checked options.</param>
+    /// <summary>Returns the address of the account, which is used to detect two regions in the same account. It contains no secret.</summary>
+    /// <param name="options">Validated options.</param>
     public static string AccountOf(AzureRegionStoreOptions options)
     {
         var container = Connect(AzureCredentialFile.Resolve(options), new BlobClientOptions());
         return new UriBuilder(container.GetParentBlobServiceClient().Uri) { Query = "" }.Uri.AbsoluteUri.TrimEnd('/');
     }
 
-    /// <summary>The address of the container, by which a person finds it; no secret.</summary>
-    /// <param name="options">Checked options.</param>
+    /// <summary>Returns the address of the container, for display. It contains no secret.</summary>
+    /// <param name="options">Validated options.</param>
     public static string AddressOf(AzureRegionStoreOptions options) =>
         new UriBuilder(Connect(AzureCredentialFile.Resolve(options), new BlobClientOptions()).Uri) { Query = "" }.Uri.AbsoluteUri;
 
@@ -30,19 +30,19 @@ public static class AzureContainer
         try
         {
             if (setting == "ContainerUri" && !Uri.TryCreate(options.ContainerUri, UriKind.Absolute, out _))
-                return "ContainerUri is no address.";
+                return "ContainerUri is not a valid URL.";
             if (setting == "ConnectionString" && !IsName(options.Container))
                 return "Container must have 3 to 63 characters from a-z 0-9 -.";
             var container = Connect(options, new BlobClientOptions());
             if (!IsName(container.Name) || new BlobUriBuilder(container.Uri).BlobName.Length > 0)
                 return $"{setting} must name a container of 3 to 63 characters from a-z 0-9 -.";
             if (container.Uri.Scheme != Uri.UriSchemeHttps && !container.Uri.IsLoopback)
-                return $"{setting} must be https, except on the loopback address.";
+                return $"{setting} must use https, except on the loopback address.";
             return null;
         }
         catch (Exception failure) when (failure is FormatException or ArgumentException or InvalidOperationException)
         {
-            return $"{setting} cannot be used as it is.";
+            return $"{setting} is not valid.";
         }
     }
 

@@ -21,7 +21,7 @@ internal static class AzureCredentialFile
             var length = reader.ReadBlock(text);
             return length <= AzureLimits.LongestCredential
                 ? new string(text, 0, length).Trim()
-                : throw new InvalidOperationException("CredentialFile is longer than any credential.");
+                : throw new InvalidOperationException("CredentialFile is too large to be a credential.");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
@@ -38,8 +38,8 @@ internal static class AzureCredentialFile
         if (text.Length == 0 || isSignature == string.IsNullOrEmpty(options.ContainerUri))
         {
             throw new InvalidOperationException(string.IsNullOrEmpty(options.ContainerUri)
-                ? "CredentialFile must hold the container's address with its signature, or a connection string; a signature alone needs ContainerUri."
-                : "CredentialFile must hold the signature alone beside ContainerUri: sv=...&sig=...");
+                ? "CredentialFile must contain the container URL with its SAS token, or a connection string. A SAS token alone needs ContainerUri."
+                : "CredentialFile must contain only the SAS token if ContainerUri is set: sv=...&sig=...");
         }
 
         return new AzureRegionStoreOptions

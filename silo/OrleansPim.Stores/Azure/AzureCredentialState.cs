@@ -3,18 +3,18 @@ using Azure.Storage.Blobs;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>How long the credential of one region holds, as far as it tells itself.</summary>
-/// <param name="HasSignature">Whether it is a shared access signature. Keys and Entra ID have no end of their own.</param>
-/// <param name="EndsAt">When the signature ends; <see langword="null"/> if it does not say: then a stored access policy of the container does.</param>
-/// <param name="Failure">Why a newer credential in its file is not used; <see langword="null"/> if there is none, or it is.</param>
+/// <summary>Describes when a region's credential expires, as far as the credential itself states it.</summary>
+/// <param name="HasSignature">Whether the credential is a SAS token. Account keys and Entra ID do not expire.</param>
+/// <param name="EndsAt">The expiry time of the SAS token, or <see langword="null"/> if a stored access policy of the container determines it.</param>
+/// <param name="Failure">The reason why a newer credential in the credential file is not used, or <see langword="null"/> if there is no such problem.</param>
 public sealed record AzureCredentialState(bool HasSignature, DateTimeOffset? EndsAt, string? Failure = null)
 {
-    /// <summary>When the signature ends, in a sentence; <see langword="null"/> without one.</summary>
+    /// <summary>Returns a sentence that states when the SAS token expires, or <see langword="null"/> if the credential is not a SAS token.</summary>
     public string? Describe() => this switch
     {
         { HasSignature: false } => null,
-        { EndsAt: { } end } => string.Create(CultureInfo.InvariantCulture, $"Its signature ends on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC."),
-        _ => "Its signature ends with a stored access policy of the container, and does not tell when.",
+        { EndsAt: { } end } => string.Create(CultureInfo.InvariantCulture, $"Its SAS token expires on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC."),
+        _ => "Its SAS token has no visible expiry: a stored access policy of the container determines it.",
     };
 
     /// <summary>What the address of a container tells.</summary>

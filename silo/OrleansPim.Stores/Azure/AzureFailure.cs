@@ -52,8 +52,8 @@ internal static class AzureFailure
     {
         RequestFailedException { Status: 0 } unsent => Unreachable(unsent.InnerException),
         RequestFailedException refused => Refused(refused),
-        OperationCanceledException => new(RegionFailure.TimedOut, "The account did not answer within the network timeout."),
-        AuthenticationFailedException => new(RegionFailure.Denied, "No token for the account could be had.", failure),
+        OperationCanceledException => new(RegionFailure.TimedOut, "The account did not respond within the network timeout."),
+        AuthenticationFailedException => new(RegionFailure.Denied, "No Entra ID token could be obtained for the account.", failure),
         HttpRequestException or SocketException or IOException => Unreachable(failure),
         ObjectDisposedException => new(RegionFailure.Unreachable, "The store was closed."),
         AggregateException { InnerExceptions: [.., var last] } => From(last),
@@ -62,13 +62,13 @@ internal static class AzureFailure
 
     /// <summary>An answer that Azure would not give.</summary>
     public static RegionUnavailableException Foreign() =>
-        new(RegionFailure.Unreachable, "The answer is none of a blob service.");
+        new(RegionFailure.Unreachable, "The response is not from a blob service.");
 
     private static RegionUnavailableException Unreachable(Exception? cause) =>
         new(RegionFailure.Unreachable, "The account cannot be reached.", cause);
 
     private static RegionUnavailableException Refused(RequestFailedException failure) =>
-        new(ReasonOf(failure), $"The account answered {failure.Status}{Named(failure.ErrorCode)}.") { RetryAfter = PauseOf(failure.GetRawResponse()) };
+        new(ReasonOf(failure), $"The account returned {failure.Status}{Named(failure.ErrorCode)}.") { RetryAfter = PauseOf(failure.GetRawResponse()) };
 
     private static TimeSpan? PauseOf(Response? answer) =>
         answer is not null && answer.Headers.TryGetValue("Retry-After", out var text)

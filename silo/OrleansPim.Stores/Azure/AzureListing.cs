@@ -65,5 +65,5 @@ internal sealed class AzureListing(BlobContainerClient container)
     }
 
     private static RegionUnavailableException OutOfOrder() => new(
-        RegionFailure.Unreachable, "The container does not list its blobs in order; the account's hierarchical namespace must be off.");
+        RegionFailure.Unreachable, "The container does not list its blobs in order. Use an account without a hierarchical namespace.");
 }

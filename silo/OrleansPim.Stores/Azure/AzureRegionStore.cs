@@ -7,14 +7,13 @@ namespace OrleansPim.Stores.Azure;
 
 /// <summary>A region store in one container of Azure Blob Storage.</summary>
 /// <remarks>
-/// Thread-safe. A write is one request, <c>Put Blob</c> with <c>If-Match</c> or <c>If-None-Match: *</c>, sent once: its answer being lost, it
-/// fails as unavailable, and whoever asked reads the blob. Works with versioning, soft delete and version-level immutability turned on;
-/// retention for a whole container would refuse to overwrite anything.
+/// Thread-safe. A write is a single <c>Put Blob</c> request with <c>If-Match</c> or <c>If-None-Match: *</c>, and is never retried. If the response is lost, the
+/// write fails as unavailable, and the caller reads the blob to learn the outcome. The store works with versioning, soft delete and version-level immutability.
+/// Container-wide retention is not supported, because it prevents overwrites.
 /// <para>
-/// Version tokens are ETags. Azure makes one for each write from the time of that write, in units of 100 ns, and writes to one blob follow one
-/// another; it documents no more than that the ETag changes whenever the blob does. A token therefore returns only if a blob is brought
-/// back (undeleted, restored to a point in time, failed over to a copy that lags): that is a store that went back in time, and has no vote until it
-/// is rebuilt. A copy of an old version over a blob is a write like any other, and gets a new ETag.
+/// Version tokens are ETags. Azure derives each from the time of the write, in units of 100 ns, and serializes writes to a blob, but documents only that the
+/// ETag changes whenever the blob does. A token therefore recurs only if a blob is undeleted, restored to a point in time, or failed over to a lagging copy.
+/// Such a store was rolled back, and has no vote until it is rebuilt. Copying an old version over a blob is an ordinary write, and gets a new ETag.
 /// </para>
 /// </remarks>
 public sealed class AzureRegionStore : IRegionStore, IDisposable
@@ -24,8 +23,8 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
     private readonly TimeProvider _time;
     private readonly bool _mayCreate;
 
-    /// <summary>Makes the client; sends nothing.</summary>
-    /// <param name="options">Where the data is. Not checked here: see <see cref="AzureRegionStoreOptionsValidator"/>.</param>
+    /// <summary>Creates the store without sending a request.</summary>
+    /// <param name="options">The location of the data. The constructor does not validate it; see <see cref="AzureRegionStoreOptionsValidator"/>.</param>
     public AzureRegionStore(AzureRegionStoreOptions options)
         : this(options, AzureTransport.New(), TimeProvider.System)
     {
@@ -39,13 +38,15 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
     }
 
     /// <inheritdoc/>
-    /// <remarks>Whoever may look at an account's settings could tell; a silo may not.</remarks>
+    /// <remarks>Always true, because a silo has no permission to read the account's settings.</remarks>
     public bool KeepsVersions => true;
 
-    /// <summary>How long the credential holds.</summary>
+    /// <summary>Gets the expiry state of the credential.</summary>
     public AzureCredentialState Credential => _container.State;
 
-    /// <summary>Whether a container may be made in the place of one that was deleted, which can then never be restored; default false.</summary>
+    /// <summary>
+    /// Gets a value indicating whether a container may be created in place of a deleted one, which then can never be restored. The default is false.
+    /// </summary>
     public bool MayReplaceDeleted { get; init; }
 
     /// <inheritdoc/>
@@ -69,13 +70,13 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
     }
 
     /// <inheritdoc/>
-    /// <exception cref="ArgumentException">The content is too long, or the key names nothing.</exception>
+    /// <exception cref="ArgumentException">The content is too long, or the key is empty.</exception>
     public async ValueTask<BlobVersion?> TryWriteAsync(
         BlobKey key, ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken)
     {
         var blob = BlobOf(key);
         if (content.Length > IRegionStore.MaximumContentLength)
-            throw new ArgumentException($"The content has {content.Length} bytes; at most 4 MiB fit.", nameof(content));
+            throw new ArgumentException($"The content has {content.Length} bytes; the limit is 4 MiB.", nameof(content));
         try
         {
             return key == IRegionStore.Pulse
@@ -137,7 +138,7 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
             if (exists)
                 return;
             throw new RegionUnavailableException(
-                RegionFailure.Missing, "The container is missing, and may not be made by this node. Restore it if it was deleted; otherwise make it.");
+                RegionFailure.Missing, "The container is missing, and this node may not create it. Restore it if it was deleted; otherwise create it.");
         }
 
         try
@@ -175,7 +176,7 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
         if (told.Reason != RegionFailure.Denied || _container.State is not { EndsAt: { } end } state || end > _time.GetUtcNow())
             return told;
         return new RegionUnavailableException(
-            RegionFailure.Denied, $"The region's signature ended at {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC: put a new one into its place. {state.Failure}".TrimEnd(), told);
+            RegionFailure.Denied, $"The region's SAS token expired at {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC. Replace it. {state.Failure}".TrimEnd(), told);
     }
 
     private async Task MakeAsync(CancellationToken cancellationToken)
@@ -186,7 +187,8 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
             if (await ExistsAsync(cancellationToken).ConfigureAwait(false))
                 return;
             throw new RegionUnavailableException(
-                RegionFailure.Missing, $"{remains} Only if it is gone for good: `pim region init --recreate` and the region's name makes another one, and so does `pim vault restore --all`.");
+                RegionFailure.Missing,
+                $"{remains} Only if it is permanently lost, create a new one with `pim region init --recreate REGION` or `pim vault restore --all`.");
         }
 
         try
@@ -201,5 +203,5 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
 
     private AzureBlob BlobOf(BlobKey key) => key.Value.Length > 0
         ? new AzureBlob(_container.Client.GetBlockBlobClient(AzureBlobName.Of(key.Value)))
-        : throw new ArgumentException("The key names nothing.", nameof(key));
+        : throw new ArgumentException("The key is empty.", nameof(key));
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Stores.Azure;
 
-/// <summary>Checks the options when the host starts; says what is wrong without repeating it, as it may be a secret.</summary>
+/// <summary>Validates the options when the host starts. Its messages never include a value, which may be a secret.</summary>
 public sealed class AzureRegionStoreOptionsValidator : IValidateOptions<AzureRegionStoreOptions>
 {
     private const int ShortestTimeoutMilliseconds = 100;
@@ -15,7 +15,7 @@ public sealed class AzureRegionStoreOptionsValidator : IValidateOptions<AzureReg
         return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);
     }
 
-    /// <summary>What is wrong; each text begins with the name of a setting.</summary>
+    /// <summary>Returns the validation errors. Each begins with the name of a setting.</summary>
     public static IEnumerable<string> FailuresOf(AzureRegionStoreOptions options)
     {
         var hasUri = !string.IsNullOrEmpty(options.ContainerUri);
@@ -25,13 +25,13 @@ public sealed class AzureRegionStoreOptionsValidator : IValidateOptions<AzureReg
                 yield return unusable;
         }
         else if (hasUri == !string.IsNullOrEmpty(options.ConnectionString))
-            yield return "ContainerUri or ConnectionString is needed, and not both.";
+            yield return "ContainerUri or ConnectionString is required, but not both.";
         else if (hasUri && !string.IsNullOrEmpty(options.Container))
-            yield return "Container is only for ConnectionString; ContainerUri has it in its path.";
+            yield return "Container applies only to ConnectionString; ContainerUri names the container in its path.";
         else if (AzureContainer.FailureOf(options) is { } failure)
             yield return failure;
         if (!string.IsNullOrEmpty(options.ClientId) && !Guid.TryParse(options.ClientId, out _))
-            yield return "ClientId is the client id of a managed identity.";
+            yield return "ClientId must be the client id of a managed identity.";
         if (options.NetworkTimeoutMilliseconds is < ShortestTimeoutMilliseconds or > LongestTimeoutMilliseconds)
             yield return $"NetworkTimeoutMilliseconds must be {ShortestTimeoutMilliseconds} to {LongestTimeoutMilliseconds}.";
     }
@@ -39,10 +39,10 @@ public sealed class AzureRegionStoreOptionsValidator : IValidateOptions<AzureReg
     private static string? FailureOfFile(AzureRegionStoreOptions options)
     {
         if (!string.IsNullOrEmpty(options.ConnectionString))
-            return "CredentialFile takes the place of ConnectionString: leave one of them out.";
+            return "CredentialFile replaces ConnectionString. Set only one of them.";
         try
         {
-            return FailuresOf(AzureCredentialFile.Resolve(options)).FirstOrDefault() is { } failure ? $"CredentialFile holds what cannot be used. {failure}" : null;
+            return FailuresOf(AzureCredentialFile.Resolve(options)).FirstOrDefault() is { } failure ? $"CredentialFile has invalid contents. {failure}" : null;
         }
         catch (InvalidOperationException failure)
         {

@@ -28,8 +28,8 @@ internal sealed class AzureRemains(BlobContainerClient container)
         }
 
         return await HasTraceAsync(cancellationToken).ConfigureAwait(false)
-            ? $"Container {container.Name} was made once, and is gone. If the account still keeps it, az storage container list --account-name {container.AccountName} "
-                + "--include-deleted shows its version, and az storage container restore brings it back."
+            ? $"Container {container.Name} existed, but is gone. If the account retains it, az storage container list --account-name {container.AccountName} "
+                + "--include-deleted shows its version, and az storage container restore recovers it."
             : null;
     }
 

@@ -80,10 +80,10 @@ internal sealed class RenewedContainer
     private void Renew(string text)
     {
         if (AzureContainer.FailureOf(AzureCredentialFile.Resolve(_options, text)) is { } failure)
-            throw new InvalidOperationException($"CredentialFile holds what cannot be used. {failure}");
+            throw new InvalidOperationException($"CredentialFile has invalid contents. {failure}");
         var next = Open(text);
         if (AddressOf(next) != AddressOf(_client))
-            throw new InvalidOperationException("CredentialFile names another container now. That would be another region: it is not followed.");
+            throw new InvalidOperationException("CredentialFile now names a different container, which would be a different region. The file is ignored.");
         (_text, _state, _client) = (text, AzureCredentialState.Of(next), next);
     }
 

@@ -29,7 +29,7 @@ internal sealed class SharedTokens(TokenCredential source, TimeProvider time) : 
         }
         catch (TimeoutException failure)
         {
-            throw new AuthenticationFailedException("No token came in time; it is still waited for.", failure);
+            throw new AuthenticationFailedException("No token arrived in time. The token request is still pending.", failure);
         }
     }
 
@@ -67,7 +67,7 @@ internal sealed class SharedTokens(TokenCredential source, TimeProvider time) : 
         }
         catch (OperationCanceledException failure)
         {
-            throw new AuthenticationFailedException("Whoever has the tokens did not answer.", failure);
+            throw new AuthenticationFailedException("The token provider did not respond.", failure);
         }
         finally
         {

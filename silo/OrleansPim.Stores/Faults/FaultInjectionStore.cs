@@ -4,12 +4,12 @@ using OrleansPim.Stores.Sqlite;
 
 namespace OrleansPim.Stores.Faults;
 
-/// <summary>A region store that can be broken on purpose, and behaves then as a real one with that fault.</summary>
-/// <param name="inner">The store itself.</param>
-/// <param name="time">Measures delays.</param>
+/// <summary>A region store that supports fault injection, and then behaves like a real store with that fault.</summary>
+/// <param name="inner">The underlying store.</param>
+/// <param name="time">The time provider for delays.</param>
 /// <remarks>
-/// Thread-safe. Exists only where an operator allowed it. With no fault every call goes through unchanged. It never invents data, never gives
-/// a version that the store did not give, and reports nothing as done that the store has not done.
+/// Thread-safe. It is used only if an operator has enabled fault injection. Without a fault, every call passes through unchanged. It never invents data, never
+/// returns a version that the underlying store did not issue, and never reports success for an operation that the store did not perform.
 /// </remarks>
 public sealed class FaultInjectionStore(IRegionStore inner, TimeProvider time) : IRegionStore, IAsyncDisposable
 {
@@ -19,31 +19,33 @@ public sealed class FaultInjectionStore(IRegionStore inner, TimeProvider time) :
     private readonly RestoredVersions _restored = new();
     private volatile RunningFault? _running;
 
-    /// <summary>Makes what a <see cref="FaultKind.Forgery"/> puts in the place of a blob.</summary>
+    /// <summary>Gets the function that creates the content with which <see cref="FaultKind.Forgery"/> replaces a blob.</summary>
     public Func<BlobKey, ReadOnlyMemory<byte>, byte[]>? Forge { get; init; }
 
-    /// <summary>The fault that lasts; <see langword="null"/> if there is none.</summary>
+    /// <summary>Gets the active fault, or <see langword="null"/> if there is none.</summary>
     public Fault? Fault => _running?.Fault;
 
-    /// <summary>How many blobs the fault damaged.</summary>
+    /// <summary>Gets the number of blobs that the fault damaged.</summary>
     public long DamagedBlobs => _rotten.Damaged;
 
-    /// <summary>How many of them are damaged still.</summary>
+    /// <summary>Gets the number of blobs that are still damaged.</summary>
     public int RemainingBlobs => _rotten.Remaining;
 
-    /// <summary>How often a damaged blob was read.</summary>
+    /// <summary>Gets the number of reads of damaged blobs.</summary>
     public long DamagedReads => _rotten.Reads;
 
-    /// <summary>Breaks the store, until <see cref="Heal"/>; returns when the fault is there, of a rollback after its age.</summary>
-    /// <param name="fault">What to do.</param>
-    /// <param name="cancellationToken">Stops it before anything was damaged for good.</param>
-    /// <exception cref="InvalidOperationException">Another fault lasts, it was healed before it happened, or it cannot be done.</exception>
-    /// <exception cref="RegionUnavailableException">The store itself failed meanwhile.</exception>
+    /// <summary>
+    /// Injects a fault, which lasts until <see cref="Heal"/> is called. The task completes when the fault is in effect; for a rollback, that is after its age.
+    /// </summary>
+    /// <param name="fault">The fault to inject.</param>
+    /// <param name="cancellationToken">Cancels the injection before anything is permanently damaged.</param>
+    /// <exception cref="InvalidOperationException">Another fault is active, the fault was healed before it took effect, or it cannot be injected.</exception>
+    /// <exception cref="RegionUnavailableException">The underlying store failed during the injection.</exception>
     public async Task InjectAsync(Fault fault, CancellationToken cancellationToken)
     {
         var running = new RunningFault(fault, time);
         if (Interlocked.CompareExchange(ref _running, running, null) is not null)
-            throw new InvalidOperationException("Another fault lasts in this region.");
+            throw new InvalidOperationException("Another fault is active in this region.");
         try
         {
             await BeginAsync(running, cancellationToken).ConfigureAwait(false);
@@ -59,7 +61,7 @@ public sealed class FaultInjectionStore(IRegionStore inner, TimeProvider time) :
         }
     }
 
-    /// <summary>Ends the fault; what was really deleted or put back stays so until the region is rebuilt.</summary>
+    /// <summary>Ends the fault. Data that was really deleted or rolled back stays so until the region is rebuilt.</summary>
     public void Heal()
     {
         if (Interlocked.Exchange(ref _running, null) is not { } running)
@@ -127,7 +129,7 @@ public sealed class FaultInjectionStore(IRegionStore inner, TimeProvider time) :
         await inner.CreateAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Heals, and disposes the store.</summary>
+    /// <summary>Ends the fault, and disposes the underlying store.</summary>
     public async ValueTask DisposeAsync()
     {
         Heal();
@@ -162,7 +164,7 @@ public sealed class FaultInjectionStore(IRegionStore inner, TimeProvider time) :
                 await Task.WhenAny(running.End, Task.Delay(running.Fault.Age, time, cancellationToken)).ConfigureAwait(false);
                 cancellationToken.ThrowIfCancellationRequested();
                 if (running.End.IsCompleted)
-                    throw new InvalidOperationException("It was healed before the copy was put back.");
+                    throw new InvalidOperationException("The fault was healed before the rollback took effect.");
 
                 // From here to the end: half a store put back would be a fault that nobody asked for.
                 running.IsBeingSwapped = true;

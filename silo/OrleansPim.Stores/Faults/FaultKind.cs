@@ -1,38 +1,40 @@
 namespace OrleansPim.Stores.Faults;
 
-/// <summary>What can be done to a region store on purpose.</summary>
+/// <summary>Specifies a fault that can be injected into a region store.</summary>
 public enum FaultKind
 {
     /// <summary>Every request takes longer.</summary>
     Latency,
 
-    /// <summary>No request arrives, and none is answered.</summary>
+    /// <summary>No request reaches the store or gets a response.</summary>
     Blackhole,
 
-    /// <summary>Every second request fails, half of those after it was done.</summary>
+    /// <summary>Every second request fails. Half of the failed requests have taken effect.</summary>
     Errors,
 
-    /// <summary>The store is full: it reads, and takes no writes.</summary>
+    /// <summary>The store is full: it serves reads and refuses writes.</summary>
     Full,
 
-    /// <summary>The store refuses our credential.</summary>
+    /// <summary>The store refuses the credential.</summary>
     Denied,
 
-    /// <summary>Some blobs lost a bit, under the version that they have.</summary>
+    /// <summary>Some blobs have a flipped bit, but keep their version.</summary>
     Corruption,
 
-    /// <summary>Everything is deleted, the marker too.</summary>
+    /// <summary>All data is deleted, including the marker.</summary>
     Wipe,
 
-    /// <summary>The store is put back to a copy of itself, marker and versions included.</summary>
+    /// <summary>The store is rolled back to an earlier copy, including its marker and versions.</summary>
     Rollback,
 
-    /// <summary>As <see cref="Wipe"/>, and the only one that several regions may have at once: more is lost than a quorum survives.</summary>
+    /// <summary>Like <see cref="Wipe"/>, but the only fault that several regions may have at once, so that more data is lost than a quorum survives.</summary>
     Loss,
 
-    /// <summary>The store's disk does not store what is written to it: every fsync fails.</summary>
+    /// <summary>The store's disk does not persist writes: every fsync fails.</summary>
     Fsync,
 
-    /// <summary>Whoever owns the store puts records of his own in the place of some: newer than all others, and sealed with a strange key.</summary>
+    /// <summary>
+    /// An attacker who controls the store replaces some records with forged ones, which are newer than all others and authenticated with an unknown key.
+    /// </summary>
     Forgery,
 }

@@ -32,7 +32,7 @@ internal sealed class RunningFault(Fault fault, TimeProvider time)
     public async ValueTask<bool> SetOutAsync(bool isChange, CancellationToken cancellationToken)
     {
         if (IsBeingSwapped)
-            throw Injected(RegionFailure.Unreachable, "the store is away while it is exchanged");
+            throw Injected(RegionFailure.Unreachable, "the store is offline while it is being replaced");
         switch (Fault.Kind)
         {
             case FaultKind.Latency:
@@ -40,14 +40,14 @@ internal sealed class RunningFault(Fault fault, TimeProvider time)
                 return false;
             case FaultKind.Blackhole:
                 await End.WaitAsync(cancellationToken).ConfigureAwait(false);
-                throw Injected(RegionFailure.Unreachable, "no request arrived");
+                throw Injected(RegionFailure.Unreachable, "the request did not reach the store");
             case FaultKind.Errors when Interlocked.Increment(ref _requests) is var count && count % 2 == 0:
                 return count % 4 == 0 ? true : throw Injected(RegionFailure.Unreachable, "the request failed");
             case FaultKind.Full when isChange:
                 throw Injected(RegionFailure.Full, "the store is full");
             case FaultKind.Fsync:
                 // The change arrives and is in the store's memory, where it may come to light later. An embedded store says so itself.
-                return isChange ? true : throw Injected(RegionFailure.Unreachable, "the disk does not store what is written to it");
+                return isChange ? true : throw Injected(RegionFailure.Unreachable, "the disk does not persist writes");
             case FaultKind.Denied:
                 throw Injected(RegionFailure.Denied, "the credential was refused");
             default:
@@ -56,7 +56,7 @@ internal sealed class RunningFault(Fault fault, TimeProvider time)
     }
 
     /// <summary>The failure of a request that was carried out.</summary>
-    public static RegionUnavailableException AnswerLost() => Injected(RegionFailure.Unreachable, "the answer was lost");
+    public static RegionUnavailableException AnswerLost() => Injected(RegionFailure.Unreachable, "the response was lost");
 
     private static RegionUnavailableException Injected(RegionFailure reason, string what) => new(reason, $"Injected fault: {what}.");
 }

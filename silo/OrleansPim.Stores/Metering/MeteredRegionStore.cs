@@ -4,11 +4,11 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Metering;
 
-/// <summary>Measures every operation on a region store, and changes nothing.</summary>
+/// <summary>Measures every operation on a region store, without changing its behaviour.</summary>
 /// <param name="inner">The store that is measured.</param>
 /// <param name="region">The value of the label <c>region</c>.</param>
-/// <param name="instruments">Where the figures go.</param>
-/// <param name="time">Measures the durations.</param>
+/// <param name="instruments">The instruments that record the metrics.</param>
+/// <param name="time">The time provider for measuring durations.</param>
 /// <remarks>Thread-safe if <paramref name="inner"/> is. Continues off the caller's scheduler, so that a busy grain does not count as a slow store.</remarks>
 public sealed class MeteredRegionStore(IRegionStore inner, RegionName region, ReplicaInstruments instruments, TimeProvider time)
     : IRegionStore, IAsyncDisposable
@@ -21,7 +21,7 @@ public sealed class MeteredRegionStore(IRegionStore inner, RegionName region, Re
     private readonly ByteGauge _bytesWritten = new(instruments, region.Value, "write");
     private readonly ByteGauge _bytesListed = new(instruments, region.Value, "list");
 
-    /// <summary>How the store has failed and how fast it answers.</summary>
+    /// <summary>Gets the failures and the latency of the store.</summary>
     public StoreHealth Health { get; } = new(time);
 
     /// <inheritdoc/>

@@ -3,17 +3,17 @@ using System.Diagnostics.Metrics;
 namespace OrleansPim.Stores.Metering;
 
 /// <summary>The instruments that every region store of a process reports to.</summary>
-/// <remarks>Thread-safe; one for a process. The meter's name is <see cref="MeterName"/>.</remarks>
+/// <remarks>Thread-safe. Use one instance per process. The name of the meter is <see cref="MeterName"/>.</remarks>
 public sealed class ReplicaInstruments
 {
-    /// <summary>The meter of this assembly.</summary>
+    /// <summary>The name of this assembly's meter.</summary>
     public const string MeterName = "OrleansPim.Stores";
 
     /// <summary>Upper bounds in seconds: fine around an embedded store's commit, coarse up to a store that hangs.</summary>
     private static readonly double[] BucketsSeconds = [.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10];
 
-    /// <summary>Makes the instruments.</summary>
-    /// <param name="meters">Owns the meter.</param>
+    /// <summary>Creates the instruments.</summary>
+    /// <param name="meters">The factory that owns the meter.</param>
     public ReplicaInstruments(IMeterFactory meters)
     {
         var meter = meters.Create(MeterName);
@@ -22,7 +22,7 @@ public sealed class ReplicaInstruments
         Duration = meter.CreateHistogram(
             "pim.replica.op.duration",
             unit: "s",
-            description: "How long region stores took to answer.",
+            description: "Duration of operations on region stores.",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = BucketsSeconds });
     }
 

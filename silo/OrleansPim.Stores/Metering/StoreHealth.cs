@@ -2,19 +2,19 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.Metering;
 
-/// <summary>How one region store has failed and how fast it answers, for who judges what ails it.</summary>
+/// <summary>Tracks the failures and the latency of one region store, for health diagnosis.</summary>
 /// <param name="time">The clock.</param>
-/// <remarks>Thread-safe. Remembers the last failure of each kind and no more.</remarks>
+/// <remarks>Thread-safe. Keeps only the last failure of each kind.</remarks>
 public sealed class StoreHealth(TimeProvider time)
 {
     private readonly StoreTrouble?[] _troubles = new StoreTrouble?[Enum.GetValues<RegionFailure>().Length];
     private long _answers;
     private long _ticks;
 
-    /// <summary>The last failure of each kind that there ever was.</summary>
+    /// <summary>Gets the last failure of each kind that has occurred.</summary>
     public IReadOnlyList<StoreTrouble> Troubles => [.. _troubles.OfType<StoreTrouble>()];
 
-    /// <summary>How many reads and writes were answered, and how long all of them took together, since this was last asked.</summary>
+    /// <summary>Returns the number and total duration of the reads and writes that were answered since the previous call.</summary>
     public (long Answers, TimeSpan Duration) Drain() =>
         (Interlocked.Exchange(ref _answers, 0), TimeSpan.FromTicks(Interlocked.Exchange(ref _ticks, 0)));
 

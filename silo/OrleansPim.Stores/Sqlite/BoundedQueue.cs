@@ -19,7 +19,7 @@ internal sealed class BoundedQueue(long maximumBytes)
             if (_closed)
                 return "The store was closed.";
             if (_waiting.Count >= SqliteLimits.QueuedRequests || _bytes + request.Length > maximumBytes)
-                return $"The store is overloaded: {_waiting.Count} requests with {_bytes} bytes wait.";
+                return $"The store is overloaded: {_waiting.Count} requests with {_bytes} bytes are queued.";
             _waiting.Enqueue(request);
             _bytes += request.Length;
             Monitor.Pulse(_lock);

@@ -20,7 +20,7 @@ internal static class RegionCreation
         }
         catch (UnauthorizedAccessException failure)
         {
-            throw new RegionUnavailableException(RegionFailure.Denied, "The region store may not be read.", failure);
+            throw new RegionUnavailableException(RegionFailure.Denied, "Permission to read the region store was denied.", failure);
         }
         catch (IOException failure)
         {
@@ -47,11 +47,11 @@ internal static class RegionCreation
         }
         catch (UnauthorizedAccessException failure)
         {
-            throw new RegionUnavailableException(RegionFailure.Denied, "The region store may not be made here.", failure);
+            throw new RegionUnavailableException(RegionFailure.Denied, "Permission to create the region store was denied.", failure);
         }
         catch (IOException failure)
         {
-            throw new RegionUnavailableException(RegionFailure.Unreachable, "The region store cannot be made now.", failure);
+            throw new RegionUnavailableException(RegionFailure.Unreachable, "The region store cannot be created now.", failure);
         }
     }
 

@@ -95,7 +95,7 @@ internal sealed class RegionFile : IDisposable
             (true, true) => new RegionUnavailableException(
                 RegionFailure.Unreachable, "The file of the region store was replaced while it was open."),
             (true, false) => new RegionUnavailableException(
-                RegionFailure.Corrupt, "The write-ahead log was deleted while it was open; the newest changes are gone."),
+                RegionFailure.Corrupt, "The write-ahead log was deleted while it was open; the newest changes in this region are lost."),
         };
     }
 

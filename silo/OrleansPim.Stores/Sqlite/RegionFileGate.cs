@@ -170,8 +170,8 @@ internal sealed class RegionFileGate(SqliteRegionStoreOptions options, int reade
             {
                 throw new RegionUnavailableException(
                     RegionFailure.Locked,
-                    $"The region's folder lies on a network file system ({network}), where one process at a time can use it, and another one does. "
-                    + "End that one, or stop all of them and move the folder to a local disk.",
+                    $"The region's folder is on a network file system ({network}), which allows only one process, and another process is using it. "
+                    + "Stop that process, or stop all processes and move the folder to a local disk.",
                     failure);
             }
             catch (RegionUnavailableException failure) when (mayCreate && !created && failure.Reason == RegionFailure.Missing)
@@ -191,7 +191,7 @@ internal sealed class RegionFileGate(SqliteRegionStoreOptions options, int reade
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new RegionUnavailableException(
-                RegionFailure.Unreachable, "The write-ahead log of a file that was replaced cannot be put aside.", failure);
+                RegionFailure.Unreachable, "The write-ahead log of a replaced file cannot be moved aside.", failure);
         }
         _formerLog?.Dispose();
         _formerLog = null;

@@ -45,17 +45,17 @@ internal static class RegionSchema
     public static void Verify(SqliteConnection connection)
     {
         if (IsEmpty(connection))
-            throw new RegionUnavailableException(RegionFailure.Missing, "The file of the region store holds no store.");
+            throw new RegionUnavailableException(RegionFailure.Missing, "The file of the region store is empty.");
         if (connection.Query("PRAGMA application_id") != Text(ApplicationId))
-            throw new RegionUnavailableException(RegionFailure.Corrupt, "The file is no region store.");
+            throw new RegionUnavailableException(RegionFailure.Corrupt, "The file is not a region store.");
 
         var layout = connection.Query("PRAGMA user_version");
         if (layout != Text(LayoutVersion))
             throw new RegionUnavailableException(
-                RegionFailure.Unreachable, $"The region store has layout {layout}; this release understands {LayoutVersion}.");
+                RegionFailure.Unreachable, $"The region store has layout {layout}, but this version supports layout {LayoutVersion}.");
         // A copy made by other tools may have left this mode; in it already, this does nothing.
         if (connection.Query("PRAGMA journal_mode=WAL") != "wal")
-            throw new RegionUnavailableException(RegionFailure.Denied, "The folder allows no write-ahead log.");
+            throw new RegionUnavailableException(RegionFailure.Denied, "A write-ahead log cannot be used in this folder.");
     }
 
     /// <summary>Keeps the file below a length; writes beyond it fail as on a full disk.</summary>

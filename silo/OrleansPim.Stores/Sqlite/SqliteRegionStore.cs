@@ -7,16 +7,15 @@ namespace OrleansPim.Stores.Sqlite;
 
 /// <summary>A region store in one SQLite file on a local disk.</summary>
 /// <remarks>
-/// Thread-safe, and safe when several processes share the file. A write is answered after its commit is on the disk
-/// (write-ahead log, <c>synchronous=FULL</c>) and the file was found to be still the one that its path leads to. The file is
-/// opened by the first request and again after each failure, so the store comes back by itself once the cause is gone.
+/// Thread-safe, and safe when several processes share the file. A write is acknowledged once its commit is on disk (write-ahead log, <c>synchronous=FULL</c>)
+/// and the store has verified that the path still leads to the open file. The file is opened on the first request and after each failure, so the store recovers
+/// automatically once the cause is fixed.
 /// <para>
-/// Writes that wait share a commit. Measured on two cores with 512 blobs of 4 KiB: about 2,800, 37,000 and 83,000 writes/s with 1, 32 and 256
-/// writers.
+/// Waiting writes share a commit. On two cores with 512 blobs of 4 KiB, the store handles about 2,800, 37,000 and 83,000 writes/s with 1, 32 and 256 writers.
 /// </para>
 /// <para>
-/// To put an older copy in place while the store is closed after a crash, remove <c>region.db-wal</c> and <c>region.db-shm</c>
-/// too: SQLite would replay them over the copy. The file <c>region.db-wal-orphaned</c> is what a live replacement left behind.
+/// If you put an older copy in place while the store is closed after a crash, remove <c>region.db-wal</c> and <c>region.db-shm</c> too, or SQLite replays them
+/// over the copy. The file <c>region.db-wal-orphaned</c> is left behind if the database is replaced while it is open.
 /// </para>
 /// </remarks>
 public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
@@ -29,17 +28,17 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
     private readonly List<StoreThread> _threads = [];
     private bool _isDisposed;
 
-    /// <summary>The same for an application that needs no more than a folder; what no caller waits for is told to nobody.</summary>
-    /// <param name="folder">The folder of this region alone, see <see cref="SqliteRegionStoreOptions.Folder"/>.</param>
+    /// <summary>Creates a store in a folder, with default options. Background failures are not logged.</summary>
+    /// <param name="folder">The folder, which only this region may use; see <see cref="SqliteRegionStoreOptions.Folder"/>.</param>
     public SqliteRegionStore(string folder)
         : this(new SqliteRegionStoreOptions { Folder = folder }, new RandomIdSource(), NullLogger<SqliteRegionStore>.Instance)
     {
     }
 
-    /// <summary>Makes the object and its threads; touches no file.</summary>
-    /// <param name="options">Where the data is.</param>
-    /// <param name="ids">Makes version tokens unique.</param>
-    /// <param name="logger">Hears what no caller waits for.</param>
+    /// <summary>Creates the store and starts its threads, without accessing any file.</summary>
+    /// <param name="options">The location of the data.</param>
+    /// <param name="ids">The source of ids that make version tokens unique.</param>
+    /// <param name="logger">The logger for background failures.</param>
     public SqliteRegionStore(SqliteRegionStoreOptions options, IIdSource ids, ILogger<SqliteRegionStore> logger)
     {
         _gate = new RegionFileGate(options, SqliteLimits.ReaderThreads + 1, ids, logger);
@@ -61,13 +60,13 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    /// <exception cref="ArgumentException">The content is too long, or the key names nothing.</exception>
+    /// <exception cref="ArgumentException">The content is too long, or the key is empty.</exception>
     public ValueTask<BlobVersion?> TryWriteAsync(
         BlobKey key, ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken)
     {
         ThrowIfNothing(key);
         if (content.Length > IRegionStore.MaximumContentLength)
-            throw new ArgumentException($"The content has {content.Length} bytes; at most 4 MiB fit.", nameof(content));
+            throw new ArgumentException($"The content has {content.Length} bytes; the limit is 4 MiB.", nameof(content));
         return new WriteRequest(key, content, expected).SendAsync(_writes, cancellationToken);
     }
 
@@ -95,7 +94,7 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
     /// <summary>Lets the disk fail to store what is written, or ends that, for a drill.</summary>
     internal void FailDisk(bool isFailing) => _gate.FailDisk(isFailing);
 
-    /// <summary>Fails the requests that wait, lets the ones being served end, and closes the file.</summary>
+    /// <summary>Fails the queued requests, waits for those in progress, and closes the file.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, true))
@@ -113,6 +112,6 @@ public sealed class SqliteRegionStore : IRegionStore, IAsyncDisposable
     private static void ThrowIfNothing(BlobKey key)
     {
         if (key.Value.Length == 0)
-            throw new ArgumentException("The key names nothing.", nameof(key));
+            throw new ArgumentException("The key is empty.", nameof(key));
     }
 }

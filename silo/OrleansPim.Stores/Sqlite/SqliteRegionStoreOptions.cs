@@ -3,16 +3,16 @@ using OrleansPim.Stores.Sqlite.Native;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>Where an embedded region store keeps its data.</summary>
+/// <summary>Configures where an embedded region store keeps its data.</summary>
 public sealed class SqliteRegionStoreOptions
 {
-    /// <summary>The folder of this region alone; the store is the file <c>region.db</c> in it.</summary>
-    /// <value>A path of 1 to 4096 characters. On a network file system one process at a time can use it, and more slowly. No default.</value>
+    /// <summary>Gets or sets the folder, which only this region may use. The store is the file <c>region.db</c> in it.</summary>
+    /// <value>A path of 1 to 4096 characters. On a network file system, the store is slower, and only one process at a time can use it. No default.</value>
     [Required, StringLength(4096, MinimumLength = 1)]
     public string Folder { get; set; } = string.Empty;
 
-    /// <summary>The length of the file above which the store says that it is full, the write-ahead log not counted.</summary>
-    /// <value>Bytes, from 1 MiB; by default as much as the disk holds.</value>
+    /// <summary>Gets or sets the file size above which the store reports that it is full. The write-ahead log does not count.</summary>
+    /// <value>The size in bytes, at least 1 MiB. By default, only the disk limits it.</value>
     [Range(1024 * 1024, long.MaxValue)]
     public long MaximumBytes { get; set; } = long.MaxValue;
 

@@ -2,6 +2,6 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Stores.Sqlite;
 
-/// <summary>Checks the options when the host starts.</summary>
+/// <summary>Validates the options when the host starts.</summary>
 [OptionsValidator]
 public sealed partial class SqliteRegionStoreOptionsValidator : IValidateOptions<SqliteRegionStoreOptions>;

@@ -42,7 +42,8 @@ internal sealed class MoveRecord(string storage, RegisterName register, Document
         if (found != StateKind.None || (await ReadAsync(cancellationToken)).Stage == MoveStage.Begun)
         {
             throw new OrleansConfigurationException(
-                $"The states of grain storage '{storage}' are still being moved in, and this one may lie in the former storage. Set {nameof(QuorumGrainStorageOptions.MoveFrom)} again until all of them are here.");
+                $"The states of grain storage '{storage}' are still being migrated, and this state may be in the former provider. "
+                + $"Set {nameof(QuorumGrainStorageOptions.MoveFrom)} again until the migration has finished.");
         }
 
         _isNoted = true;
@@ -64,10 +65,11 @@ internal sealed class MoveRecord(string storage, RegisterName register, Document
             return (0, MoveStage.None);
         var bytes = value.Payload.Span;
         if (bytes.Length > Magic.Length && bytes[..4].SequenceEqual(Magic) && bytes[4] > Format)
-            throw new CorruptReplicasException($"Register {register} was written by a newer release: only that one can tell whether states are still being moved in.") { IsTooNew = true };
+            throw new CorruptReplicasException(
+                $"Register {register} was written by a newer version. Upgrade to determine whether states are still being migrated.") { IsTooNew = true };
         return bytes.Length == Length && bytes[..4].SequenceEqual(Magic) && bytes[4] == Format && (MoveStage)bytes[5] is MoveStage.Begun or MoveStage.Done
             ? (value.Version, (MoveStage)bytes[5])
-            : throw new CorruptReplicasException($"Register {register} does not tell whether states are still being moved in.");
+            : throw new CorruptReplicasException($"Register {register} does not contain a valid migration status.");
     }
 }
 

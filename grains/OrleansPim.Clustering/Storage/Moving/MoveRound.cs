@@ -45,7 +45,7 @@ internal sealed class MoveRound(string storage, StateSender sender, IReadOnlyCol
             if (unneeded.Any(begin => state.Name.StartsWith(begin, StringComparison.Ordinal)))
                 return;
             Interlocked.Increment(ref _unknown);
-            Count(ref _unclear, $"{state.Name}: {state.Doubt ?? "no grain class of this silo tells of such a state. Declare it, or say that nobody needs it."}");
+            Count(ref _unclear, $"{state.Name}: {state.Doubt ?? "no grain class declares this state. Declare it, or pass its prefix as 'unneeded'."}");
             return;
         }
 

@@ -63,7 +63,7 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
 
             var away = await ReadFormerAsync<T>(stateName, grainId, cancellationToken);
             if (away.RecordExists && string.IsNullOrEmpty(away.ETag))
-                throw new OrleansConfigurationException("The former storage gives its states no ETags. Without them nobody can move a state that is in use.");
+                throw new OrleansConfigurationException("The former provider returns no ETags, which are required to migrate a state that is in use.");
             if ((await register.ReadAsync(cancellationToken)).Version != stored.Version)
                 continue;
             var tag = StateTag.Away(stored.Version, away.ETag);
@@ -139,7 +139,7 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
             // Whatever that storage or its serializer throws: few of them say which state it was.
-            throw QuorumGrainStorage.Unreadable(stateName, grainId, "former storage", exception);
+            throw QuorumGrainStorage.Unreadable(stateName, grainId, "former provider", exception);
         }
     }
 
@@ -243,6 +243,7 @@ internal sealed partial class MovingGrainStorage : IGrainStorage
         return StateTag.Away(version, await StateMove.ChangeThereAsync(register, tag, change));
     }
 
-    [LoggerMessage(7004, LogLevel.Warning, "State {State} of a grain of type {GrainType} is written, but cannot go back to the former storage now: {Reason}")]
+    [LoggerMessage(7004, LogLevel.Warning,
+        "State {State} of a grain of type {GrainType} was written, but cannot be moved back to the former provider yet: {Reason}")]
     private partial void LogStays(string state, GrainType grainType, string reason);
 }

@@ -30,7 +30,7 @@ internal static class QuorumStates
             var parts = key.Split('/');
             if (KeyText.TryRead(parts[1]) is not { } text)
             {
-                yield return new FormerState(key, null, default, "a grain with so long an id that only its hash is left. Its state goes with its next write.");
+                yield return new FormerState(key, null, default, "the grain id is so long that only its hash is stored. The state migrates on its next write.");
                 continue;
             }
 

@@ -40,7 +40,7 @@ internal static class StateMove
         }
         catch (QuorumUnavailableException exception)
         {
-            throw new OutcomeUnknownException($"The state in register {register.Name} is changed in the former storage only. {exception.Message}", exception);
+            throw new OutcomeUnknownException($"The state in register {register.Name} was changed in the former provider only. {exception.Message}", exception);
         }
     }
 
@@ -83,11 +83,14 @@ internal static class StateMove
         {
             var stored = await RestAsync(register, CancellationToken.None);
             if (stored.Frame.IsHere && (stored.Frame.Kind != StateKind.Came || stored.Frame.FormerTag != former))
-                throw new OutcomeUnknownException($"The state in register {register.Name} was created in the former storage, while others wrote or cleared it here.");
+                throw new OutcomeUnknownException(
+                    $"The state in register {register.Name} was created in the former provider while another writer changed or cleared it in the regions.");
         }
         catch (QuorumUnavailableException exception)
         {
-            throw new OutcomeUnknownException($"The state in register {register.Name} was created in the former storage; whether it is still there cannot be told now. {exception.Message}", exception);
+            throw new OutcomeUnknownException(
+                $"The state in register {register.Name} was created in the former provider, but whether it is still there cannot be determined now. "
+                + $"{exception.Message}", exception);
         }
     }
 
@@ -114,7 +117,7 @@ internal static class StateMove
                 return new StoredState(written.Version, rest);
         }
 
-        throw new QuorumUnavailableException($"The state in register {register.Name} began to move {MaximumMoves} times.");
+        throw new QuorumUnavailableException($"The state in register {register.Name} is unavailable: its migration started {MaximumMoves} times.");
     }
 }
 

@@ -64,7 +64,7 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
         // What cannot be read again must not leave the place where it can be.
         var body = quorum.Serialize(state.State);
         if (!body.Span.SequenceEqual(quorum.Serialize(quorum.Deserialize<T>(stateName, grainId, body)).Span))
-            throw new InvalidOperationException($"State {stateName} of {grainId.Type} is not the same once the serializer has written and read it.");
+            throw new InvalidOperationException($"State {stateName} of {grainId.Type} differs after a round trip through the serializer.");
         Demand(stateName, grainId, mayDropMembers ? null : await FindDroppedAsync<T>(stateName, grainId, tag.Former, body, cancellationToken));
         var frame = new StateFrame(StateKind.Came, body, tag.Former);
         QuorumGrainStorage.DemandRoom(stateName, grainId, frame);
@@ -120,7 +120,7 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
             return false;
         return IsThere(written, state)
             ? true
-            : throw new InvalidOperationException($"State {stateName} of {grainId.Type} is not the same once the former storage has written and read it.");
+            : throw new InvalidOperationException($"State {stateName} of {grainId.Type} differs after a round trip through the former provider.");
     }
 
     private static void Demand(string stateName, GrainId grainId, string? dropped)
@@ -128,7 +128,8 @@ internal sealed class StateSender(IGrainStorage former, QuorumGrainStorage quoru
         if (dropped is not null)
         {
             throw new InvalidOperationException(
-                $"State {stateName} of {grainId.Type} has a member that its class does not have any more, and would lose it: {dropped}. Accept that, or move with the release that has it.");
+                $"State {stateName} of {grainId.Type} would lose a member that its class no longer has: {dropped}. "
+                + "Pass acceptUnclear to drop it, or migrate with a version that has it.");
         }
     }
 

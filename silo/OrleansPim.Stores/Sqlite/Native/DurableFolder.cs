@@ -24,7 +24,7 @@ internal static partial class DurableFolder
             _ = Close(descriptor);
         if (!isDone && !CannotDo.Contains(error))
             throw new RegionUnavailableException(
-                RegionFailure.Unreachable, $"The disk did not store the names of the files in {folder}: {Marshal.GetPInvokeErrorMessage(error)}.");
+                RegionFailure.Unreachable, $"The disk failed to persist the directory entries of {folder}: {Marshal.GetPInvokeErrorMessage(error)}.");
     }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

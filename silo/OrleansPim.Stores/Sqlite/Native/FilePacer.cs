@@ -21,7 +21,7 @@ internal sealed unsafe class FilePacer : IDisposable
     public FilePacer(SqliteFile* file, WriteBack disk)
     {
         if (file == null || file->Methods == null || file->Methods->Version < SqliteFileMethods.CompleteVersion)
-            throw new NotSupportedException("This SQLite does not let its writes be paced.");
+            throw new NotSupportedException("This SQLite build does not support write pacing.");
         _file = file;
         _state = (State*)NativeMemory.AllocZeroed((nuint)sizeof(State));
         _state->Own = file->Methods;

@@ -30,7 +30,7 @@ internal sealed unsafe class LogBuffer : IDisposable
     public LogBuffer(SqliteFile* log)
     {
         if (log == null || log->Methods == null || log->Methods->Version < SqliteFileMethods.CompleteVersion)
-            throw new NotSupportedException("This SQLite does not let its writes be gathered.");
+            throw new NotSupportedException("This SQLite build does not support write buffering.");
         _log = log;
         _state = (State*)NativeMemory.AllocZeroed((nuint)sizeof(State) + Capacity);
         _state->Own = log->Methods;

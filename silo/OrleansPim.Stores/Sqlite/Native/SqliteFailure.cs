@@ -21,7 +21,7 @@ internal static class SqliteFailure
     public static RegionUnavailableException From(int code, sqlite3 connection) => new(
         OfDisk(code, connection) ?? ReasonOf(code),
         code == SQLITE_IOERR_FSYNC
-            ? "The disk did not store what was written to it; nothing of that counts. The kernel's log says why."
+            ? "The disk failed to persist a write, so the write does not count. See the kernel log for the cause."
             : $"SQLite failed with code {code}: {MessageOf(code, connection)}.");
 
     /// <summary>Tells whether the connections that met <paramref name="failure"/> can go on being used: nothing was written, and nothing lost.</summary>
