@@ -25,7 +25,7 @@ public sealed record CalendarObject(string Uid, string ComponentName, Component 
     {
         var root = ComponentReader.Read(body);
         if (root.Name != "VCALENDAR")
-            throw new ContentFormatException("The body is no iCalendar object.");
+            throw new ContentFormatException("The body is not an iCalendar object.");
 
         // Where none is named it is this one: whatever reads calendars takes it for that.
         if (root.Lines.Any(line => line.Name == "VERSION" && line.Value.Trim() != "2.0"))
@@ -33,7 +33,7 @@ public sealed record CalendarObject(string Uid, string ComponentName, Component 
 
         // Calendars that are published say so in each of their events. Every other method makes a message of one.
         if (root.Lines.Any(line => line.Name == "METHOD" && !line.Value.Trim().Equals("PUBLISH", StringComparison.OrdinalIgnoreCase)))
-            throw new ContentFormatException("This is an invitation or an answer to one, and no event of a calendar: it has a METHOD.", ContentRule.ObjectResource);
+            throw new ContentFormatException("The object has a METHOD, so it is an invitation or a reply, not a calendar event.", ContentRule.ObjectResource);
         var (name, uid) = ReadIdentity(root);
         CalendarObjectRules.Check(root, name);
         return new CalendarObject(uid, name, root);
@@ -63,18 +63,18 @@ public sealed record CalendarObject(string Uid, string ComponentName, Component 
             if (component.Name.StartsWith("X-", StringComparison.Ordinal))
                 continue;
             if (!SupportedComponents.Contains(component.Name))
-                throw new ContentFormatException("A calendar holds VEVENT, VTODO and VJOURNAL.", ContentRule.Component);
+                throw new ContentFormatException("A calendar can contain only VEVENT, VTODO and VJOURNAL.", ContentRule.Component);
             if ((name ??= component.Name) != component.Name)
-                throw new ContentFormatException("An object holds one kind of component.", ContentRule.ObjectResource);
+                throw new ContentFormatException("An object must contain only one kind of component.", ContentRule.ObjectResource);
             var own = component.Single("UID")?.Value.Trim()
-                ?? throw new ContentFormatException($"A {name} has exactly one UID.", ContentRule.ObjectResource);
+                ?? throw new ContentFormatException($"A {name} must have exactly one UID.", ContentRule.ObjectResource);
             if (own.Length is 0 or > MaximumUidLength)
-                throw new ContentFormatException($"A UID has 1 to {MaximumUidLength} characters.", ContentRule.ObjectResource);
+                throw new ContentFormatException($"A UID must have 1 to {MaximumUidLength} characters.", ContentRule.ObjectResource);
             if ((uid ??= own) != own)
-                throw new ContentFormatException("All components of an object share one UID.", ContentRule.ObjectResource);
+                throw new ContentFormatException("All components of an object must have the same UID.", ContentRule.ObjectResource);
         }
         return name is null || uid is null
-            ? throw new ContentFormatException("An object holds at least one component.", ContentRule.ObjectResource)
+            ? throw new ContentFormatException("An object must contain at least one component.", ContentRule.ObjectResource)
             : (name, uid);
     }
 }
@@ -98,10 +98,10 @@ internal static class CalendarObjectRules
                 throw new ContentFormatException("Two overrides have the same RECURRENCE-ID.", ContentRule.ObjectResource);
             CheckLines(component);
             if (componentName == "VEVENT" && component.Find("DTSTART") is null)
-                throw new ContentFormatException("An event has exactly one DTSTART.");
+                throw new ContentFormatException("An event must have exactly one DTSTART.");
         }
         if (masters > 1)
-            throw new ContentFormatException("An object has one component without RECURRENCE-ID.", ContentRule.ObjectResource);
+            throw new ContentFormatException("An object may have only one component without RECURRENCE-ID.", ContentRule.ObjectResource);
     }
 
     private static void CheckLines(Component component)

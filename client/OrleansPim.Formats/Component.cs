@@ -69,18 +69,18 @@ internal static class ComponentReader
                     break;
             }
         }
-        return open.Count > 0 || root is null ? throw new ContentFormatException("A component is not ended.") : root;
+        return open.Count > 0 || root is null ? throw new ContentFormatException("A component has no END line.") : root;
     }
 
     private static Component? End(Stack<Component> open, ContentLine line, Component? root, int number)
     {
         if (!open.TryPop(out var ended) || !line.Value.Trim().Equals(ended.Name, StringComparison.OrdinalIgnoreCase))
-            throw new ContentFormatException($"Line {number} ends what was not begun.");
+            throw new ContentFormatException($"Line {number} has an END without a matching BEGIN.");
         ended.End = line;
         if (open.TryPeek(out var parent))
             parent.Components.Add(ended);
         else if (root is not null)
-            throw new ContentFormatException("A body holds one object only.");
+            throw new ContentFormatException("The body must contain only one object.");
         return open.Count > 0 ? root : ended;
     }
 }

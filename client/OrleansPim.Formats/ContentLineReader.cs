@@ -27,7 +27,7 @@ internal sealed class ContentLineReader
         if (!System.Text.Unicode.Utf8.IsValid(bytes))
             throw new ContentFormatException("The body is not UTF-8.");
         if (!XmlText.IsCarried(bytes))
-            throw new ContentFormatException("The body holds a control character.");
+            throw new ContentFormatException("The body contains a control character.");
         if (body.Span.StartsWith("\uFEFF"u8))
             _position = 3;
     }
@@ -103,7 +103,7 @@ internal sealed class ContentLineReader
             return (end, start + end + 1);
         if (end + 1 == rest.Length)
             return (end, body.Length);
-        return rest[end + 1] == '\n' ? (end, start + end + 2) : throw Malformed("holds a carriage return without a line feed");
+        return rest[end + 1] == '\n' ? (end, start + end + 2) : throw Malformed("contains a carriage return without a line feed");
     }
 
     private ContentLine Parse(ReadOnlyMemory<byte> line, ReadOnlyMemory<byte> source)
@@ -150,7 +150,7 @@ internal sealed class ContentLineReader
         do
         {
             if (values.Count == MaximumValues)
-                throw Malformed("has a parameter of too many values");
+                throw Malformed("has a parameter with too many values");
             var rest = line[(position + 1)..];
             var isQuoted = rest.StartsWith("\""u8);
             var length = isQuoted ? rest[1..].IndexOf((byte)'"') : rest.IndexOfAny((byte)',', (byte)';', (byte)':');

@@ -22,17 +22,17 @@ public sealed record VCard(string Uid, string Version, IReadOnlyList<ContentLine
     {
         var root = ReadRoot(body);
         if (root.Name != ComponentName)
-            throw new ContentFormatException("The body is no vCard.");
+            throw new ContentFormatException("The body is not a vCard.");
         if (root.Components.Count > 0)
-            throw new ContentFormatException("A vCard holds no components.");
+            throw new ContentFormatException("A vCard must not contain components.");
         var version = Single(root, "VERSION").Trim();
         if (version is not ("3.0" or "4.0"))
             throw OtherVersion();
         if (root.Count("FN") == 0)
-            throw new ContentFormatException("A vCard has an FN.");
+            throw new ContentFormatException("A vCard must have an FN.");
         var uid = Single(root, "UID").Trim();
         if (uid.Length is 0 or > MaximumUidLength)
-            throw new ContentFormatException($"A UID has 1 to {MaximumUidLength} characters.");
+            throw new ContentFormatException($"A UID must have 1 to {MaximumUidLength} characters.");
         return new VCard(uid, version, root.Lines);
     }
 
@@ -51,5 +51,5 @@ public sealed record VCard(string Uid, string Version, IReadOnlyList<ContentLine
 
     private static ContentFormatException OtherVersion() => new("Versions 3.0 and 4.0 are supported; an import rewrites older ones.", ContentRule.Supported);
 
-    private static string Single(Component root, string name) => root.Single(name)?.Value ?? throw new ContentFormatException($"A vCard has exactly one {name}.");
+    private static string Single(Component root, string name) => root.Single(name)?.Value ?? throw new ContentFormatException($"A vCard must have exactly one {name}.");
 }

@@ -54,7 +54,7 @@ internal static class CalendarFile
                 continue;
             }
             if (calendar is null)
-                throw new ContentFormatException("The file is no calendar.");
+                throw new ContentFormatException("The file is not a calendar.");
             if (!IsNamed(line, "END:"u8) || (end == file.Length && !IsWholeEnd(line)))
             {
                 if (depth == 1)
@@ -63,7 +63,7 @@ internal static class CalendarFile
             }
             depth--;
             if (depth == 1 && ++components > MaximumComponents)
-                throw new ContentFormatException($"A file has at most {MaximumComponents} events and tasks.");
+                throw new ContentFormatException($"A file may contain at most {MaximumComponents} events and tasks.");
             if (depth == 1)
                 calendar.AddComponent(file[begin..end]);
             if (depth > 0)

@@ -26,7 +26,7 @@ internal static partial class ForeignCard
         }
 
         if (root.Lines.Count == 0)
-            throw new ContentFormatException("The card says nothing.");
+            throw new ContentFormatException("The card is empty.");
         var missing = new List<string>();
 
         // The same card has the same UID in the next export, and is not stored a second time.

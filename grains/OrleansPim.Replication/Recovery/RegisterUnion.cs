@@ -197,6 +197,6 @@ internal sealed class UnprovenRegisters
             + "so it has the wrong key. None of them was changed. "
             + $"Restore key {key} (record.key in the data folder of the node that created it, or Pim:Replication:RecordKeys), restart, "
             + "and run the command again. "
-            + $"Only if the key is permanently lost, set Pim:Replication:LostRecordKeys:0 to {key} (docs/troubleshooting.md, \"A lost record key\").");
+            + $"Only if the key is permanently lost, set Pim:Replication:LostRecordKeys:0 to {key} (docs/disaster-recovery.md, \"Lost integrity key\").");
     }
 }

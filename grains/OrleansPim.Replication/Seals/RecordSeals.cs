@@ -104,5 +104,5 @@ public sealed class RecordSeals
     internal string DescribeUnknown(RecordKeyId id) =>
         $"It is authenticated with integrity key {id}, but this process has {(KeyIds.Count == 0 ? "none" : string.Join(", ", KeyIds))}. Nothing was changed. "
         + "Restore that key (record.key in the data folder of the node that created it, or Pim:Replication:RecordKeys), and restart. "
-        + $"Only if the key is permanently lost, set Pim:Replication:LostRecordKeys:0 to {id} (docs/troubleshooting.md, \"A lost record key\").";
+        + $"Only if the key is permanently lost, set Pim:Replication:LostRecordKeys:0 to {id} (docs/disaster-recovery.md, \"Lost integrity key\").";
 }

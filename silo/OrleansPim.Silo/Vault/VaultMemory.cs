@@ -66,7 +66,7 @@ internal sealed class VaultMemory(NodeSettings settings, TimeProvider time)
         }
 
         return $"{missing} Put a copy of it there, for its owner only, and start again:{Lines($"install -m 600 COPY {RestoreAllCommandLine.Quote(file.Path)}")}"
-            + $"Only if there is none any more: set Pim:Replication:LostRecordKeys:0 to {key} (docs/troubleshooting.md, \"A lost record key\").";
+            + $"Only if there is none any more: set Pim:Replication:LostRecordKeys:0 to {key} (docs/disaster-recovery.md, \"Lost integrity key\").";
     }
 
     private static bool IsKey(byte[] content, RecordKeyId key)

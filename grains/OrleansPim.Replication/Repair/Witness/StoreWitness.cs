@@ -12,7 +12,7 @@ namespace OrleansPim.Replication.Repair.Witness;
 /// <remarks>
 /// Every few seconds a counter is raised in every store, and what was read of each store's counter is noted down in the others. A store
 /// that shows less than was noted, in any other store or in this process, went back in time (rule V3). Why nobody is accused wrongly and no evidence
-/// is overwritten: docs/internals/repair.md, "Witness between stores". Thread-safe but for <see cref="RaiseAsync"/>, which is called once at a time.
+/// is overwritten: docs/internals/repair.md, "Rollback detection". Thread-safe but for <see cref="RaiseAsync"/>, which is called once at a time.
 /// </remarks>
 internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSource ids, ILogger logger)
 {
