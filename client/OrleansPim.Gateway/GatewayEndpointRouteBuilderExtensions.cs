@@ -6,7 +6,7 @@ using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway;
 
-/// <summary>Serves the handset front end.</summary>
+/// <summary>Provides extension methods that map the gateway's endpoints.</summary>
 public static class GatewayEndpointRouteBuilderExtensions
 {
     /// <summary>
@@ -14,7 +14,7 @@ public static class GatewayEndpointRouteBuilderExtensions
     /// The web portal is mapped separately, by <c>MapPimPortal</c> of OrleansPim.Portal.
     /// </summary>
     /// <param name="endpoints">The application, with the services of <see cref="GatewayServiceCollectionExtensions.AddPimGateway"/>.</param>
-    /// <returns>A builder for all of them, for example to require a host or port.</returns>
+    /// <returns>A builder for all mapped endpoints, for example to require a host or port.</returns>
     public static IEndpointConventionBuilder MapPimGateway(this IEndpointRouteBuilder endpoints)
     {
         var dav = endpoints.ServiceProvider.GetRequiredService<DavEndpoint>();

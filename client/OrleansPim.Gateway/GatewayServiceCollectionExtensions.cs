@@ -24,13 +24,13 @@ using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Gateway;
 
-/// <summary>Registers the handset front end.</summary>
+/// <summary>Provides extension methods that register the gateway.</summary>
 public static class GatewayServiceCollectionExtensions
 {
-    /// <summary>Adds the gateway and the client library that it calls grains with; an Orleans client or silo must be in the same container.</summary>
-    /// <param name="services">The container.</param>
-    /// <param name="configure">Changes the options; checked at start.</param>
-    /// <remarks>Serve it with <see cref="GatewayEndpointRouteBuilderExtensions.MapPimGateway"/>.</remarks>
+    /// <summary>Adds the gateway and the client library. The same container must also have an Orleans client or silo.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options, which are validated at startup.</param>
+    /// <remarks>Map the endpoints with <see cref="GatewayEndpointRouteBuilderExtensions.MapPimGateway"/>.</remarks>
     public static IServiceCollection AddPimGateway(this IServiceCollection services, Action<GatewayOptions>? configure = null)
     {
         var options = services.AddOptions<GatewayOptions>().ValidateOnStart();

@@ -44,7 +44,8 @@ internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
         return memory.Keep(info.Id, info.Id.Value, new Known(state, calendar, cards), calendar.Bytes + ((long)cards.Count * BytesOfCard)).Calendar;
     }
 
-    private static UnavailableException TooMany() => new($"The contacts have more than {MaximumEvents} dates: leave an address book out of the birthdays.");
+    private static UnavailableException TooMany() => new(
+        $"The contacts have more than {MaximumEvents} dates. Exclude an address book from the birthday calendar.");
 
     private static async IAsyncEnumerable<Item> ListAsync(
         SubscriberClient subscriber, CollectionInfo book, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -54,7 +55,7 @@ internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
         {
             var page = await subscriber.ListAsync(request, cancellationToken);
             if (page is null || page.Collection.Sequence < book.Sequence)
-                throw new UnavailableException("An address book went away while its birthdays were read.");
+                throw new UnavailableException("An address book was removed while its birthdays were being read.");
             foreach (var item in page.Items)
                 yield return item;
             request = request with { After = page.After };

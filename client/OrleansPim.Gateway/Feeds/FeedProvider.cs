@@ -13,7 +13,7 @@ internal sealed class FeedProvider(BirthdayCalendars birthdays, OutsideCalendars
 
     public ICollectionSource Open(SubscriberClient subscriber, SubscriberInfo info, CollectionId id)
     {
-        var feeds = info.Feeds ?? throw new UnavailableException("The silo is of a release that knows no feeds.");
+        var feeds = info.Feeds ?? throw new UnavailableException("The silo runs an older version that does not support feeds.");
         return new FeedSource(
             subscriber, id, feeds.Calendars.FirstOrDefault(feed => feed.Id == id && feed.IsOn), (feed, stop) => MakeAsync(subscriber, info, feed, Patience, stop));
     }

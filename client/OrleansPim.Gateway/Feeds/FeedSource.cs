@@ -96,7 +96,7 @@ internal sealed class FeedSource(SubscriberClient subscriber, CollectionId id, F
     }
 
     private async Task<MadeCalendar?> ReadAsync(CancellationToken cancellationToken) => feed is null ? null
-        : _made ??= await make(feed, cancellationToken) ?? throw new UnavailableException("An outside calendar cannot be read now.");
+        : _made ??= await make(feed, cancellationToken) ?? throw new UnavailableException("An external calendar is currently unavailable.");
 
     private ItemInfo InfoOf(MadeCalendar made, ItemName name) => new()
     {

@@ -40,7 +40,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
         if (!HttpMethods.IsGet(http.Request.Method) && !HttpMethods.IsHead(http.Request.Method))
         {
             http.Response.Headers.Allow = "GET, HEAD";
-            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "This calendar can only be read.");
+            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "This calendar is read-only.");
         }
 
         var secret = LinkSecret.Find(http.Request.Path.Value ?? string.Empty) ?? throw HttpRefusal.NotFound();
@@ -48,7 +48,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
         if (!limit.TryTake(secret.Hash))
         {
             http.Response.Headers.RetryAfter = "60";
-            throw new HttpRefusal(StatusCodes.Status429TooManyRequests, $"A link is read {FeedLimit.PerMinute} times in a minute at most.");
+            throw new HttpRefusal(StatusCodes.Status429TooManyRequests, $"A secret calendar URL is limited to {FeedLimit.PerMinute} requests per minute.");
         }
 
         // From the first of a month, so that a calendar which nobody changes stays the same for that long.
@@ -102,7 +102,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
         {
             var page = await subscriber.ListAsync(request, cancellationToken);
             if (page is null || page.Collection.Sequence != calendar.Sequence)
-                throw new UnavailableException("The calendar of a link changed while it was read.");
+                throw new UnavailableException("The calendar behind a secret URL changed while it was being read.");
             foreach (var item in page.Items)
             {
                 var body = await ItemBody.ReadAsync(subscriber, item, cancellationToken);

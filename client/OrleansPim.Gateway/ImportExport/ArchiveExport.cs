@@ -58,7 +58,7 @@ internal sealed class ArchiveExport(TimeProvider time)
 
             // What left a place that was still to be listed may have come to one that was listed before.
             if (pass == MaximumPasses)
-                throw new UnavailableException("So much was moved and deleted during the export that it could not be completed.");
+                throw new UnavailableException("The export could not be completed because too many items were moved or deleted while it ran.");
             subscriber = await client.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         }
 

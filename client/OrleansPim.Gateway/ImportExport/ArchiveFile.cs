@@ -55,6 +55,6 @@ internal sealed class ChecksumStream(Stream inner, uint expected, ImportAllowanc
         _checksum.Append(buffer.Span[..read]);
         return read > 0 || buffer.IsEmpty || _checksum.GetCurrentHashAsUInt32() == expected
             ? read
-            : throw HttpRefusal.BadRequest("The file is damaged: its checksum in the archive is another.");
+            : throw HttpRefusal.BadRequest("The file is damaged: it does not match its checksum in the archive.");
     }
 }

@@ -109,7 +109,7 @@ internal sealed class ArchiveDirectoryLimit(Stream file, long limit) : Stream
     private int Count(int read)
     {
         _read += read;
-        return IsLifted || _read <= limit ? read : throw HttpRefusal.BadRequest($"The directory of an archive has at most {limit} bytes.");
+        return IsLifted || _read <= limit ? read : throw HttpRefusal.BadRequest($"The directory of an archive is limited to {limit} bytes.");
     }
 }
 

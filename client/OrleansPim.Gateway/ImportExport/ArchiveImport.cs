@@ -52,7 +52,7 @@ internal sealed class ArchiveImport(
             await using (archive)
             {
                 if (archive.Entries.Count > ImportLimits.ArchiveEntries)
-                    throw HttpRefusal.BadRequest($"An archive has at most {ImportLimits.ArchiveEntries} files.");
+                    throw HttpRefusal.BadRequest($"An archive is limited to {ImportLimits.ArchiveEntries} files.");
                 limited.IsLifted = true;
                 await ImportAsync(archive);
             }
@@ -76,7 +76,7 @@ internal sealed class ArchiveImport(
 
         // Not refused: whoever splits a long archive has the list in one part only.
         if (missing.Count > 0)
-            tally.Note($"The archive lists files that are not in it: {missing.Count}, such as {missing.Order(StringComparer.Ordinal).First()}.");
+            tally.Note($"Files listed in the archive but missing from it: {missing.Count}, such as {missing.Order(StringComparer.Ordinal).First()}.");
     }
 
     private async Task ImportAsync(ArchiveFile file, ManifestEntry? listed)
@@ -94,7 +94,7 @@ internal sealed class ArchiveImport(
         }
         catch (InvalidDataException)
         {
-            refuse(file.Path, "The file is damaged, or packed in a way that is not read.");
+            refuse(file.Path, "The file is damaged or is compressed in an unsupported format.");
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed class ArchiveImport(
                 await _items.ImportPhotoAsync(file, folder, name);
                 break;
             case FileKind.Outside:
-                tally.RefuseFile(file.Path, "The path leads out of the archive.");
+                tally.RefuseFile(file.Path, "The path points outside the archive.");
                 break;
             case FileKind.Table when await ReadTextAsync(file, (census, text) => foreign.TryImportTableAsync(file.Path, census, text)):
                 break;
@@ -195,7 +195,7 @@ internal sealed class ArchiveImport(
         }
         catch (JsonException)
         {
-            return files.IsManifestNeeded ? throw HttpRefusal.BadRequest($"The archive's {Manifest.Path} is not ours.") : null;
+            return files.IsManifestNeeded ? throw HttpRefusal.BadRequest($"The archive's {Manifest.Path} is not a valid OrleansPim manifest.") : null;
         }
     }
 }

@@ -60,5 +60,5 @@ internal static class ArchiveSpool
     }
 
     private static UnavailableException NoRoom(Exception exception) =>
-        new($"The gateway's folder for temporary files takes no archive that is to be imported: {exception.Message}", exception);
+        new($"The gateway cannot write the uploaded archive to its temporary directory: {exception.Message}", exception);
 }

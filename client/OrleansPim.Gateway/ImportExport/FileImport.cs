@@ -57,8 +57,8 @@ internal sealed class FileImport(LockGuard locks, IOptions<GatewayOptions> optio
         if (!await foreign.TryImportTableAsync(WholeBody, await CountAsync(file, cancellationToken), file))
         {
             throw HttpRefusal.BadRequest(
-                "The body is none of what is taken: contacts (.vcf), a calendar (.ics, .vcs), a table (.csv) whose first row names columns such as Name, E-mail and Phone, "
-                + "or an archive (.zip) of such files and photos. Programs that save address books as LDIF can save them as vCard or as a table as well.");
+                "Unsupported file format. Import contacts (.vcf), a calendar (.ics, .vcs), a table (.csv) with a header row such as Name, E-mail and Phone, "
+                + "or an archive (.zip) of such files and photos. Programs that export address books as LDIF can also export them as vCard or CSV.");
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class FileImport(LockGuard locks, IOptions<GatewayOptions> optio
         }
         catch (InvalidDataException)
         {
-            throw HttpRefusal.BadRequest("The archive is damaged, or a part of it is missing.");
+            throw HttpRefusal.BadRequest("The archive is damaged or incomplete.");
         }
     }
 }

@@ -89,12 +89,18 @@ internal sealed class ForeignImport(
             FindCharset(path, census);
             await ImportAsync(path, CollectionKind.AddressBook, null, ReadTable(table).ToAsyncEnumerable());
             if (table.FindShortened() is { } number)
-                tally.Note($"Phone numbers such as {number} lack digits that a spreadsheet has left out. Save their column as text, and import the file again.", new ImportRemark("shortened", number));
+                tally.Note(
+                    $"A spreadsheet dropped digits from phone numbers such as {number}. "
+                    + "Save the column as text and import the file again.", new ImportRemark("shortened", number));
             if (table.FindShort() is { } last)
-                tally.Note($"The last row, {ForeignName.Of(last)}, ends before the last column. If the file is cut off there, undo the import before you import the whole one.", new ImportRemark("short-row", ForeignName.Of(last)));
+                tally.Note(
+                    $"The last row, {ForeignName.Of(last)}, ends before the last column. "
+                    + "If the file is truncated, undo the import before you import the complete file.", new ImportRemark("short-row", ForeignName.Of(last)));
             var unknown = table.FindUnknown();
             if (unknown.Count > 0)
-                tally.Note($"Columns whose names are not known were left out: {string.Join(", ", unknown)}.", new ImportRemark("columns", string.Join(", ", unknown)));
+                tally.Note(
+                    $"Columns with unrecognized names were skipped: {string.Join(", ", unknown)}.",
+                    new ImportRemark("columns", string.Join(", ", unknown)));
             return true;
         }
     }
@@ -106,7 +112,9 @@ internal sealed class ForeignImport(
             await AddAsync(path, target, read, isLast: true);
         _waiting.Clear();
         if (_newer > 0)
-            tally.Note($"Of {_newer} events or more that are here already the file has a newer version, which was not taken. To take it, import the file with existing=replace.", new ImportRemark("newer", _newer));
+            tally.Note(
+                $"The file has newer versions of existing events (at least {_newer}), which were not imported. "
+                + "To import them, use existing=replace.", new ImportRemark("newer", _newer));
     }
 
     /// <summary>The character set of what is no UTF-8. Nobody can be sure, so the answer shows how it was read, and how else it may be meant.</summary>
@@ -123,7 +131,8 @@ internal sealed class ForeignImport(
         var word = census.Words.FirstOrDefault(word => rival is not null && old.GetString(word) != rival.GetString(word));
         var other = word is null ? string.Empty : $" In {rival!.WebName}, \"{old.GetString(word)}\" would be \"{rival.GetString(word)}\".";
         tally.Note(
-            $"Letters in {path} are not in UTF-8. They were taken for {old.WebName}, as in \"{sample}\".{other} If that is wrong, undo the import, and name another with charset=.", null);
+            $"The text in {path} is not UTF-8. "
+            + $"It was read as {old.WebName}, as in \"{sample}\".{other} If that is wrong, undo the import and specify the encoding with charset=.", null);
         return old;
     }
 
@@ -150,7 +159,7 @@ internal sealed class ForeignImport(
         }
 
         if (count == 0)
-            throw HttpRefusal.BadRequest("The file holds no contact, event or task.");
+            throw HttpRefusal.BadRequest("The file contains no contacts, events or tasks.");
     }
 
     /// <summary>One reader for each card: what it throws is about that card only.</summary>
@@ -245,11 +254,12 @@ internal sealed class ForeignImport(
             await batch.FlushAsync();
         var there = await _events.FindAsync(put.Collection, put.Uid!);
         if (there is not null && !_rereads.TryRead(there.Info, put.Body!.Length))
-            return method is null ? false : throw HttpRefusal.BadRequest("The file has too many messages about this long event. Import the rest separately.");
+            return method is null ? false : throw HttpRefusal.BadRequest(
+                "The file has too many scheduling messages for this large event. Import the rest separately.");
         if (there is null || await ItemBody.TryReadAsync(call.Subscriber, there, call.Cancellation) is not { } body)
         {
             _events.Add(put);
-            return EventMessage.IsAnswer(method) ? throw HttpRefusal.BadRequest("This is an answer to an invitation, and its event is not here.") : false;
+            return EventMessage.IsAnswer(method) ? throw HttpRefusal.BadRequest("This is a reply to an invitation, but the event was not found.") : false;
         }
 
         if (method is null)

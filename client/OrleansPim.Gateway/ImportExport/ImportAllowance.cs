@@ -15,7 +15,7 @@ internal sealed class ImportAllowance
     {
         _bytes -= count;
         if (_bytes < 0)
-            throw HttpRefusal.BadRequest($"The files of one import unpack to at most {ImportLimits.UnpackedBytes} bytes.");
+            throw HttpRefusal.BadRequest($"An import is limited to {ImportLimits.UnpackedBytes} bytes after decompression.");
     }
 
     /// <summary>Takes one contact, event or task of a foreign file off.</summary>
@@ -23,6 +23,6 @@ internal sealed class ImportAllowance
     public void TakeObject()
     {
         if (--_objects < 0)
-            throw HttpRefusal.BadRequest($"The files of one import hold at most {ImportLimits.ForeignObjects} contacts, events and tasks.");
+            throw HttpRefusal.BadRequest($"An import is limited to {ImportLimits.ForeignObjects} contacts, events and tasks.");
     }
 }

@@ -127,7 +127,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
 
             if (put.IfMatch is not null)
             {
-                tally.Refuse(path, "It was changed by a device at the same moment. Import the file again.");
+                tally.Refuse(path, "A device changed the item during the import. Import the file again.");
                 return refusal.Index;
             }
 
@@ -191,7 +191,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
     {
         var (values, refused) = ImportedProperties.Read(item.Properties!, DavPathKind.Item);
         foreach (var name in refused)
-            tally.Refuse(item.Path, $"The property {name} is not taken.");
+            tally.Refuse(item.Path, $"The property {name} was not imported.");
         foreach (var part in ImportedProperties.Split(values))
         {
             var change = new PutItemProperties

@@ -43,7 +43,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, bool
         var there = _known[collection]?.Properties;
         var (values, refused) = ImportedProperties.Read(model.Properties ?? new Dictionary<string, string>());
         foreach (var name in refused)
-            tally.Refuse(PathOf(collection), $"The property {name} is not taken.");
+            tally.Refuse(PathOf(collection), $"The property {name} was not imported.");
         foreach (var part in ImportedProperties.Split(values.Where(IsNews)))
             await SetAsync(collection, part);
 

@@ -116,8 +116,9 @@ internal sealed class ImportTally(ImportReport? report)
     private IEnumerable<string> Remainder()
     {
         if (_silent > 0)
-            yield return $"There are {_silent} more remarks like these.";
+            yield return $"Similar remarks not shown: {_silent}.";
         if (_skipped.Count > 0)
-            yield return $"Left out since they are neither contacts, calendars nor photos: {string.Join(", ", _skipped.Select(kind => $"{kind.Value} {(kind.Key.Length > 0 ? kind.Key : "other")}"))}.";
+            yield return "Skipped files that are not contacts, calendars or photos: "
+                + $"{string.Join(", ", _skipped.Select(kind => $"{kind.Value} {(kind.Key.Length > 0 ? kind.Key : "other")}"))}.";
     }
 }

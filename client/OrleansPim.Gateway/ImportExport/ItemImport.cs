@@ -44,7 +44,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
                 return;
             }
 
-            free = number <= MaximumNames ? ForeignPhoto.Rename(name, number) : throw HttpRefusal.BadRequest("Too many others have this name.");
+            free = number <= MaximumNames ? ForeignPhoto.Rename(name, number) : throw HttpRefusal.BadRequest("Too many items already have this name.");
         }
 
         await batch.AddAsync(file.Path, await NewPutAsync(file, folder, free, contentType: null), null);
@@ -63,7 +63,8 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
     private async Task<PutItem?> ReadAsync(string path, ArchiveFile file, ManifestEntry? listed)
     {
         if (ArchivePath.Read(path) is not var (collection, name))
-            throw HttpRefusal.BadRequest("The path is none of contacts/, calendars/ or photos/, or a name in it is too long, too deep or not in UTF-8.");
+            throw HttpRefusal.BadRequest(
+                "The path is not under contacts/, calendars/ or photos/, or a name in it is too long, nested too deeply or not UTF-8.");
         await collections.EnsureAsync(collection, []);
         if (!batch.Replaces && collection.Kind == CollectionKind.Photos && file.Length > PutItem.MaximumInlineLength
             && await call.Subscriber.GetItemAsync(collection, name, call.Cancellation) is not null)
@@ -74,7 +75,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
 
         // The checksum of the archive is that of whoever packed it last.
         if (listed is not null && listed.ETag != TagOf(put))
-            throw HttpRefusal.BadRequest("The file is not the one that was exported: it was damaged or changed since.");
+            throw HttpRefusal.BadRequest("The file was damaged or changed after it was exported.");
         return put;
     }
 
@@ -98,7 +99,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
             ? new StorageRoom(PutItem.MaximumInlineLength, 0, options.SubscriberQuota)
             : await StorageRoom.FindAsync(call.Subscriber, options.SubscriberQuota, collection, name, file.Length, call.Cancellation);
         Func<HttpRefusal>? refusal = room.Length >= limit ? null
-            : file.Length <= PutItem.MaximumInlineLength ? static () => HttpRefusal.BadRequest("The file is longer than the archive says.")
+            : file.Length <= PutItem.MaximumInlineLength ? static () => HttpRefusal.BadRequest("The file is larger than the size recorded in the archive.")
             : room.Refuse;
         var allowed = Math.Min(room.Length, limit);
         return isPhoto

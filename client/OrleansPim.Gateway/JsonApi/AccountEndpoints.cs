@@ -49,12 +49,13 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         if (asker is not { IsByStaff: false })
         {
             throw HttpRefusal.Forbidden(
-                $"The password of the device {call.Device} was made by the service's staff, so it cannot delete the account. Use the one with which the account began, or ask the service to delete it.");
+                $"The password of the device {call.Device} was created by an operator, so it cannot delete the account. "
+                + "Use the account's original password, or ask support to delete the account.");
         }
 
         if (!asker.OwnsAccount)
             throw HttpRefusal.Forbidden(
-                $"The password of the device {call.Device} is kept on a phone, which may be lost, so it cannot delete the account. "
+                $"The password of the device {call.Device} is stored on a phone, which could be lost, so it cannot delete the account. "
                 + "Use the account's own password.");
         var deletion = await call.Subscriber.DeleteAccountAsync(call.Cancellation);
         return TypedResults.Ok(new AccountDeletionModel(deletion.At, deletion.GoneAt));
@@ -68,7 +69,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         var call = JsonCall.Of(http);
         var model = await JsonBody.ReadAsync<RestoreModel>(http, JsonApiLimits.RestoreBytes, "restore");
         if (model.Kind is null && model.Collection is not null)
-            throw HttpRefusal.BadRequest("A collection needs its kind.");
+            throw HttpRefusal.BadRequest("The kind of the collection is required.");
         var collection = model.Kind is null ? (CollectionId?)null : CollectionAddress.Read(model.Kind, model.Collection);
         locks.CheckTree(call.Subscriber.Id, collection);
         var request = new RestoreRequest
@@ -91,11 +92,11 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
         if (long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var sequence))
             return sequence;
         if (RestoreTime.Read(to) is not { } time)
-            throw HttpRefusal.BadRequest("This is neither a sequence nor a time such as 2026-03-01T12:00:00Z.");
+            throw HttpRefusal.BadRequest("The restore point must be a sequence number or a time such as 2026-03-01T12:00:00Z.");
         if (RestoreTime.Refuse(time, clock.GetUtcNow()) is { } refusal)
             throw HttpRefusal.BadRequest(refusal);
         return await call.Subscriber.FindSequenceAsync(time, call.Cancellation) is var found and > 0
             ? found
-            : throw HttpRefusal.BadRequest("There was nothing yet at that time.");
+            : throw HttpRefusal.BadRequest("The account had no data yet at that time.");
     }
 }

@@ -12,12 +12,12 @@ internal static class BatchReader
     {
         var batch = await JsonBody.ReadAsync<BatchModel>(call.Http, JsonApiLimits.BatchBytes, "batch");
         if (batch.Changes.Count is 0 or > ChangeRequest.MaximumChanges)
-            throw HttpRefusal.BadRequest($"A batch has 1 to {ChangeRequest.MaximumChanges} changes.");
+            throw HttpRefusal.BadRequest($"A batch must have 1 to {ChangeRequest.MaximumChanges} changes.");
         if (batch.RequestId == Guid.Empty)
-            throw HttpRefusal.BadRequest("The request id is 128 random bits.");
+            throw HttpRefusal.BadRequest("The requestId is required and must be 128 random bits.");
         var changes = batch.Changes.Select((model, index) => Read(model, index, options)).ToList();
         if (changes.Exists(change => change.Collection != changes[0].Collection) && changes.Exists(change => ShareId.Of(change.Collection) is not null))
-            throw HttpRefusal.BadRequest("A batch that changes another person's collection changes no other.");
+            throw HttpRefusal.BadRequest("A batch that changes another subscriber's collection cannot change any other collection.");
         call = await call.OpenAsync(directory, changes[0].Collection);
         if (call.Subscriber.Source is null)
             await PlaceAsync(call, changes, options);
@@ -53,7 +53,7 @@ internal static class BatchReader
     {
         try
         {
-            return Read(model ?? throw HttpRefusal.BadRequest("A change is an object."), options);
+            return Read(model ?? throw HttpRefusal.BadRequest("Each change must be a JSON object."), options);
         }
         catch (HttpRefusal refusal)
         {
@@ -72,8 +72,8 @@ internal static class BatchReader
                 with { IfMatch = tag, MustNotExist = model.MustNotExist },
             "delete" when model is { Body: null, BodyBase64: null, MustNotExist: false } =>
                 new DeleteItem { Collection = collection, Name = name, IfMatch = tag },
-            "delete" => throw HttpRefusal.BadRequest("A deletion has no body, and needs an item that exists."),
-            _ => throw HttpRefusal.BadRequest("The op is put or delete."),
+            "delete" => throw HttpRefusal.BadRequest("A delete must not have body, bodyBase64 or mustNotExist."),
+            _ => throw HttpRefusal.BadRequest("The op must be put or delete."),
         };
     }
 
@@ -87,7 +87,7 @@ internal static class BatchReader
     private static byte[] BodyOf(ChangeModel model)
     {
         if ((model.Body is null) == (model.BodyBase64 is null))
-            throw HttpRefusal.BadRequest("A put has either body or bodyBase64.");
+            throw HttpRefusal.BadRequest("A put must have either body or bodyBase64.");
         if (model.Body is { } text)
             return Encoding.UTF8.GetBytes(text);
         try
@@ -96,7 +96,7 @@ internal static class BatchReader
         }
         catch (FormatException)
         {
-            throw HttpRefusal.BadRequest("A bodyBase64 is not Base64.");
+            throw HttpRefusal.BadRequest("The bodyBase64 value is not valid Base64.");
         }
     }
 }

@@ -34,7 +34,7 @@ internal sealed class EventStreams
     public EventStreams(IMeterFactory meters, TimeProvider time, IHostApplicationLifetime? host = null)
     {
         (_time, _stopping) = (time, host?.ApplicationStopping ?? CancellationToken.None);
-        meters.Create(RequestInstruments.MeterName).CreateObservableGauge("pim.event.streams", () => _count, description: "Event streams that are open.");
+        meters.Create(RequestInstruments.MeterName).CreateObservableGauge("pim.event.streams", () => _count, description: "Open event streams.");
     }
 
     /// <summary>Answers <c>GET /events</c>.</summary>
@@ -90,7 +90,7 @@ internal sealed class EventStreams
             if (!streams.TryEnter(subscriber.Id))
             {
                 response.Headers.RetryAfter = "60";
-                var refusal = $"A gateway has at most {MaximumOfSubscriber} event streams for an account, and {Maximum} in all.";
+                var refusal = $"A gateway allows at most {MaximumOfSubscriber} event streams per account and {Maximum} in total.";
                 await ProblemAnswer.Of(StatusCodes.Status429TooManyRequests, refusal).ExecuteAsync(httpContext);
                 return;
             }

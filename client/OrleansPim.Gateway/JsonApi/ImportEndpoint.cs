@@ -16,17 +16,17 @@ internal sealed class ImportEndpoint(FileImport import)
         {
             null or "keep" => false,
             "replace" => true,
-            _ => throw HttpRefusal.BadRequest("What is there already is kept (existing=keep) or replaced (existing=replace)."),
+            _ => throw HttpRefusal.BadRequest("The existing parameter must be keep or replace."),
         };
 
         var isPreview = preview switch
         {
             null or "false" => false,
             "true" => true,
-            _ => throw HttpRefusal.BadRequest("A preview is wanted (preview=true) or not."),
+            _ => throw HttpRefusal.BadRequest("The preview parameter must be true or false."),
         };
         var old = charset is null ? null
-            : CodePages.Find(charset) ?? throw HttpRefusal.BadRequest("This character set is not known. Examples are windows-1250, iso-8859-2 and shift_jis.");
+            : CodePages.Find(charset) ?? throw HttpRefusal.BadRequest("Unknown character set. Valid examples are windows-1250, iso-8859-2 and shift_jis.");
         BodyReader.LiftServerLimit(http);
         await using (var file = await ArchiveSpool.ReadAsync(http.Request.Body, call.Cancellation))
             return TypedResults.Ok(await import.ImportAsync(target, file, new ImportChoices(replaces, isPreview, old)));

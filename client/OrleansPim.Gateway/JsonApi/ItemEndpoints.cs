@@ -46,7 +46,7 @@ internal sealed class ItemEndpoints(
         {
             { HasStarted: false, StatusCode: StatusCodes.Status412PreconditionFailed } => throw HttpRefusal.PreconditionFailed(),
             { HasStarted: false, StatusCode: StatusCodes.Status416RangeNotSatisfiable } =>
-                throw new HttpRefusal(StatusCodes.Status416RangeNotSatisfiable, "The item has none of these bytes."),
+                throw new HttpRefusal(StatusCodes.Status416RangeNotSatisfiable, "The requested range is outside the item."),
             _ => Results.Empty,
         };
     }
@@ -57,7 +57,7 @@ internal sealed class ItemEndpoints(
         var id = CollectionAddress.Read(kind, collection);
         var token = string.IsNullOrEmpty(since)
             ? (SyncToken?)null
-            : tokens.ReadAny(call.Subscriber.Id, id, since) ?? throw HttpRefusal.BadRequest("The token is none of ours for this collection.");
+            : tokens.ReadAny(call.Subscriber.Id, id, since) ?? throw HttpRefusal.BadRequest("The sync token is not valid for this collection.");
         var request = SyncToken.ToRequest(id, token, call.Device, ReadLimit(limit, SyncRequest.MaximumLimit));
         var page = await call.Subscriber.SyncAsync(request, call.Cancellation) ?? throw HttpRefusal.NotFound();
         return page.Token switch
@@ -68,8 +68,8 @@ internal sealed class ItemEndpoints(
                 page.HasMore,
                 [.. (page.Folders ?? []).Select(change => new ChangedFolderModel(change.Id.Name, change.Info is null, change.Info is { } info ? CollectionModel.Of(info) : null))])),
             SyncTokenState.TooOld => throw new HttpRefusal(
-                StatusCodes.Status410Gone, "The token is too old; synchronise from the beginning, and delete nothing because it is not listed."),
-            _ => throw new UnavailableException("A sync token is ahead of the ledger: acknowledged changes were lost. The subscriber is held."),
+                StatusCodes.Status410Gone, "The sync token is too old. Start a full sync, and do not delete local items just because they are not listed."),
+            _ => throw new UnavailableException("A sync token is ahead of the ledger: acknowledged changes were lost. The subscriber is on hold."),
         };
     }
 
@@ -87,7 +87,7 @@ internal sealed class ItemEndpoints(
     }
 
     private static bool ReadFlag(string? text) =>
-        bool.TryParse(text ?? bool.FalseString, out var flag) ? flag : throw HttpRefusal.BadRequest("The bodies are asked for with true or false.");
+        bool.TryParse(text ?? bool.FalseString, out var flag) ? flag : throw HttpRefusal.BadRequest("The bodies parameter must be true or false.");
 
     private static int ReadLimit(string? text, int maximum)
     {
@@ -96,6 +96,6 @@ internal sealed class ItemEndpoints(
         return int.TryParse(text, System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out var limit)
             && limit >= 1 && limit <= maximum
                 ? limit
-                : throw HttpRefusal.BadRequest($"A limit is a number from 1 to {maximum}.");
+                : throw HttpRefusal.BadRequest($"The limit must be a number from 1 to {maximum}.");
     }
 }

@@ -36,15 +36,15 @@ internal static class JsonApiDocument
     {
         document.Info.Title = "OrleansPim";
         document.Info.Description =
-            "A subscriber's contacts, calendars, tasks and photos. Every refusal is a problem document (RFC 9457). "
-            + "503 has Retry-After and says nothing about the data: whatever cannot be read now is still there. "
-            + "GET may be asked as HEAD; Cache-Control: no-cache asks for what is newest in all regions.";
+            "A subscriber's contacts, calendars, tasks and photos. Every error response is a problem document (RFC 9457). "
+            + "A 503 response has a Retry-After header and does not mean that data is gone: it is only temporarily unreadable. "
+            + "Every GET operation also supports HEAD. Send Cache-Control: no-cache to read the latest data across all regions.";
         document.Info.License = new OpenApiLicense { Name = "MIT", Identifier = "MIT" };
         document.Tags = new HashSet<OpenApiTag>
         {
-            new() { Name = JsonApiEndpoints.Items, Description = "Collections and what is in them: read, changed, synchronised." },
-            new() { Name = JsonApiEndpoints.Archive, Description = "Everything as one file, out and in." },
-            new() { Name = JsonApiEndpoints.Account, Description = "What there is, and the way back in time." },
+            new() { Name = JsonApiEndpoints.Items, Description = "Read, change and sync collections and their items." },
+            new() { Name = JsonApiEndpoints.Archive, Description = "Export and import all data as one file." },
+            new() { Name = JsonApiEndpoints.Account, Description = "Account information, sharing and point-in-time restore." },
         };
 
         // Paths begin with a slash, so an address that ends in one would have two in the middle.
@@ -77,27 +77,32 @@ internal static class JsonApiDocument
         }
     }
 
-    private static OpenApiHeader NewRetryAfter() => new() { Description = "When to ask again, in seconds.", Schema = new OpenApiSchema { Type = JsonSchemaType.Integer } };
+    private static OpenApiHeader NewRetryAfter() =>
+        new() { Description = "The number of seconds to wait before retrying.", Schema = new OpenApiSchema { Type = JsonSchemaType.Integer } };
 
     private static void Describe(OpenApiParameter parameter)
     {
         (parameter.Description, parameter.Required, parameter.Schema) = parameter.Name switch
         {
-            "id" => ("The subscriber whose password it is; 403 for anybody else.", true, Text()),
+            "id" => ("The id of the authenticated subscriber. Any other id returns 403.", true, Text()),
             "kind" => ("The kind of the collection.", true, Text(CollectionAddress.Kinds)),
-            "collection" => ("The name of the collection; of photos a path of folders, left out for the root.", false, Text()),
+            "collection" => ("The name of the collection. For photos, a folder path; omit it for the root folder.", false, Text()),
             "name" => ("The name of the item.", true, Text()),
-            "with" => ("The user name of the other person.", true, Text()),
-            "share" => ("The id of a share that was received.", true, Text()),
-            "after" => ("What the page before said in its \"after\".", false, Text()),
-            "since" => ("The \"next\" of an earlier answer; left out for everything there is.", false, Text()),
-            "limit" => ("The most of one page; a page of changes may have up to 99 more.", false, Number(ListRequest.MaximumLimit)),
-            "bodies" => ("Whether bodies of up to 8 KiB come with it; longer ones are at /content, and null here. A page has at most 4 MiB of them.", false, new OpenApiSchema { Type = JsonSchemaType.Boolean }),
-            "size" => ("Of a photo: a thumbnail, whose longer edge has so many pixels.", false, Sizes()),
-            "preview" => ("Whether nothing is stored, and it is only told what would be.", false, Text("true", "false")),
-            "charset" => ("The character set of text that is not in UTF-8, such as windows-1250; guessed if left out.", false, Text()),
-            JsonApiEndpoints.OrderKey => ("Names the order: sent again under the same key, it has one effect and the same answer. Without one, the same body is taken for a repetition until five minutes after its end.", false, Text()),
-            "existing" => ("Whether what is there already is kept (the default) or replaced.", false, Text("keep", "replace")),
+            "with" => ("The user name of the other subscriber.", true, Text()),
+            "share" => ("The id of a received share.", true, Text()),
+            "after" => ("The \"after\" value of the previous page.", false, Text()),
+            "since" => ("The \"next\" value of an earlier response. Omit it to get all items.", false, Text()),
+            "limit" => ("The maximum page size. A page of changes can exceed it by up to 99.", false, Number(ListRequest.MaximumLimit)),
+            "bodies" => (
+                "Whether to include bodies of up to 8 KiB, at most 4 MiB per page. Larger bodies are null; get them from /content.",
+                false, new OpenApiSchema { Type = JsonSchemaType.Boolean }),
+            "size" => ("For a photo, returns a thumbnail whose longer edge has this many pixels.", false, Sizes()),
+            "preview" => ("Whether to only report what would be imported, without storing anything.", false, Text("true", "false")),
+            "charset" => ("The character set of text that is not UTF-8, such as windows-1250. Guessed if omitted.", false, Text()),
+            JsonApiEndpoints.OrderKey => (
+                "Identifies the request. A retry with the same key takes effect only once and returns the same response. "
+                + "Without a key, a request with the same body counts as a retry until five minutes after the first one finishes.", false, Text()),
+            "existing" => ("Whether to keep (the default) or replace existing items.", false, Text("keep", "replace")),
             _ => (parameter.Description, parameter.Required, parameter.Schema),
         };
     }

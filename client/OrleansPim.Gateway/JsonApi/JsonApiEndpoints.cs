@@ -42,13 +42,14 @@ internal static class JsonApiEndpoints
         ((IEndpointConventionBuilder)group).Add(endpoint => Measure(endpoint, services.GetRequiredService<RequestInstruments>()));
         MapReads(group, items);
         MapRead(group, "/events", (Delegate)services.GetRequiredService<EventStreams>().EventsAsync).WithName("getEvents").WithTags(Items)
-            .WithSummary("Server-sent events: one for each collection that changes, until the device is signed out.")
+            .WithSummary("Streams one server-sent event for each collection that changes, until the device is signed out.")
             .Produces<string>(StatusCodes.Status200OK, ContentTypes.EventStream);
         MapShares(group, services.GetRequiredService<ShareEndpoints>());
-        MapRead(group, "/export", (Delegate)export.ExportAsync).WithName("export").WithTags(Archive).WithSummary("Everything as one archive of .vcf, .ics and photos.")
+        MapRead(group, "/export", (Delegate)export.ExportAsync).WithName("export").WithTags(Archive)
+            .WithSummary("Exports all data as one archive of .vcf files, .ics files and photos.")
             .Produces<Stream>(StatusCodes.Status200OK, Zip);
         group.MapPost("/changes", (Delegate)items.ChangeAsync).WithName("change").WithTags(Items)
-            .WithSummary("Commits up to 100 changes together, or none; safe to repeat.")
+            .WithSummary("Commits up to 100 changes atomically. Safe to retry.")
             .Accepts<BatchModel>(Json)
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status409Conflict)
             .ProducesProblem(StatusCodes.Status412PreconditionFailed).ProducesProblem(StatusCodes.Status413PayloadTooLarge)
@@ -56,17 +57,19 @@ internal static class JsonApiEndpoints
             .ProducesProblem(StatusCodes.Status422UnprocessableEntity).ProducesProblem(StatusCodes.Status423Locked)
             .ProducesProblem(StatusCodes.Status507InsufficientStorage);
         group.MapPost("/import", import.ImportAsync).WithName("import").WithTags(Archive)
-            .WithSummary("Stores what such an archive holds, or a .vcf or .ics file of another program; deletes nothing.")
+            .WithSummary("Imports an exported archive or a third-party .vcf or .ics file. Deletes nothing.")
             .Accepts<Stream>(Zip, VCard.MediaType, "text/x-vcard", CalendarObject.MediaType, "text/x-vcalendar", "text/directory", "text/ldif", "text/csv", "text/tab-separated-values", "text/plain", "application/octet-stream", "application/x-zip-compressed", "application/vnd.ms-excel")
             .ProducesProblem(StatusCodes.Status413PayloadTooLarge).ProducesProblem(StatusCodes.Status415UnsupportedMediaType);
 
         var account = services.GetRequiredService<AccountEndpoints>();
-        MapRead(group, "/account", account.AccountAsync).WithName("getAccount").WithTags(Account).WithSummary("Devices, how much is stored, and mass deletions.");
-        MapRead(group, "/orders", account.OrdersAsync).WithName("getOrders").WithTags(Account).WithSummary("What operators did to the account, oldest first.");
+        MapRead(group, "/account", account.AccountAsync).WithName("getAccount").WithTags(Account)
+            .WithSummary("Returns the devices, storage usage and mass deletions.");
+        MapRead(group, "/orders", account.OrdersAsync).WithName("getOrders").WithTags(Account)
+            .WithSummary("Lists the admin actions on the account, oldest first.");
         group.MapDelete("/account", (Delegate)AccountEndpoints.DeleteAsync).WithName("deleteAccount").WithTags(Account)
-            .WithSummary("Deletes the account: no device is let in any more, and an operator can bring it back for 30 days.");
+            .WithSummary("Deletes the account. All devices lose access. An operator can recover the account for 30 days.");
         group.MapPost("/restore", (Delegate)account.RestoreAsync).WithName("restore").WithTags(Account)
-            .WithSummary("Brings back what there was at a time, as changes that all devices receive; can itself be undone.")
+            .WithSummary("Restores the data to a point in time, as changes that all devices receive. The restore can be undone.")
             .Accepts<RestoreModel>(Json)
             .ProducesProblem(StatusCodes.Status413PayloadTooLarge).ProducesProblem(StatusCodes.Status415UnsupportedMediaType).ProducesProblem(StatusCodes.Status423Locked);
 
@@ -78,31 +81,32 @@ internal static class JsonApiEndpoints
 
     private static void MapReads(RouteGroupBuilder group, ItemEndpoints items)
     {
-        MapRead(group, "/collections", (Delegate)ItemEndpoints.CollectionsAsync).WithName("getCollections").WithTags(Items).WithSummary("All collections.");
+        MapRead(group, "/collections", (Delegate)ItemEndpoints.CollectionsAsync).WithName("getCollections").WithTags(Items)
+            .WithSummary("Lists all collections.");
         MapRead(group, "/items", items.ItemsAsync).WithName("getItems").WithTags(Items)
-            .WithSummary("One page of a collection's items, with bodies if bodies=true.")
+            .WithSummary("Returns one page of a collection's items, with bodies if bodies=true.")
             .ProducesProblem(StatusCodes.Status404NotFound);
         MapRead(group, "/content", items.ContentAsync).WithName("getContent").WithTags(Items)
-            .WithSummary("One item's body, byte for byte, whole or in parts (Range); of a photo a thumbnail, if a size is given.")
+            .WithSummary("Returns an item's body byte for byte, whole or in parts (Range). For a photo, returns a thumbnail if size is given.")
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream", "text/vcard", "text/calendar", "image/jpeg", "image/png")
             .Produces<Stream>(StatusCodes.Status206PartialContent, "application/octet-stream", "multipart/byteranges")
             .Produces(StatusCodes.Status304NotModified)
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status412PreconditionFailed)
             .ProducesProblem(StatusCodes.Status416RangeNotSatisfiable).ProducesProblem(StatusCodes.Status422UnprocessableEntity);
         MapRead(group, "/changes", items.ChangesAsync).WithName("getChanges").WithTags(Items)
-            .WithSummary("What changed in a collection since a token; without one, everything.")
+            .WithSummary("Returns the changes in a collection since a sync token, or all items if no token is given.")
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status410Gone);
     }
 
     private static void MapShares(RouteGroupBuilder group, ShareEndpoints shares)
     {
-        MapRead(group, "/shares", (Delegate)shares.ListAsync).WithName("getShares").WithTags(Account).WithSummary("What is shared with others, and what they share.");
+        MapRead(group, "/shares", (Delegate)shares.ListAsync).WithName("getShares").WithTags(Account).WithSummary("Lists the given and received shares.");
         group.MapPut("/shares/given", (Delegate)shares.GiveAsync).WithName("giveShare").WithTags(Account)
-            .WithSummary("Shares a calendar or address book with a person, or changes what they may do.").Accepts<GiveModel>(Json)
+            .WithSummary("Shares a calendar or address book with another subscriber, or changes their access.").Accepts<GiveModel>(Json)
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status415UnsupportedMediaType).ProducesProblem(StatusCodes.Status507InsufficientStorage);
-        group.MapDelete("/shares/given", shares.EndAsync).WithName("endShare").WithTags(Account).WithSummary("Ends a share, if there is one.");
+        group.MapDelete("/shares/given", shares.EndAsync).WithName("endShare").WithTags(Account).WithSummary("Revokes a share, if it exists.");
         group.MapPost("/shares/received/{share}", shares.AnswerAsync).WithName("answerShare").WithTags(Account)
-            .WithSummary("Accepts, declines or leaves a share, or switches its reminders.").Accepts<ShareAnswerModel>(Json)
+            .WithSummary("Accepts, declines or leaves a share, or turns its reminders on or off.").Accepts<ShareAnswerModel>(Json)
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status415UnsupportedMediaType);
     }
 

@@ -16,11 +16,11 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, PimClient 
         {
             OtherSites.Refuse(http.Request);
             if (await authenticator.AuthenticateAsync(http) is not { } device)
-                return ProblemAnswer.Of(StatusCodes.Status401Unauthorized, "Name and app password, please.");
+                return ProblemAnswer.Of(StatusCodes.Status401Unauthorized, "Authentication is required. Sign in with your user name and an app password.");
 
             // The same words whether that subscriber exists or not.
             if (http.GetRouteValue("id") as string != device.Subscriber.Value)
-                return ProblemAnswer.Of(StatusCodes.Status403Forbidden, "This address is not yours.");
+                return ProblemAnswer.Of(StatusCodes.Status403Forbidden, "You do not have access to this URL.");
             var call = new JsonCall(http, client.Subscriber(device.Subscriber), device.Device);
             await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);
             call.Attach();

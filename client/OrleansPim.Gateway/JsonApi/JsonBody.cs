@@ -25,11 +25,11 @@ internal static class JsonBody
         var bytes = await BodyReader.ReadAsync(http, limit);
         try
         {
-            return JsonSerializer.Deserialize<T>(bytes.Span, Options) ?? throw HttpRefusal.BadRequest($"A {name} is an object.");
+            return JsonSerializer.Deserialize<T>(bytes.Span, Options) ?? throw HttpRefusal.BadRequest($"The {name} must be a JSON object.");
         }
         catch (JsonException exception)
         {
-            throw HttpRefusal.BadRequest($"The body is no {name}, at {exception.Path ?? "$"}, line {exception.LineNumber}.");
+            throw HttpRefusal.BadRequest($"The body is not a valid {name}: error at {exception.Path ?? "$"}, line {exception.LineNumber}.");
         }
     }
 }

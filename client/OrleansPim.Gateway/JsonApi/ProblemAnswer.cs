@@ -51,7 +51,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
     private IResult Unavailable(HttpContext http, Exception exception)
     {
         failures.Postpone(http.Response, exception);
-        return Of(StatusCodes.Status503ServiceUnavailable, "Not available now; your data is safe. Please try again later.");
+        return Of(StatusCodes.Status503ServiceUnavailable, "The service is temporarily unavailable. Your data is safe. Please try again later.");
     }
 }
 
@@ -72,11 +72,11 @@ internal sealed class UnmatchedAnswer(EndpointDataSource endpoints)
     {
         var methods = MethodsAt(http.Request.Path);
         if (methods.Count == 0)
-            return WriteAsync(http, StatusCodes.Status404NotFound, "There is nothing at this address.");
+            return WriteAsync(http, StatusCodes.Status404NotFound, "No resource exists at this URL.");
         if (methods.Contains(http.Request.Method))
-            return WriteAsync(http, StatusCodes.Status415UnsupportedMediaType, "The body is of a media type that is not taken here.");
+            return WriteAsync(http, StatusCodes.Status415UnsupportedMediaType, "The media type of the body is not supported at this URL.");
         http.Response.Headers.Allow = string.Join(", ", methods.Order(StringComparer.Ordinal));
-        return WriteAsync(http, StatusCodes.Status405MethodNotAllowed, "This method is not served here.");
+        return WriteAsync(http, StatusCodes.Status405MethodNotAllowed, "This method is not supported at this URL.");
     }
 
     /// <summary>The methods of all operations at an address.</summary>

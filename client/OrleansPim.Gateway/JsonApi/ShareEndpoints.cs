@@ -28,7 +28,7 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
         {
             Read => ShareAccess.Read,
             ReadWrite => ShareAccess.ReadWrite,
-            _ => throw HttpRefusal.BadRequest($"The access is {Read} or {ReadWrite}."),
+            _ => throw HttpRefusal.BadRequest($"The access must be {Read} or {ReadWrite}."),
         });
         return await client.Shares(call.Subscriber.Id).GiveAsync(requestIds.Next(), call.Device, share, call.Cancellation) is { } refusal
             ? throw ShareRefusals.Translate(refusal)
@@ -53,7 +53,7 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
             "accepted" => ShareState.Accepted,
             "declined" => ShareState.Declined,
             "left" => ShareState.Left,
-            _ => throw HttpRefusal.BadRequest("The state is accepted, declined or left."),
+            _ => throw HttpRefusal.BadRequest("The state must be accepted, declined or left."),
         };
         var (shares, id) = (client.Shares(call.Subscriber.Id), ShareId.Read(share) ?? throw HttpRefusal.NotFound());
         var isThere = (model.Reminders is not { } isOn || await shares.SwitchRemindersAsync(id, isOn, call.Cancellation))

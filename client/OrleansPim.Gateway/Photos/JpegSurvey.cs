@@ -25,13 +25,13 @@ internal readonly record struct JpegSurvey(long Pixels, bool IsWhole)
         while (NextMarker(ref rest) is { } marker and not EndOfImage)
         {
             if (rest.Length < 2 || BinaryPrimitives.ReadUInt16BigEndian(rest) is var length && (length < 2 || length > rest.Length))
-                throw new PictureException("The photo ends within a marker.");
+                throw new PictureException("The photo is truncated inside a JPEG marker.");
             var segment = rest[2..length];
             rest = rest[length..];
             if (IsFrame(marker))
             {
                 if (components > 0 || segment.Length < 6)
-                    throw new PictureException("The photo has no frame, or two.");
+                    throw new PictureException("The photo must have exactly one valid JPEG frame.");
                 components = segment[5];
                 survey = new JpegSurvey(
                     (long)BinaryPrimitives.ReadUInt16BigEndian(segment[1..]) * BinaryPrimitives.ReadUInt16BigEndian(segment[3..]), marker != 0xC0 && marker != 0xC1);
@@ -39,11 +39,11 @@ internal readonly record struct JpegSurvey(long Pixels, bool IsWhole)
             else if (marker == StartOfScan)
             {
                 if (components == 0 || segment.IsEmpty || ++scans > ThumbnailLimits.Scans)
-                    throw new PictureException("The photo has more passes than a photo has.");
+                    throw new PictureException("The photo has an invalid JPEG scan or too many scans.");
                 survey = survey with { IsWhole = survey.IsWhole || segment[0] < components };
             }
         }
-        return scans > 0 && survey.Pixels > 0 ? survey : throw new PictureException("The photo has no picture in it.");
+        return scans > 0 && survey.Pixels > 0 ? survey : throw new PictureException("The photo contains no image data.");
     }
 
     /// <summary>The next marker that is none of a scan's own; what stands before it is skipped.</summary>

@@ -17,11 +17,11 @@ internal static class ThumbnailMaker
     {
         CheckKind(photo);
         using var stream = new MemoryStream(photo, writable: false);
-        using var codec = SKCodec.Create(stream) ?? throw new PictureException("The photo's head is damaged.");
+        using var codec = SKCodec.Create(stream) ?? throw new PictureException("The photo's header is damaged.");
         using var picture = Decode(codec, size);
         using var upright = Turn(picture, OriginOf(codec, photo), size);
         var format = upright.AlphaType == SKAlphaType.Opaque ? SKEncodedImageFormat.Jpeg : SKEncodedImageFormat.Png;
-        using var encoded = upright.Encode(format, Quality) ?? throw new PictureException("The photo cannot be made smaller.");
+        using var encoded = upright.Encode(format, Quality) ?? throw new PictureException("The thumbnail could not be encoded.");
         return new Thumbnail(format == SKEncodedImageFormat.Jpeg ? "image/jpeg" : "image/png", encoded.ToArray());
     }
 
@@ -38,7 +38,7 @@ internal static class ThumbnailMaker
         var isKnown = (photo.Length > 4 && photo[1..].StartsWith("PNG"u8))
             || photo.StartsWith("GIF8"u8) || (photo.Length > 12 && photo.StartsWith("RIFF"u8) && photo[8..].StartsWith("WEBP"u8));
         if (!isKnown)
-            throw new PictureException("Thumbnails are made of JPEG, PNG, WebP and GIF.");
+            throw new PictureException("Thumbnails are available only for JPEG, PNG, WebP and GIF.");
     }
 
     private static SKBitmap Decode(SKCodec codec, int size)
@@ -54,7 +54,7 @@ internal static class ThumbnailMaker
 
         // A picture that ends too early is refused as well: half of one would be shown as if it were all.
         picture.Dispose();
-        throw new PictureException("The photo is damaged, or ends too early.");
+        throw new PictureException("The photo is damaged or truncated.");
     }
 
     /// <summary>The smallest decoded picture that is not smaller than the thumbnail: a JPEG is scaled while it is decoded.</summary>

@@ -25,11 +25,11 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
         if (_cache.TryGetValue(key, out Thumbnail? known))
             return known!;
         if (photo.Info.Length > ThumbnailLimits.PhotoBytes)
-            throw Refuse("The photo is too long for a thumbnail.");
+            throw Refuse("The photo is too large for a thumbnail.");
         if (Interlocked.Increment(ref _waiting) > ThumbnailLimits.Waiting)
         {
             Interlocked.Decrement(ref _waiting);
-            throw new UnavailableException("Too many thumbnails are asked for at once.");
+            throw new UnavailableException("Too many concurrent thumbnail requests.");
         }
         try
         {

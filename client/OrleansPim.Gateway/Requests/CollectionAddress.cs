@@ -33,6 +33,6 @@ internal static class CollectionAddress
         AddressBook => CollectionKind.AddressBook,
         Calendar => CollectionKind.Calendar,
         Photos => CollectionKind.Photos,
-        _ => throw HttpRefusal.BadRequest($"The kind is {AddressBook}, {Calendar} or {Photos}."),
+        _ => throw HttpRefusal.BadRequest($"The kind must be {AddressBook}, {Calendar} or {Photos}."),
     };
 }

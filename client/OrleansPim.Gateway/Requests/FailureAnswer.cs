@@ -16,7 +16,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
     /// <summary>What a refusal by the grain means to an HTTP client.</summary>
     public static HttpRefusal Translate(InvalidException invalid) => invalid.Reason switch
     {
-        InvalidReason.UnknownSubscriber => HttpRefusal.Forbidden("This address is not yours."),
+        InvalidReason.UnknownSubscriber => HttpRefusal.Forbidden("You do not have access to this URL."),
         InvalidReason.TooLarge => new HttpRefusal(StatusCodes.Status413PayloadTooLarge, invalid.Message),
         InvalidReason.CollectionId or InvalidReason.ItemName => HttpRefusal.Forbidden(invalid.Message),
         InvalidReason.Property => new HttpRefusal(StatusCodes.Status409Conflict, invalid.Message),
@@ -79,7 +79,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
     {
         http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
         Postpone(http.Response, exception);
-        return ErrorBody.WriteTextAsync(http, "Not available now; your data is safe. Please try again later.");
+        return ErrorBody.WriteTextAsync(http, "The service is temporarily unavailable. Your data is safe. Please try again later.");
     }
 
     [LoggerMessage(4002, LogLevel.Warning, "Answered {Method} with 503: {Reason}")]

@@ -12,11 +12,11 @@ internal sealed class HttpRefusal(int status, string message, Precondition? prec
 
     public static HttpRefusal BadRequest(string message) => new(StatusCodes.Status400BadRequest, message);
 
-    public static HttpRefusal NotFound() => new(StatusCodes.Status404NotFound, "There is nothing at this address.");
+    public static HttpRefusal NotFound() => new(StatusCodes.Status404NotFound, "No resource exists at this URL.");
 
     /// <summary>409: what is to be made has no collection that could hold it (RFC 4918 sections 9.3.1, 9.7.1, 9.8.5).</summary>
     public static HttpRefusal ParentMissing(string? message = null) =>
-        new(StatusCodes.Status409Conflict, message ?? "There is no collection that could hold this.");
+        new(StatusCodes.Status409Conflict, message ?? "The parent collection does not exist.");
 
     public static HttpRefusal Forbidden(string message) => new(StatusCodes.Status403Forbidden, message);
 
@@ -24,7 +24,7 @@ internal sealed class HttpRefusal(int status, string message, Precondition? prec
         new(StatusCodes.Status403Forbidden, message, precondition);
 
     public static HttpRefusal PreconditionFailed() =>
-        new(StatusCodes.Status412PreconditionFailed, "The resource is not in the state that the request asks for.");
+        new(StatusCodes.Status412PreconditionFailed, "The resource does not meet the request's preconditions.");
 
     /// <summary>413; 403 where the protocol names a precondition, whose breach is 403 or 409 (RFC 4791 section 1.3, RFC 6352 section 1).</summary>
     public static HttpRefusal TooLarge(long limit, Precondition? precondition = null) => new(

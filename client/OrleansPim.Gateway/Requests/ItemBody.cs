@@ -62,5 +62,5 @@ internal static class ItemBody
     private static async Task<byte[]> ReadChunkAsync(
         SubscriberClient subscriber, ContentReference content, int index, CancellationToken cancellationToken) =>
         await subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken)
-            ?? throw new CorruptException($"Content {content.Sha256} lacks its chunk {content.Chunks[index]}.");
+            ?? throw new CorruptException($"Content {content.Sha256} is missing chunk {content.Chunks[index]}.");
 }

@@ -14,8 +14,8 @@ internal static class NameRefusal
             return null;
         var length = Encoding.UTF8.GetByteCount(name ?? string.Empty);
         return length > ItemName.MaximumLength
-            ? string.Create(CultureInfo.InvariantCulture, $"This name has {length} bytes, and a name may have {ItemName.MaximumLength}: choose a shorter one.")
-            : "A name is text without slashes and control characters, and neither '.' nor '..'.";
+            ? string.Create(CultureInfo.InvariantCulture, $"The name is {length} bytes long, and the limit is {ItemName.MaximumLength}. Choose a shorter name.")
+            : "A name must be text without slashes or control characters, and must not be '.' or '..'.";
     }
 
     /// <summary>Of a collection, with the folders that it lies in.</summary>
@@ -29,6 +29,6 @@ internal static class NameRefusal
         var folders = collection.Name.Split('/');
         return folders.Select(Of).FirstOrDefault(refusal => refusal is not null) ?? string.Create(
             CultureInfo.InvariantCulture,
-            $"This folder would lie {folders.Length} deep, and folders may lie {CollectionId.MaximumDepth} deep: put it further up.");
+            $"The folder would be {folders.Length} levels deep, and the limit is {CollectionId.MaximumDepth}. Choose a higher level.");
     }
 }

@@ -13,6 +13,6 @@ internal static class OtherSites
     public static void Refuse(HttpRequest request)
     {
         if (HttpMethods.IsPost(request.Method) && request.Headers[Header].ToString() is not ("" or "same-origin" or "none"))
-            throw HttpRefusal.Forbidden("Pages of other sites cannot change anything here.");
+            throw HttpRefusal.Forbidden("Cross-site requests cannot change data.");
     }
 }

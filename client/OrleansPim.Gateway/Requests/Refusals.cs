@@ -11,17 +11,17 @@ internal static class Refusals
         RefusalReason.PreconditionFailed => HttpRefusal.PreconditionFailed(),
         RefusalReason.ItemMissing => HttpRefusal.NotFound(),
         RefusalReason.CollectionMissing => new HttpRefusal(StatusCodes.Status409Conflict, "The collection does not exist."),
-        RefusalReason.CollectionExists => new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "There is something at this address already."),
+        RefusalReason.CollectionExists => new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "A resource already exists at this URL."),
         RefusalReason.UidConflict => HttpRefusal.Refused(
             Preconditions.UidConflict(target.Kind, refusal.Existing is { } name ? Hrefs.Item(owner, target, name) : Hrefs.Collection(owner, target)),
-            "Another item of the collection has this UID, or the item at this address has another."),
+            "Another item in the collection has this UID, or the item at this URL has a different UID."),
         RefusalReason.ComponentNotAccepted => HttpRefusal.Refused(
-            Preconditions.SupportedComponent, "This calendar does not take this kind of component."),
+            Preconditions.SupportedComponent, "This calendar does not accept this component type."),
         RefusalReason.LimitReached or RefusalReason.QuotaExceeded => Translate(refusal.Limit),
         RefusalReason.DefaultCollection => HttpRefusal.Refused(
-            Preconditions.DefaultCollectionNeeded, "Every subscriber has this collection: it is neither deleted, nor moved away, nor replaced."),
+            Preconditions.DefaultCollectionNeeded, "A default collection cannot be deleted, moved or replaced."),
         RefusalReason.NotAllowed when ShareId.Of(target) is not null => HttpRefusal.Refused(
-            Preconditions.NeedPrivileges, "Its owner has not allowed you this."),
+            Preconditions.NeedPrivileges, "The owner of the collection has not given you permission to do this."),
         _ => HttpRefusal.Forbidden("This is not allowed here."),
     };
 
@@ -32,12 +32,13 @@ internal static class Refusals
 
     private static string Describe(ReachedLimit? limit) => FormattableString.Invariant(limit?.Kind switch
     {
-        LimitKind.Items => $"There are {limit.Present:N0} contacts, events, tasks and photos, and there may be {limit.Maximum:N0}: delete some first.",
-        LimitKind.Collections => $"There are {limit.Present:N0} address books, calendars and folders, and there may be {limit.Maximum:N0}: delete some first.",
-        LimitKind.Bytes => $"This would be more than the subscriber may store: {limit.Present:N0} of {limit.Maximum:N0} bytes are used.",
-        LimitKind.PropertyBytes => $"The properties that programs gave to collections and items have {limit.Present:N0} bytes, and may have {limit.Maximum:N0}.",
-        LimitKind.Properties => $"This has {limit.Present:N0} properties that programs gave it, and may have {limit.Maximum:N0}.",
-        LimitKind.DeviceBytes => $"This device has stored more in a short time than twice the {limit.Maximum:N0} bytes that the subscriber may have: try again in a few hours.",
-        _ => $"This would be more than the subscriber may store.",
+        LimitKind.Items => $"The account has {limit.Present:N0} contacts, events, tasks and photos; the limit is {limit.Maximum:N0}. Delete some first.",
+        LimitKind.Collections =>
+            $"The account has {limit.Present:N0} address books, calendars and folders; the limit is {limit.Maximum:N0}. Delete some first.",
+        LimitKind.Bytes => $"This would exceed the storage quota: {limit.Present:N0} of {limit.Maximum:N0} bytes are used.",
+        LimitKind.PropertyBytes => $"Client-defined properties of collections and items use {limit.Present:N0} bytes; the limit is {limit.Maximum:N0}.",
+        LimitKind.Properties => $"This resource has {limit.Present:N0} client-defined properties; the limit is {limit.Maximum:N0}.",
+        LimitKind.DeviceBytes => $"This device recently stored more than twice the quota of {limit.Maximum:N0} bytes. Try again in a few hours.",
+        _ => $"This would exceed the storage quota.",
     });
 }

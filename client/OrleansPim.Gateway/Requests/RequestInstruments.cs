@@ -27,8 +27,8 @@ internal sealed class RequestInstruments
         _time = time;
         _methods = methods.ToFrozenSet();
         var meter = meters.Create(MeterName);
-        _requests = meter.CreateCounter<long>("pim.dav.requests", description: "Requests of phones, by the class of their answer.");
-        _duration = meter.CreateHistogram<double>("pim.dav.request.duration", "s", "From a request's headers to the end of its answer.");
+        _requests = meter.CreateCounter<long>("pim.dav.requests", description: "Client requests, by response status class.");
+        _duration = meter.CreateHistogram<double>("pim.dav.request.duration", "s", "Time from receiving the request headers to the end of the response.");
     }
 
     /// <summary>Lets a request be answered, and measures it.</summary>

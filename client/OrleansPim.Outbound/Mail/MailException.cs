@@ -1,4 +1,6 @@
 namespace OrleansPim.Gateway.Mail;
 
-/// <summary>The server has not said that it took a message. The text names the cause, and no person.</summary>
+/// <summary>
+/// The exception that is thrown when the mail server has not confirmed that it accepted a message. The text states the cause and identifies no person.
+/// </summary>
 public sealed class MailException(string message, Exception? innerException = null) : Exception(message, innerException);

@@ -3,28 +3,30 @@ using MimeKit;
 
 namespace OrleansPim.Gateway.Mail;
 
-/// <summary>How the service writes to people, section <c>Pim:Mail</c>. By default it sends no mail.</summary>
+/// <summary>Options for sending mail to subscribers, in the section <c>Pim:Mail</c>. By default, no mail is sent.</summary>
 public sealed class MailOptions
 {
-    /// <summary>The section of the configuration.</summary>
+    /// <summary>The name of the configuration section.</summary>
     public const string Section = "Pim:Mail";
 
-    /// <summary>The server that takes mail: <c>smtp://host:587</c> with STARTTLS, or <c>smtps://host:465</c>. None by default.</summary>
+    /// <summary>Gets or sets the SMTP server: <c>smtp://host:587</c> for STARTTLS, or <c>smtps://host:465</c>. Not set by default.</summary>
     public string? Server { get; set; }
 
-    /// <summary>Whether <c>smtp://</c> goes without TLS, for a relay on a network of one's own; default <see langword="false"/>.</summary>
+    /// <summary>Gets or sets whether <c>smtp://</c> connects without TLS, for a relay on a private network. The default is <see langword="false"/>.</summary>
     public bool PlainText { get; set; }
 
-    /// <summary>The sender, as in <c>Example Cloud &lt;help@example.org&gt;</c>; needed with <see cref="Server"/>.</summary>
+    /// <summary>Gets or sets the sender, such as <c>Example Cloud &lt;help@example.org&gt;</c>. Required if <see cref="Server"/> is set.</summary>
     public string? From { get; set; }
 
-    /// <summary>Who signs in at the server; nobody by default.</summary>
+    /// <summary>Gets or sets the user name for SMTP authentication. Not set by default.</summary>
     public string? User { get; set; }
 
-    /// <summary>The password of <see cref="User"/>.</summary>
+    /// <summary>Gets or sets the password of <see cref="User"/>.</summary>
     public string? Password { get; set; }
 
-    /// <summary>The gateway's URL as people reach it, for links that are sent or told to them; none by default. It counts without a <see cref="Server"/>, too.</summary>
+    /// <summary>
+    /// Gets or sets the gateway's public URL, used in links for subscribers. Not set by default. It applies even if <see cref="Server"/> is not set.
+    /// </summary>
     public Uri? PagesUrl { get; set; }
 }
 
@@ -37,13 +39,13 @@ internal sealed class MailOptionsValidator : IValidateOptions<MailOptions>
     private static string? Refuse(MailOptions options)
     {
         if (options.PagesUrl is not (null or { IsAbsoluteUri: true, Scheme: "http" or "https", PathAndQuery: "/" }))
-            return "PagesUrl must look like https://pim.example.org: no path.";
+            return "PagesUrl must be a URL without a path, such as https://pim.example.org.";
         if (string.IsNullOrEmpty(options.Server))
             return null;
         if (!Uri.TryCreate(options.Server, UriKind.Absolute, out var server) || server is not { Scheme: "smtp" or "smtps", Host.Length: > 0, UserInfo: "" })
-            return "Server must look like smtp://mail.example.org:587 or smtps://mail.example.org:465; user and password are settings of their own.";
+            return "Server must look like smtp://mail.example.org:587 or smtps://mail.example.org:465. Set User and Password separately.";
         if (!MailboxAddress.TryParse(options.From ?? string.Empty, out var from) || from.Domain.Length == 0)
             return "From must look like help@example.org, or Example Cloud <help@example.org>.";
-        return string.IsNullOrEmpty(options.User) == string.IsNullOrEmpty(options.Password) ? null : "User and Password are set together, or neither is.";
+        return string.IsNullOrEmpty(options.User) == string.IsNullOrEmpty(options.Password) ? null : "Set both User and Password, or neither.";
     }
 }

@@ -8,26 +8,26 @@ using MimeKit.Utils;
 
 namespace OrleansPim.Gateway.Mail;
 
-/// <summary>Hands plain text for one person to the operator's mail server. Thread-safe.</summary>
+/// <summary>Sends plain-text mail to a single recipient through the configured mail server. This class is thread-safe.</summary>
 /// <remarks>It never resumes on the caller's context, so it can be called from a grain or a Razor component.</remarks>
 public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
 {
-    /// <summary>How long the server may take for one message.</summary>
+    /// <summary>The timeout for sending one message.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly MailOptions _options = options.Value;
 
-    /// <summary>Whether the operator has named a server.</summary>
+    /// <summary>Gets whether a mail server is configured.</summary>
     public bool IsConfigured => !string.IsNullOrEmpty(_options.Server);
 
-    /// <summary>Sends one message, once: nothing is queued or tried again.</summary>
-    /// <exception cref="MailException">The address is none, there is no server, or it has not taken the message.</exception>
+    /// <summary>Sends one message. The message is not queued or retried.</summary>
+    /// <exception cref="MailException">The address is invalid, no server is configured, or the server did not accept the message.</exception>
     public async Task SendAsync(string to, string subject, string text, CancellationToken cancellationToken)
     {
         if (!IsConfigured)
-            throw new MailException($"No mail is sent: {MailOptions.Section}:Server is not set.");
+            throw new MailException($"Cannot send mail: {MailOptions.Section}:Server is not set.");
         if (!MailboxAddress.TryParse(to, out var recipient) || recipient.Domain.Length == 0)
-            throw new MailException("The e-mail address is none.");
+            throw new MailException("The e-mail address is not valid.");
         using var message = Write(recipient, subject, text);
         using var deadline = new CancellationTokenSource(Patience, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
@@ -37,7 +37,7 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new MailException($"The mail server has not answered within {Patience.TotalSeconds} s.", exception);
+            throw new MailException($"The mail server did not respond within {Patience.TotalSeconds} s.", exception);
         }
         catch (SmtpCommandException exception)
         {

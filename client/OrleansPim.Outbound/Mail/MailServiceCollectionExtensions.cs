@@ -3,10 +3,10 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Gateway.Mail;
 
-/// <summary>Registers what sends mail.</summary>
+/// <summary>Provides extension methods that register the mail sender.</summary>
 public static class MailServiceCollectionExtensions
 {
-    /// <summary>Adds a <see cref="MailSender"/>; its <see cref="MailOptions"/> are checked at start.</summary>
+    /// <summary>Adds a <see cref="MailSender"/>. Its <see cref="MailOptions"/> are validated at startup.</summary>
     public static IServiceCollection AddPimMail(this IServiceCollection services)
     {
         services.AddOptions<MailOptions>().ValidateOnStart();

@@ -79,7 +79,8 @@ internal sealed class OutboundGuard(IOptions<OutboundOptions> options)
         var host = Bare(context.DnsEndPoint.Host);
         var resolved = IPAddress.TryParse(host, out var literal) ? [literal] : await Dns.GetHostAddressesAsync(host, cancellationToken);
         if (!Allows(host, resolved))
-            throw new HttpRequestException(HttpRequestError.ConnectionError, $"The host is not on the public internet, and {OutboundOptions.Section}:AllowedHosts does not name it.");
+            throw new HttpRequestException(HttpRequestError.ConnectionError,
+                $"The host is not on the public internet and is not listed in {OutboundOptions.Section}:AllowedHosts.");
 
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try

@@ -1,14 +1,20 @@
 namespace OrleansPim.Gateway.Outbound;
 
-/// <summary>Where the gateway may go when a subscriber gives it an address, section <c>Pim:Outbound</c>. By default: by HTTPS, to the public internet.</summary>
+/// <summary>
+/// Options that restrict connections to URLs supplied by subscribers, in the section <c>Pim:Outbound</c>. By default, only HTTPS to the public internet
+/// is allowed.
+/// </summary>
 public sealed class OutboundOptions
 {
-    /// <summary>The section of the configuration.</summary>
+    /// <summary>The name of the configuration section.</summary>
     public const string Section = "Pim:Outbound";
 
-    /// <summary>Hosts that every subscriber may reach though they are inside, on any port and also by HTTP: names or addresses, with commas between. None by default.</summary>
+    /// <summary>
+    /// Gets or sets a comma-separated list of host names or IP addresses that every subscriber may reach even if they are internal, on any port and also
+    /// over HTTP. Empty by default.
+    /// </summary>
     public string? AllowedHosts { get; set; }
 
-    /// <summary>Whether public hosts are also reached without TLS; default <see langword="false"/>.</summary>
+    /// <summary>Gets or sets whether public hosts may also be reached without TLS. The default is <see langword="false"/>.</summary>
     public bool AllowsHttp { get; set; }
 }

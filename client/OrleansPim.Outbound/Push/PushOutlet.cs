@@ -40,8 +40,8 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
         _messages = new(Window, (_, newer) => newer, (subscriber, registration, stop) => GuardAsync(SendAsync(subscriber, registration, stop), stop), time);
         _links = new(LinkWindow, Merge, (holder, hint, stop) => GuardAsync(ForwardAsync(holder, hint, stop), stop), time);
         var meter = meters.Create(MeterName);
-        _outcomes = meter.CreateCounter<long>("pim.push.messages", description: "Attempts to tell a device of a change, by what became of them.");
-        meter.CreateObservableGauge("pim.push.waiting", () => Waiting, description: "Push messages that wait or are under way.");
+        _outcomes = meter.CreateCounter<long>("pim.push.messages", description: "Attempts to notify a device of a change, by outcome.");
+        meter.CreateObservableGauge("pim.push.waiting", () => Waiting, description: "Push messages that are queued or being sent.");
     }
 
     /// <summary>How much is in both queues.</summary>
@@ -117,6 +117,6 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
 
     private void Count(PushOutcome outcome) => _outcomes.Add(1, new KeyValuePair<string, object?>("outcome", outcome.ToString().ToLowerInvariant()));
 
-    [LoggerMessage(EventId = 4302, Message = "A hint of a change was dropped; devices find the change when they ask next.")]
+    [LoggerMessage(EventId = 4302, Message = "A change notification was dropped. Devices will get the change at their next sync.")]
     private static partial void LogDropped(ILogger logger, LogLevel level, Exception exception);
 }

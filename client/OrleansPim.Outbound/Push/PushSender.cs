@@ -98,10 +98,10 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
         return wait > TimeToLive ? TimeToLive : wait;
     }
 
-    [LoggerMessage(4301, LogLevel.Debug, "The push service {Host} answered a message with {Status}.")]
+    [LoggerMessage(4301, LogLevel.Debug, "The push service {Host} responded with {Status}.")]
     private partial void LogNotTaken(string host, HttpStatusCode status);
 
-    [LoggerMessage(4303, LogLevel.Debug, "No message could be sent to the push service {Host}: {Reason}")]
+    [LoggerMessage(4303, LogLevel.Debug, "Could not send a message to the push service {Host}: {Reason}")]
     private partial void LogNotSent(string host, string reason);
 }
 

@@ -5,10 +5,13 @@ using OrleansPim.Gateway.Outbound;
 
 namespace OrleansPim.Gateway.Push;
 
-/// <summary>Registers what sends push messages.</summary>
+/// <summary>Provides extension methods that register the push sender.</summary>
 public static class PushServiceCollectionExtensions
 {
-    /// <summary>Adds the <see cref="IPushOutlet"/> of a silo, whose container must hold the client library; its <see cref="PushOptions"/> are checked at start.</summary>
+    /// <summary>
+    /// Adds the <see cref="IPushOutlet"/> of a silo. The container must also have the client library. The <see cref="PushOptions"/> are validated at
+    /// startup.
+    /// </summary>
     public static IServiceCollection AddPimPush(this IServiceCollection services)
     {
         services.AddOptions<PushOptions>().ValidateOnStart();

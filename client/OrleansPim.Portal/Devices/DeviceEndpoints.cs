@@ -26,7 +26,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
     private static async Task<IResult> DismissRollbackAsync(Visit visit)
     {
         if (!Guid.TryParse(visit.Field("epoch"), out var epoch))
-            throw new BadHttpRequestException("The form names no rollback.");
+            throw new BadHttpRequestException("The form does not specify a rollback.");
         return await visit.Access().DismissRollbackAsync(epoch, visit.Device, visit.Cancellation)
             ? visit.Done(List, visit.Words["rollback.dismissed"], undo: null)
             : Refuse(visit, RefusalReason.NotAllowed);
@@ -89,7 +89,8 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
     private static Undo UndoBy(string action, DeviceId device) => new(action, new Dictionary<string, string> { ["device"] = device.Value });
 
     private static DeviceId DeviceOf(Visit visit) =>
-        DeviceId.IsValid(visit.Field("device")) ? new DeviceId(visit.Field("device")) : throw new BadHttpRequestException("The form names no device.");
+        DeviceId.IsValid(visit.Field("device")) ? new DeviceId(visit.Field("device")) : throw new BadHttpRequestException(
+            "The form does not specify a device.");
 
     private static IResult Refuse(Visit visit, RefusalReason? reason)
     {

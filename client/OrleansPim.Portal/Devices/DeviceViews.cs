@@ -9,7 +9,9 @@ internal static class DeviceViews
     /// <summary>The calls on the ways into the account.</summary>
     /// <exception cref="UnavailableException">The subscriber is on a silo of an older release, which knows neither them nor a profile.</exception>
     public static SubscriberAccess Access(this Visit visit) =>
-        visit.Info.Profile is null ? throw new UnavailableException("The subscriber's silo is of a release without links and recovery codes.") : visit.Subscriber.Access;
+        visit.Info.Profile is null
+            ? throw new UnavailableException("The subscriber's silo runs an older version that does not support one-time links and recovery codes.")
+            : visit.Subscriber.Access;
 
     /// <summary>A device that is let in, or was signed out lately.</summary>
     public static DeviceInfo? Find(this AccessInfo access, DeviceId id) =>

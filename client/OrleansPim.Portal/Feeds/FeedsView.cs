@@ -15,7 +15,8 @@ internal sealed class FeedsView(OutsideCalendars outside, IOptions<MailOptions> 
     private const string NewLink = "link";
 
     /// <exception cref="UnavailableException">It is not known what there is.</exception>
-    public static FeedsInfo Of(Visit visit) => visit.Info.Feeds ?? throw new UnavailableException("The silo is of a release that knows no feeds.");
+    public static FeedsInfo Of(Visit visit) => visit.Info.Feeds ?? throw new UnavailableException(
+        "The silo runs an older version that does not support feeds.");
 
     /// <summary>The page with a link that was just made. Only its owner, signed in, can read the secret in this address.</summary>
     public static string AddressWith(Visit visit, LinkSecret secret) => $"{Address}?{NewLink}={visit.Supplies.Envelope.Close(PurposeOf(visit), secret.Secret)}";

@@ -84,11 +84,11 @@ internal class Guest
         {
             Form = Http.Request.HasFormContentType
                 ? await Http.Request.ReadFormAsync(FormLimits, Cancellation)
-                : throw new InvalidDataException("Its type only begins as that of a form.");
+                : throw new InvalidDataException("The content type is not a form content type.");
         }
         catch (NotSupportedException exception)
         {
-            throw new InvalidDataException("Its character set is not read.", exception);
+            throw new InvalidDataException("The character set of the form is not supported.", exception);
         }
     }
 }

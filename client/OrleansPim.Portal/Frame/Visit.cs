@@ -132,4 +132,4 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
 }
 
 /// <summary>A form was made for another account than the one that is signed in.</summary>
-internal sealed class OtherAccountException() : Exception("The form was made for another account.");
+internal sealed class OtherAccountException() : Exception("The form was created for another account.");

@@ -18,19 +18,19 @@ internal static class SpanText
         && Enum.TryParse<ChangeKind>(change, out var what) && Enum.TryParse<ItemKind>(kind, out var of)
         && Enum.TryParse<CollectionKind>(collectionKind, out var home)
             ? new UndoPart(new CollectionId(home, collection), of, what, item.Length == 0 ? null : new ItemName(item))
-            : throw new BadHttpRequestException("This names no row of a preview.");
+            : throw new BadHttpRequestException("The value does not identify a preview row.");
 
     /// <exception cref="BadHttpRequestException">It is none.</exception>
     public static ChangeSpan ReadSpan(string? text) =>
         text?.Split('-', 3) is [var first, var last, var author] && ReadEntry(first) is { } from && ReadEntry(last) is { } to && from <= to
             ? new ChangeSpan(from, to, author.Length == 0 ? null : new DeviceId(author))
-            : throw new BadHttpRequestException("This names no changes.");
+            : throw new BadHttpRequestException("The value does not identify any changes.");
 
     /// <exception cref="BadHttpRequestException">It is none.</exception>
     public static ChangeId ReadChange(string? text) =>
         text?.Split('-') is [var entry, var index] && ReadEntry(entry) is { } sequence && int.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? new ChangeId(sequence, number)
-            : throw new BadHttpRequestException("This names no change.");
+            : throw new BadHttpRequestException("The value does not identify a change.");
 
     /// <returns><see langword="null"/> if it is not the number of an entry.</returns>
     public static long? ReadEntry(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var sequence) && sequence > 0 ? sequence : null;

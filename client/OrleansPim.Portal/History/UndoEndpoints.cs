@@ -86,7 +86,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
             return null;
         var result = await visit.Subscriber.History.PreviewUndoAsync(request with { WithContents = true }, visit.Cancellation);
         if (request is not { Except: [] } && result.Samples is null)
-            throw new UnavailableException("The subscriber's silo runs an older release, which would also undo what was unticked.");
+            throw new UnavailableException("The subscriber's silo runs an older version, which would also undo the deselected changes.");
         if (isSeen || UndoPreview.RemovalsOf(result) <= UndoPreview.FewRemovals)
             return null;
         List<(string, string)> named = [.. UndoFields.SelectMany(name => visit.Form[name].Select(value => (name, value ?? string.Empty)))];

@@ -39,7 +39,7 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
             var page = await visit.SubscriberOf(id).SyncAsync(
                 _next with { Device = visit.Device, AtLeast = Math.Max(_next.AtLeast, atLeast) }, visit.Cancellation);
             if (page?.Token == SyncTokenState.Ahead)
-                throw new UnavailableException("The pages have shown more of this subscriber than the ledger has now.");
+                throw new UnavailableException("The portal has already shown newer data for this subscriber than the ledger now contains.");
             if (page?.Token != SyncTokenState.Valid)
             {
                 _digests.Clear();

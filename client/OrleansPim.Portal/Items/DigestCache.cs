@@ -135,7 +135,7 @@ internal sealed class DigestCache(IOptions<GatewayOptions> options) : IDisposabl
                 await visit.Subscriber.SyncAsync(token, visit.Cancellation);
             }
 
-            throw new UnavailableException("The pages have shown more of this subscriber than the ledger has now.");
+            throw new UnavailableException("The portal has already shown newer data for this subscriber than the ledger now contains.");
         }
     }
 }

@@ -32,7 +32,7 @@ internal sealed class FileForm
         _visit = visit;
         _reader = BoundaryOf(visit.Http.Request) is { Length: <= MaximumBoundaryLength } boundary
             ? new MultipartReader(boundary, visit.Http.Request.Body)
-            : throw new BadHttpRequestException("The form has no boundary between its files, or one that is too long.");
+            : throw new BadHttpRequestException("The multipart boundary of the form is missing or too long.");
         BodyReader.LiftServerLimit(visit.Http);
     }
 
@@ -53,7 +53,7 @@ internal sealed class FileForm
         while (await _reader.ReadNextSectionAsync(_visit.Cancellation) is { } section)
         {
             if (++_parts > MaximumParts)
-                throw new HttpRefusal(StatusCodes.Status413PayloadTooLarge, $"A form has at most {MaximumParts} files.");
+                throw new HttpRefusal(StatusCodes.Status413PayloadTooLarge, $"A form is limited to {MaximumParts} files.");
 
             // Browsers escape a quotation mark in a name, and nothing else that a name may have.
             if (section.AsFileSection() is { FileName: { Length: > 0 } name })

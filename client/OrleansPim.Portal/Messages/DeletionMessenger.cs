@@ -72,7 +72,7 @@ internal sealed partial class DeletionMessenger(
         if (await MailAsync(errand, info.Profile?.Email, message, cancellationToken))
             return;
         if (message.ToCalendarEntry() is not { } entry)
-            LogGivenUp("There is no mail, and both calendar and tasks may have been wiped.");
+            LogGivenUp("No mail was sent, and both the calendar and the tasks may have been wiped.");
         else if ((await subscriber.ChangeAsync(Author, [entry], cancellationToken)).Refusal is { Reason: not RefusalReason.PreconditionFailed } refusal)
             LogGivenUp($"The calendar refused the entry: {refusal.Reason}.");
     }
@@ -84,7 +84,7 @@ internal sealed partial class DeletionMessenger(
         if (deletions.Count == 0)
             return null;
         if (info.Profile is null)
-            throw new UnavailableException("The subscriber's silo is of a release that cannot note down who tells of a mass deletion.");
+            throw new UnavailableException("The subscriber's silo runs an older version that cannot record which process reports a mass deletion.");
         var claimed = await subscriber.Access.ClaimDeletionsAsync(errand.Claim, [.. deletions.Select(deletion => deletion.Before)], cancellationToken);
         deletions = await FindMissingAsync(subscriber, deletions.Where(deletion => claimed.Contains(deletion.Before)), cancellationToken);
         return deletions.Count == 0 ? null : words => new DeletionMessage(words, info, deletions, options.Value.PagesUrl);
@@ -128,7 +128,7 @@ internal sealed partial class DeletionMessenger(
         }
     }
 
-    [LoggerMessage(4041, LogLevel.Warning, "The mail about a mass deletion or a rollback was not sent, so it goes into the calendar: {Reason}")]
+    [LoggerMessage(4041, LogLevel.Warning, "The mail about a mass deletion or rollback was not sent; using a calendar entry instead: {Reason}")]
     private partial void LogNoMail(string reason);
 
     [LoggerMessage(4042, LogLevel.Warning, "A mass deletion or a rollback is shown only in the portal: {Reason}")]

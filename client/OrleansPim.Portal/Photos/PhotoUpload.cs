@@ -58,7 +58,7 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
     /// <exception cref="HttpRefusal">It is not taken.</exception>
     private async Task<long?> StoreAsync(Visit visit, RequestId form, CollectionId folder, SentFile file)
     {
-        var name = ItemName.IsValidForNew(file.Name) ? new ItemName(file.Name) : throw HttpRefusal.BadRequest("No item has such a name.");
+        var name = ItemName.IsValidForNew(file.Name) ? new ItemName(file.Name) : throw HttpRefusal.BadRequest("The file name is not a valid item name.");
         var limit = options.Value.MaximumPhotoLength;
         var room = await StorageRoom.FindAsync(visit.Subscriber, options.Value.SubscriberQuota, folder, name, 0, visit.Cancellation);
         var limited = room.Length < limit ? new LimitedStream(file.Body, room.Length, room.Refuse) : new LimitedStream(file.Body, limit);
@@ -88,6 +88,6 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
             put = put with { Name = ForeignPhoto.Rename(name, number) };
         }
 
-        throw HttpRefusal.BadRequest("The folder is gone, or too many others have this name.");
+        throw HttpRefusal.BadRequest("The folder no longer exists, or too many items already have this name.");
     }
 }

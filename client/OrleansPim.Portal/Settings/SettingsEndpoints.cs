@@ -37,7 +37,7 @@ internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessio
 
     private async Task<IResult> SaveAsync(Visit visit)
     {
-        var before = visit.Info.Profile ?? throw new UnavailableException("The subscriber's silo is of a release without profiles.");
+        var before = visit.Info.Profile ?? throw new UnavailableException("The subscriber's silo runs an older version that does not support profiles.");
         var form = ProfileForm.Read(visit, before);
         var profile = form.Apply(before);
         if (form.FindErrors(before, visit.Words) is { Count: > 0 } errors)

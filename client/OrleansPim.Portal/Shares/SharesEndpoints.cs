@@ -74,7 +74,8 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
 
     private async Task<IResult> AnswerAsync(Visit visit)
     {
-        var state = Enum.TryParse<ShareState>(visit.Field("state"), out var read) ? read : throw new BadHttpRequestException("The form has no answer.");
+        var state = Enum.TryParse<ShareState>(visit.Field("state"), out var read) ? read : throw new BadHttpRequestException(
+            "The form does not specify a reply to the share.");
         if (LinkOf(visit) is not { } link
             || !await SharesOf(visit).AnswerAsync(ItemWriter.IntentionOf(visit), visit.Author, link.Id, state, visit.Cancellation))
             return Withdrawn(visit);
@@ -112,7 +113,7 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
 
     private static CollectionId CollectionOf(Visit visit) => visit.Field("what").Split('/', 2) is [var kind, var name] && Enum.TryParse<CollectionKind>(kind, out var known)
         ? new CollectionId(known, name)
-        : throw new BadHttpRequestException("The form names no collection.");
+        : throw new BadHttpRequestException("The form does not specify a collection.");
 
     private static Undo UndoOf(string action, GiveShare share) => new(action, new Dictionary<string, string>
     {

@@ -19,7 +19,7 @@ internal static class SharedChanges
     {
         var standing = StoredShares.Judge(state, pass);
         if (standing == ShareStanding.Paused)
-            throw new UnavailableException("The share is paused until its owner shares the collection again.");
+            throw new UnavailableException("The share is paused until its owner confirms it.");
         if (standing != ShareStanding.Open)
             return RefusalReason.CollectionMissing;
         var grant = StoredShares.Find(state.Stored, pass)!;

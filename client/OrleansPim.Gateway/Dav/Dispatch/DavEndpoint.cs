@@ -33,7 +33,7 @@ internal sealed class DavEndpoint(
             if (await authenticator.AuthenticateAsync(http) is not { } device)
             {
                 http.Response.StatusCode = StatusCodes.Status401Unauthorized;
-                await ErrorBody.WriteTextAsync(http, "Name and app password, please.");
+                await ErrorBody.WriteTextAsync(http, "Authentication is required. Sign in with your user name and an app password.");
                 return;
             }
             call = await NewCallAsync(http, device);
@@ -70,7 +70,7 @@ internal sealed class DavEndpoint(
         if (http.Request.Headers.ContentEncoding.ToString() is not ("" or "identity"))
         {
             http.Response.Headers.AcceptEncoding = "identity";
-            throw new HttpRefusal(StatusCodes.Status415UnsupportedMediaType, "Bodies come without a content coding.");
+            throw new HttpRefusal(StatusCodes.Status415UnsupportedMediaType, "Request bodies with a Content-Encoding are not supported.");
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class DavEndpoint(
 
         // The same words whether that subscriber exists or not.
         if (path.Kind != DavPathKind.Root && path.Owner != device.Subscriber && (path.Kind, http.Request.Method) != (DavPathKind.Principal, "PROPFIND"))
-            throw HttpRefusal.Forbidden("This address is not yours.");
+            throw HttpRefusal.Forbidden("You do not have access to this URL.");
         var subscriber = client.Subscriber(device.Subscriber);
         if (path.Kind is DavPathKind.Collection or DavPathKind.Item)
             subscriber = await directory.OpenAsync(subscriber, path.Collection, http.RequestAborted);
@@ -96,7 +96,7 @@ internal sealed class DavEndpoint(
     {
         if (_methods.TryGetValue(call.Http.Request.Method, out var method))
             return method;
-        throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "This method is not served.");
+        throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "This method is not supported.");
     }
 }
 

@@ -32,11 +32,11 @@ internal sealed class PushRegistrations(
     public async Task RegisterAsync(DavCall call, DavElement body)
     {
         if (call.Path.Kind != DavPathKind.Collection || !PushProperties.IsOffered(call.Path.Collection, call.Subscriber.Source?.Origin))
-            throw HttpRefusal.Refused(NotAvailable, "Address books and calendars offer push, unless the service makes or fetches them.");
+            throw HttpRefusal.Refused(NotAvailable, "Push is available only for address books and calendars that the service does not generate or fetch.");
 
         // DAVx5 names no trigger and no coding, although its own draft asks for both.
         if (body.Find(PushProperties.Named("trigger")) is { } trigger && trigger.Find(PushProperties.Named("content-update")) is null)
-            throw HttpRefusal.Refused(NoTrigger, "The only trigger is content-update.");
+            throw HttpRefusal.Refused(NoTrigger, "The only supported trigger is content-update.");
         var registration = Read(call, body);
         var result = await call.Subscriber.Push.RegisterAsync(registration, call.Cancellation);
         if (result.Refusal is { } refusal)
@@ -53,7 +53,7 @@ internal sealed class PushRegistrations(
         try
         {
             if (await authenticator.AuthenticateAsync(http) is not { } who)
-                throw new HttpRefusal(StatusCodes.Status401Unauthorized, "Name and app password, please.");
+                throw new HttpRefusal(StatusCodes.Status401Unauthorized, "Authentication is required. Sign in with your user name and an app password.");
             if (PushId.Read(http.GetRouteValue("id") as string) is not { } id
                 || !await client.Subscriber(who.Subscriber).Push.UnregisterAsync(id, who.Device, http.RequestAborted))
             {
@@ -71,14 +71,14 @@ internal sealed class PushRegistrations(
     private PushRegistration Read(DavCall call, DavElement body)
     {
         var subscription = body.Find(PushProperties.Named("subscription"))?.Find(PushProperties.Named("web-push-subscription"))
-            ?? throw Invalid("The only transport is a web-push-subscription.");
+            ?? throw Invalid("The only supported transport is web-push-subscription.");
         if (TextOf(subscription, "content-encoding") is not ("" or PushEncryption.Coding))
-            throw Invalid($"The only content-encoding is {PushEncryption.Coding}.");
+            throw Invalid($"The only supported content-encoding is {PushEncryption.Coding}.");
         var (publicKey, authSecret) = (BytesOf(subscription, "subscription-public-key"), BytesOf(subscription, "auth-secret"));
         if (!PushEncryption.IsPublicKey(publicKey))
-            throw Invalid("The subscription-public-key is an uncompressed point on P-256: 65 bytes, in base64url.");
+            throw Invalid("The subscription-public-key must be an uncompressed P-256 point: 65 bytes, in base64url.");
         if (authSecret.Length != PushRegistration.AuthSecretLength)
-            throw Invalid("The auth-secret has 16 bytes, in base64url.");
+            throw Invalid("The auth-secret must be 16 bytes, in base64url.");
         return new PushRegistration
         {
             Device = call.Device,
@@ -93,8 +93,9 @@ internal sealed class PushRegistrations(
     private string CheckAddress(string text)
     {
         if (text.Length > PushRegistration.MaximumAddressLength || !Uri.TryCreate(text, UriKind.Absolute, out var address) || address.UserInfo.Length > 0)
-            throw Invalid($"The push-resource is a URL of at most {PushRegistration.MaximumAddressLength} characters, without a user or a password.");
-        return guard.Allows(address) ? text : throw Invalid("The push-resource is an https address on the public internet, unless the operator allows its host.");
+            throw Invalid($"The push-resource must be a URL of at most {PushRegistration.MaximumAddressLength} characters, without credentials.");
+        return guard.Allows(address) ? text : throw Invalid(
+            "The push-resource must be an https URL on the public internet, unless the operator allows its host.");
     }
 
     private static string TextOf(DavElement subscription, string name) => subscription.Find(PushProperties.Named(name))?.Text.Trim() ?? string.Empty;
@@ -108,7 +109,7 @@ internal sealed class PushRegistrations(
     {
         RefusalReason.CollectionMissing => HttpRefusal.NotFound(),
         RefusalReason.LimitReached => HttpRefusal.Refused(
-            NotAvailable, $"An account has at most {PushRegistration.Maximum} registrations, and fewer if it has many push addresses."),
+            NotAvailable, $"An account is limited to {PushRegistration.Maximum} push registrations, or fewer if it has many push URLs."),
         _ => HttpRefusal.Forbidden("This device is signed out."),
     };
 }

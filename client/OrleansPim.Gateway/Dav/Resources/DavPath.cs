@@ -61,9 +61,9 @@ internal readonly record struct DavPath(
     {
         path = new DavPath(DavPathKind.Root);
         if (target.Length > MaximumLength)
-            return HttpRefusal.BadRequest($"An address is limited to {MaximumLength} characters.");
+            return HttpRefusal.BadRequest($"A URL is limited to {MaximumLength} characters.");
         if (!TryFindPath(target, out var found))
-            return HttpRefusal.BadRequest("An address is an absolute path or URL without a fragment.");
+            return HttpRefusal.BadRequest("The address must be an absolute path or URL without a fragment.");
         if (Split(found, out var segments, out var endsInSlash) is { } refusal)
             return refusal;
         if (EntranceOf(segments) is { } entrance)
@@ -76,7 +76,7 @@ internal readonly record struct DavPath(
 
         // Somebody who cannot exist is answered like somebody who is not you.
         if (!SubscriberId.TryParse(segments[2], out var owner))
-            return HttpRefusal.Forbidden("This address is not yours.");
+            return HttpRefusal.Forbidden("You do not have access to this URL.");
         DavPath? named = segments[1] switch
         {
             "principals" when segments.Count == 3 => new DavPath(DavPathKind.Principal, owner),
@@ -164,11 +164,11 @@ internal readonly record struct DavPath(
             {
                 // The empty pieces before the first and after the last slash are no segments; one in between is a mistake.
                 if (range.Start.Value != 0 && range.End.Value != path.Length)
-                    return HttpRefusal.BadRequest("An address has no empty segments.");
+                    return HttpRefusal.BadRequest("The path must not contain empty segments.");
                 continue;
             }
             if (!HrefCodec.TryDecode(raw, out var segment) || segment is "." or ".." || segment.AsSpan().IndexOfAnyInRange('\0', '\x1f') >= 0)
-                return HttpRefusal.BadRequest("An address has percent-encoded UTF-8 segments, none of them '.' or '..'.");
+                return HttpRefusal.BadRequest("Path segments must be percent-encoded UTF-8 and must not be '.' or '..'.");
             segments.Add(segment);
         }
         return null;

@@ -35,7 +35,7 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
         _listed.UnionWith(page.Items.Select(item => item.Info.Name));
         var next = page.After is { } after ? await ReadAsync(after) : await ReadArrivalsAsync(page);
         if (next is null && page.After is not null)
-            throw new UnavailableException("The collection was deleted while it was listed.");
+            throw new UnavailableException("The collection was deleted while it was being listed.");
 
         // Another activation may have answered, which was behind.
         _seen = Math.Min(_seen, next?.Collection.Sequence ?? _seen);
@@ -59,7 +59,7 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
                 },
                 call.Cancellation);
             if (sync is not { Token: SyncTokenState.Valid })
-                throw new UnavailableException("The collection was replaced while it was listed.");
+                throw new UnavailableException("The collection was replaced while it was being listed.");
             (_seen, hasMore) = (sync.Sequence, sync.HasMore);
             _arrivals = [.. sync.Changes.Where(change => change.Info is not null && !_listed.Contains(change.Name)).Select(change => change.Name)];
         }

@@ -45,7 +45,7 @@ internal sealed class MemberTree(DavCall call, SubscriberInfo info)
         }
         catch (HttpRefusal)
         {
-            throw new UnavailableException("A collection was deleted while it was listed.");
+            throw new UnavailableException("A collection was deleted while it was being listed.");
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
     {
         var kind = call.Path.Collection.Kind;
         if (call.Http.Request.Headers.ContentRange.Count > 0)
-            throw HttpRefusal.BadRequest("A PUT of a part is not served (RFC 9110 section 14.5).");
+            throw HttpRefusal.BadRequest("Partial PUT is not supported (RFC 9110 section 14.5).");
         if (kind == CollectionKind.Photos)
             return await ReadPhotoAsync(call);
         CheckMediaType(call.Http.Request.ContentType, kind);
@@ -134,11 +134,11 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
             ? type.MediaType.Value?.ToLowerInvariant() is VCard.MediaType or "text/x-vcard" or "text/directory"
             : type.MediaType.Value?.ToLowerInvariant() is CalendarObject.MediaType or "text/x-vcalendar" or "application/ics"));
         if (!isMatch)
-            throw HttpRefusal.Refused(Preconditions.SupportedData(kind), "This collection does not take this media type.");
+            throw HttpRefusal.Refused(Preconditions.SupportedData(kind), "This collection does not accept this media type.");
         if (type!.Charset.HasValue && !type.Charset.Value.AsSpan().Trim('"').Equals("utf-8", StringComparison.OrdinalIgnoreCase)
             && !type.Charset.Value.AsSpan().Trim('"').Equals("us-ascii", StringComparison.OrdinalIgnoreCase))
         {
-            throw HttpRefusal.Refused(Preconditions.SupportedData(kind), "Bodies are UTF-8.");
+            throw HttpRefusal.Refused(Preconditions.SupportedData(kind), "The body must be encoded in UTF-8.");
         }
     }
 

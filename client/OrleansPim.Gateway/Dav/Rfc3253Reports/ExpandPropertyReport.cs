@@ -95,6 +95,6 @@ internal sealed class ExpandPropertyReport(PropertyContextSource contexts) : IRe
     private static PropertyName NameOf(DavElement property)
     {
         var name = new PropertyName(property.Attribute("namespace") ?? XmlNamespaces.Dav, property.Attribute("name") ?? string.Empty);
-        return name.IsElement ? name : throw HttpRefusal.BadRequest("A property to expand has a name that an XML element can have.");
+        return name.IsElement ? name : throw HttpRefusal.BadRequest("The name of a property to expand must be a valid XML element name.");
     }
 }

@@ -28,9 +28,9 @@ internal abstract class MultigetReport(CollectionKind kind, PropertyContextSourc
         var data = await ReadDataAsync(call, body, selection);
         var hrefs = body.FindAll(Href).Select(element => element.Text.Trim()).ToList();
         if (hrefs.Count is 0)
-            throw HttpRefusal.BadRequest("A multiget names addresses.");
+            throw HttpRefusal.BadRequest("A multiget must contain at least one href.");
         if (hrefs.Count > MaximumHrefs)
-            throw HttpRefusal.Refused(Preconditions.NumberOfMatches, $"A multiget is limited to {MaximumHrefs} addresses.");
+            throw HttpRefusal.Refused(Preconditions.NumberOfMatches, $"A multiget is limited to {MaximumHrefs} hrefs.");
         var context = contexts.New(call, info: null);
         await new MultigetAnswer(call, collection, selection, context, data).WriteAsync(hrefs);
     }
@@ -74,7 +74,7 @@ internal sealed class MultigetAnswer(
         List<ItemName> names = [.. batch.Select(one => one.Name).OfType<ItemName>()];
         var items = names.Count == 0 ? [] : await call.Subscriber.GetItemsAsync(collection, names, call.Cancellation);
         if (names.Count > 0 && items.Count == 0)
-            throw new UnavailableException("The grain answered none of the items asked for.");
+            throw new UnavailableException("The grain returned none of the requested items.");
 
         // Begun once the first items are here, so that trouble can still be answered as such.
         if (_output is null)

@@ -17,7 +17,7 @@ internal sealed record ParameterFilter(string Name, bool IsNotDefined, TextMatch
     public static ParameterFilter Read(DavElement element, CollectionKind kind, string space)
     {
         var name = element.Attribute("name")?.ToUpperInvariant()
-            ?? throw HttpRefusal.Refused(Preconditions.ValidFilter(kind), "A param-filter has a name.");
+            ?? throw HttpRefusal.Refused(Preconditions.ValidFilter(kind), "A param-filter must have a name.");
         var text = element.Find(new PropertyName(space, "text-match"));
         return new(name, element.Find(new PropertyName(space, "is-not-defined")) is not null, text is null ? null : TextMatch.Read(text, kind));
     }

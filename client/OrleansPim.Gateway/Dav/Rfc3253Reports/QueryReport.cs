@@ -44,7 +44,7 @@ internal abstract class QueryReport(CollectionKind kind, PropertyContextSource c
             return int.MaxValue;
         return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit > 0
             ? limit
-            : throw HttpRefusal.Refused(Preconditions.NumberOfMatches, "A limit is a positive number.");
+            : throw HttpRefusal.Refused(Preconditions.NumberOfMatches, "The limit must be a positive number.");
     }
 }
 

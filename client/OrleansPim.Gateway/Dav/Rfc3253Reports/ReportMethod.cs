@@ -14,9 +14,9 @@ internal sealed class ReportMethod(IEnumerable<IReport> reports) : IDavMethod
 
     public async Task HandleAsync(DavCall call)
     {
-        var body = await call.ReadXmlAsync() ?? throw HttpRefusal.BadRequest("A REPORT has a body.");
+        var body = await call.ReadXmlAsync() ?? throw HttpRefusal.BadRequest("A REPORT request must have a body.");
         if (!_reports.TryGetValue(body.Name, out var report))
-            throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is not served.");
+            throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is not supported.");
         await report.HandleAsync(call, body);
     }
 }

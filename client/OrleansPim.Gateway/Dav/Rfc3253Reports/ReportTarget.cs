@@ -14,7 +14,7 @@ internal static class ReportTarget
     {
         DavPathKind.Collection => call.Path.Collection,
         DavPathKind.Item when call.Path.Collection.Kind == CollectionKind.Photos => await CollectionLookup.RequireFolderAsync(call),
-        _ => throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is asked of a collection."),
+        _ => throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is supported only on collections."),
     };
 
     /// <summary>The collection, if it is of the kind that the report is about.</summary>
@@ -23,7 +23,7 @@ internal static class ReportTarget
         var collection = await CollectionAsync(call);
         return collection.Kind == kind
             ? collection
-            : throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is not served here.");
+            : throw HttpRefusal.Refused(Preconditions.SupportedReport, "This report is not supported on this resource.");
     }
 
     /// <summary>The resource that the address means, whatever it is.</summary>

@@ -9,5 +9,5 @@ internal sealed class AclMethod : IDavMethod
     public string Verb => "ACL";
 
     public Task HandleAsync(DavCall call) =>
-        Task.FromException(HttpRefusal.Refused(Preconditions.NoProtectedAceConflict, "Who may do what is not changed by clients."));
+        Task.FromException(HttpRefusal.Refused(Preconditions.NoProtectedAceConflict, "Clients cannot change access control lists."));
 }

@@ -19,7 +19,7 @@ internal sealed class PrincipalMatchReport(PropertyContextSource contexts) : IRe
         ReportTarget.CheckDepth(call);
         var property = body.Find(PropertyName.Dav("principal-property"));
         if (property is null && body.Find(PropertyName.Dav("self")) is null)
-            throw HttpRefusal.BadRequest("A principal-match asks for self or names a principal-property.");
+            throw HttpRefusal.BadRequest("A principal-match must contain self or a principal-property.");
         var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? new PropertySelection(PropertySelectionKind.Named, [], call.PrefersMinimal);
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
         var context = contexts.New(call, info);

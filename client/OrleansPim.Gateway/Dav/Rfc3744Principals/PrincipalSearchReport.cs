@@ -22,7 +22,7 @@ internal sealed class PrincipalSearchReport(PropertyContextSource contexts) : IR
         ReportTarget.CheckDepth(call);
         var searches = body.FindAll(Search).ToList();
         if (searches.Count == 0 || searches.Any(search => search.Find(Match) is null || search.Find(PropertySelection.Prop) is null))
-            throw HttpRefusal.BadRequest("A principal-property-search has property-searches, each with a prop and a match.");
+            throw HttpRefusal.BadRequest("A principal-property-search must contain property-search elements, each with a prop and a match.");
         var selection = PropertySelection.Read(body, call.PrefersMinimal) ?? new PropertySelection(PropertySelectionKind.Named, [], call.PrefersMinimal);
         var isInScope = PrincipalScope.Holds(call.Path) || body.Find(PropertyName.Dav("apply-to-principal-collection-set")) is not null;
         var isFound = isInScope && (body.Attribute("test") == "anyof"

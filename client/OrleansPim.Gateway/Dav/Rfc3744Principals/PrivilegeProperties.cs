@@ -41,7 +41,7 @@ internal static class PrivilegeProperties
         Begin(output, "<d:all/>"u8, "Everything", isAbstract: true);
         Begin(output, "<d:read/>"u8, "Read");
         if (resource.Holds == CollectionKind.Calendar)
-            Leaf(output, "<c:read-free-busy/>"u8, "Ask when a calendar is busy");
+            Leaf(output, "<c:read-free-busy/>"u8, "Read free/busy information");
         End(output);
         Begin(output, "<d:write/>"u8, "Write");
         Leaf(output, "<d:write-properties/>"u8, "Change properties");
@@ -49,9 +49,9 @@ internal static class PrivilegeProperties
         Leaf(output, "<d:bind/>"u8, "Add members");
         Leaf(output, "<d:unbind/>"u8, "Remove members");
         End(output);
-        Leaf(output, "<d:unlock/>"u8, "Remove locks of others");
-        Leaf(output, "<d:read-acl/>"u8, "Read who may do what");
-        Leaf(output, "<d:read-current-user-privilege-set/>"u8, "Read what one may do");
+        Leaf(output, "<d:unlock/>"u8, "Remove other users' locks");
+        Leaf(output, "<d:read-acl/>"u8, "Read the access control list");
+        Leaf(output, "<d:read-current-user-privilege-set/>"u8, "Read the current user's privileges");
         End(output);
     }
 

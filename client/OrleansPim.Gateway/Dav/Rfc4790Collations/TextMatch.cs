@@ -44,7 +44,7 @@ internal sealed class TextMatch
             "i;octet" => Collation.Octet,
             "i;ascii-casemap" => Collation.AsciiCasemap,
             "i;unicode-casemap" => Collation.UnicodeCasemap,
-            _ => throw HttpRefusal.Refused(Preconditions.SupportedCollation(kind), "This collation is not served."),
+            _ => throw HttpRefusal.Refused(Preconditions.SupportedCollation(kind), "This collation is not supported."),
         };
         var match = element.Attribute("match-type") switch
         {
@@ -52,7 +52,7 @@ internal sealed class TextMatch
             "equals" => TextMatchKind.Equals,
             "starts-with" => TextMatchKind.StartsWith,
             "ends-with" => TextMatchKind.EndsWith,
-            _ => throw HttpRefusal.Refused(Preconditions.ValidFilter(kind), "A match-type is contains, equals, starts-with or ends-with."),
+            _ => throw HttpRefusal.Refused(Preconditions.ValidFilter(kind), "The match-type must be contains, equals, starts-with or ends-with."),
         };
         return new TextMatch(element.Text, collation, match, element.Attribute("negate-condition") == "yes");
     }

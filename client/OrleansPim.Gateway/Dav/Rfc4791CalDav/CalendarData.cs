@@ -26,7 +26,7 @@ internal static class CalendarData
         if (selection.Names.FirstOrDefault(property => property.Name == Name)?.Element is not { } element)
             return null;
         if (element.Attribute("content-type") is not (null or CalendarObject.MediaType) || element.Attribute("version") is not (null or "2.0"))
-            throw HttpRefusal.Refused(Preconditions.SupportedData(CollectionKind.Calendar), "Calendar objects are served as they were stored.");
+            throw HttpRefusal.Refused(Preconditions.SupportedData(CollectionKind.Calendar), "Calendar data is available only as text/calendar, version 2.0.");
         var form = await ReadFormAsync(call, body, element);
         return element.Find(Comp) is { } comp ? new PartialCalendar(comp, form) : form;
     }
@@ -46,7 +46,7 @@ internal static class CalendarData
     {
         var range = TimeRange.Read(element);
         return range.Start == DateTime.MinValue || range.End == DateTime.MaxValue
-            ? throw HttpRefusal.BadRequest("A range of instances has a start and an end.")
+            ? throw HttpRefusal.BadRequest("A range of instances must have a start and an end.")
             : range;
     }
 }

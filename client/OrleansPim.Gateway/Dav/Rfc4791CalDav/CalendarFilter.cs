@@ -25,7 +25,7 @@ internal sealed class CalendarFilter : IItemFilter
         _floating = floating;
         _budget = budget;
         if (element?.Elements.ToList() is not [var only] || only.Name != CompFilter || only.Attribute("name")?.ToUpperInvariant() != "VCALENDAR")
-            throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), "A filter has one comp-filter, named VCALENDAR.");
+            throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), "A filter must have exactly one comp-filter, named VCALENDAR.");
         _root = new ComponentFilter(only);
 
         // Each object holds one kind of component, which the index knows.
@@ -65,13 +65,13 @@ internal sealed class ComponentFilter
     public ComponentFilter(DavElement element)
     {
         if (element.Elements.Any(part => !Known.Contains(part.Name)) || element.Elements.Count() > MaximumParts)
-            throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.Calendar), "This filter is not served.");
+            throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.Calendar), "This filter is not supported.");
         Name = element.Attribute("name")?.ToUpperInvariant()
-            ?? throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), "A comp-filter has a name.");
+            ?? throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), "A comp-filter must have a name.");
         IsNotDefined = element.Find(Known[0]) is not null;
         _range = element.Find(Known[1]) is { } range ? TimeRange.Read(range) : null;
         if (_range is not null && !Timed.Contains(Name))
-            throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), $"A {Name} is at no time.");
+            throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), $"A time-range cannot be applied to {Name}.");
         _properties = [.. element.FindAll(Known[2]).Select(property => new CalendarPropertyFilter(property))];
         Components = [.. element.FindAll(Known[3]).Select(component => new ComponentFilter(component))];
     }
@@ -129,7 +129,7 @@ internal sealed class CalendarPropertyFilter
     public CalendarPropertyFilter(DavElement element)
     {
         _name = element.Attribute("name")?.ToUpperInvariant()
-            ?? throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), "A prop-filter has a name.");
+            ?? throw HttpRefusal.Refused(Preconditions.ValidFilter(CollectionKind.Calendar), "A prop-filter must have a name.");
         _isNotDefined = element.Find(PropertyName.CalDav("is-not-defined")) is not null;
         _range = element.Find(PropertyName.CalDav("time-range")) is { } range ? TimeRange.Read(range) : null;
         _text = element.Find(PropertyName.CalDav("text-match")) is { } text ? TextMatch.Read(text, CollectionKind.Calendar) : null;

@@ -18,12 +18,12 @@ internal static class FloatingClock
         {
             return ClockSet.IsTimeZone(zone.Text)
                 ? ClockSet.ReadFloating(zone.Text.Trim(), budget)
-                : throw HttpRefusal.Refused(Preconditions.ValidData(CollectionKind.Calendar), "A time zone is an iCalendar object with one VTIMEZONE.");
+                : throw HttpRefusal.Refused(Preconditions.ValidData(CollectionKind.Calendar), "The time zone must be an iCalendar object with one VTIMEZONE.");
         }
         if (body.Find(TimeZoneId) is { } id)
         {
             return DatabaseClock.Find(id.Text.Trim())
-                ?? throw HttpRefusal.Refused(new Precondition(PropertyName.CalDav("valid-timezone")), "This time zone is not known.");
+                ?? throw HttpRefusal.Refused(new Precondition(PropertyName.CalDav("valid-timezone")), "Unknown time zone.");
         }
         var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         var calendar = collections.FirstOrDefault(collection => collection.Id == call.Path.Collection);

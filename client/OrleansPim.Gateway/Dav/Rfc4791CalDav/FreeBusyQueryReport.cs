@@ -18,9 +18,9 @@ internal sealed class FreeBusyQueryReport(TimeProvider time) : IReport
     public async Task HandleAsync(DavCall call, DavElement body)
     {
         var collection = await ReportTarget.CollectionAsync(call, CollectionKind.Calendar);
-        var range = TimeRange.Read(body.Find(Range) ?? throw HttpRefusal.BadRequest("A free-busy-query has a time-range."));
+        var range = TimeRange.Read(body.Find(Range) ?? throw HttpRefusal.BadRequest("A free-busy-query must have a time-range."));
         if (range.Start == DateTime.MinValue || range.End == DateTime.MaxValue)
-            throw HttpRefusal.BadRequest("A free-busy-query has a start and an end.");
+            throw HttpRefusal.BadRequest("The time-range of a free-busy-query must have a start and an end.");
         var budget = new StepBudget(StepBudget.ForRequest);
         var busy = new BusyTime(range, await FloatingClock.ReadAsync(call, body, budget), budget);
         var listing = new ItemListing(call, collection, withBodies: true);
@@ -32,7 +32,7 @@ internal sealed class FreeBusyQueryReport(TimeProvider time) : IReport
 
         // Whoever is told of a part of it takes the rest for free time.
         if (!busy.CanBeTold)
-            throw HttpRefusal.Refused(Preconditions.NumberOfMatches, "There are too many events in this range; ask for a shorter one.");
+            throw HttpRefusal.Refused(Preconditions.NumberOfMatches, "There are too many events in this range. Request a shorter range.");
         var answer = Encoding.UTF8.GetBytes(busy.ToFreeBusy(time.GetUtcNow().UtcDateTime));
         call.Http.Response.ContentType = "text/calendar; charset=utf-8";
         call.Http.Response.ContentLength = answer.Length;

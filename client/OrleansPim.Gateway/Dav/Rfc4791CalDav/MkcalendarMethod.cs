@@ -17,12 +17,12 @@ internal sealed class MkcalendarMethod : IDavMethod
     public async Task HandleAsync(DavCall call)
     {
         if (call.Path.Kind is DavPathKind.Root or DavPathKind.Principal or DavPathKind.Home)
-            throw HttpRefusal.Refused(Preconditions.ResourceMustBeNull, "There is something at this address already.");
+            throw HttpRefusal.Refused(Preconditions.ResourceMustBeNull, "A resource already exists at this URL.");
         if (call.Path is not { Kind: DavPathKind.Collection, Collection.Kind: CollectionKind.Calendar })
-            throw HttpRefusal.Refused(Preconditions.LocationOk(CollectionKind.Calendar), "Calendars are made in the calendar home.");
+            throw HttpRefusal.Refused(Preconditions.LocationOk(CollectionKind.Calendar), "Calendars can be created only in the calendar home.");
         var body = await call.ReadXmlAsync();
         if (body is not null && body.Name != Mkcalendar)
-            throw HttpRefusal.BadRequest("The body of a MKCALENDAR is a mkcalendar element.");
+            throw HttpRefusal.BadRequest("The body of a MKCALENDAR request must be a mkcalendar element.");
         PropertyUpdate? update = null;
         IReadOnlyList<string> components = [];
         if (body is not null)

@@ -71,5 +71,5 @@ internal readonly record struct TimeRange(DateTime Start, DateTime End)
     }
 
     private static HttpRefusal Malformed() => HttpRefusal.Refused(
-        Preconditions.ValidFilter(CollectionKind.Calendar), "A time-range has a start before its end, in UTC.");
+        Preconditions.ValidFilter(CollectionKind.Calendar), "A time-range must be in UTC and start before it ends.");
 }

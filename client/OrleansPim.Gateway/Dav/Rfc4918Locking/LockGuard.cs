@@ -23,7 +23,7 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
         foreach (var held in locks.Where(held => !tokens.Contains(held.Token)))
         {
             if (await IsInTheWayAsync(call, held) && !IsSharedWith(held, tokens, locks))
-                throw new HttpRefusal(StatusCodes.Status423Locked, "A lock is in the way.", Preconditions.LockTokenSubmitted(held.Root));
+                throw new HttpRefusal(StatusCodes.Status423Locked, "The resource is locked.", Preconditions.LockTokenSubmitted(held.Root));
         }
     }
 

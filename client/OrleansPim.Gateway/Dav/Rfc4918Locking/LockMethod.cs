@@ -15,7 +15,7 @@ internal sealed class LockMethod(LockTable table, TimeProvider time) : IDavMetho
     public async Task HandleAsync(DavCall call)
     {
         if (call.Path.Kind is not (DavPathKind.Item or DavPathKind.Collection) || call.Subscriber.Source is not null)
-            throw HttpRefusal.Forbidden("This cannot be locked.");
+            throw HttpRefusal.Forbidden("This resource cannot be locked.");
         var body = await call.ReadXmlAsync();
         if (body is null)
         {
@@ -23,7 +23,7 @@ internal sealed class LockMethod(LockTable table, TimeProvider time) : IDavMetho
             return;
         }
         if (table.TryTake(call.Subscriber.Id, LockRequest.Read(call, body), out var taken) is { } rival)
-            throw new HttpRefusal(StatusCodes.Status423Locked, "Another lock is in the way.", Preconditions.NoConflictingLock(rival.Root));
+            throw new HttpRefusal(StatusCodes.Status423Locked, "A conflicting lock exists.", Preconditions.NoConflictingLock(rival.Root));
         try
         {
             var isCreated = await EnsureExistsAsync(call);
@@ -99,14 +99,14 @@ internal static class LockRequest
         if (body.Name != PropertyName.Dav("lockinfo") || (!isExclusive && scope?.Find(PropertyName.Dav("shared")) is null)
             || body.Find(PropertyName.Dav("locktype"))?.Find(PropertyName.Dav("write")) is null)
         {
-            throw HttpRefusal.BadRequest("A LOCK asks for an exclusive or shared write lock.");
+            throw HttpRefusal.BadRequest("A LOCK request must ask for an exclusive or shared write lock.");
         }
         var depth = DepthHeader.Read(call.Http.Request, Depth.Infinity);
         if (depth == Depth.One)
             throw HttpRefusal.BadRequest("Depth is 0 or infinity.");
         var owner = body.Find(PropertyName.Dav("owner")) is { } element ? DeadPropertyCodec.Encode(element) : string.Empty;
         if (owner.Length > MaximumOwnerLength)
-            throw HttpRefusal.BadRequest($"An owner has at most {MaximumOwnerLength} characters.");
+            throw HttpRefusal.BadRequest($"The lock owner is limited to {MaximumOwnerLength} characters.");
         var timeout = ReadTimeout(call.Http.Request) ?? LockTable.MaximumTimeout;
         return new ActiveLock(string.Empty, call.Path.Href, isExclusive, depth == Depth.Infinity, owner, timeout, default);
     }

@@ -55,7 +55,7 @@ internal sealed class LockTable(TimeProvider time)
             rival = locks.Find(held => (held.IsExclusive || fresh.IsExclusive)
                 && (held.Covers(fresh.Root) || (fresh.IsDeep && ActiveLock.IsBelow(held.Root, fresh.Root))));
             if (rival is null && locks.Count >= MaximumLocks)
-                throw new HttpRefusal(StatusCodes.Status403Forbidden, $"A subscriber holds at most {MaximumLocks} locks.");
+                throw new HttpRefusal(StatusCodes.Status403Forbidden, $"A subscriber can hold at most {MaximumLocks} locks.");
             return rival is null ? locks.Add(fresh) : locks;
         });
         taken = fresh;

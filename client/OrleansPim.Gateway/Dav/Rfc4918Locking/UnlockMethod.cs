@@ -15,9 +15,9 @@ internal sealed class UnlockMethod(LockTable table) : IDavMethod
         // Clients exist that leave out the brackets; their locks would stand in everybody's way until they end.
         var token = header is ['<', .., '>'] ? header[1..^1] : header;
         if (token.Length == 0)
-            throw HttpRefusal.BadRequest("An UNLOCK has a Lock-Token.");
+            throw HttpRefusal.BadRequest("An UNLOCK request must have a Lock-Token header.");
         if (!table.Release(call.Subscriber.Id, call.Path.Href, token))
-            throw new HttpRefusal(StatusCodes.Status409Conflict, "No such lock covers this address.", Preconditions.LockTokenMatches);
+            throw new HttpRefusal(StatusCodes.Status409Conflict, "The lock token matches no lock on this URL.", Preconditions.LockTokenMatches);
         call.Answer(StatusCodes.Status204NoContent);
         return Task.CompletedTask;
     }

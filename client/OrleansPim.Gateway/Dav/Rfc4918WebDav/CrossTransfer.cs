@@ -17,9 +17,11 @@ internal sealed class CrossTransfer(PimClient client, CollectionDirectory direct
         if (call.Subscriber.Source is null && receiver.Source is null)
             return null;
         if (call.Subscriber.Source is not null && !isCopy)
-            throw HttpRefusal.Refused(Preconditions.NeedPrivileges, "This is not yours to move away: copy it.");
+            throw HttpRefusal.Refused(Preconditions.NeedPrivileges, "You cannot move items out of a collection that you do not own. Copy them instead.");
         if (source.Kind != DavPathKind.Item || target.Kind != DavPathKind.Item || target.Collection.Kind != source.Collection.Kind || source.Href == target.Href)
-            throw HttpRefusal.Forbidden("Only single items go to or come from such a collection, to another address in a collection of their kind.");
+            throw HttpRefusal.Forbidden(
+                "Only single items can be copied or moved to or from this collection. "
+                + "The destination must be a different URL in a collection of the same kind.");
         var item = await call.Subscriber.GetItemAsync(source.Collection, source.Item, call.Cancellation) ?? throw HttpRefusal.NotFound();
         if (await WriteCondition.ReadAsync(call) is var condition && (condition.MustNotExist || (condition.IfMatch ?? item.Info.ETag) != item.Info.ETag))
             throw HttpRefusal.PreconditionFailed();
@@ -32,7 +34,7 @@ internal sealed class CrossTransfer(PimClient client, CollectionDirectory direct
         var delete = new DeleteItem { Collection = source.Collection, Name = source.Item, IfMatch = item.Info.ETag };
         return (await call.Subscriber.ChangeAsync(call.Device, [delete], call.Cancellation)).Refusal is { Reason: RefusalReason.PreconditionFailed }
             ? throw new HttpRefusal(
-                StatusCodes.Status409Conflict, "The item was changed while it was moved: it is copied, and the changed one stays where it was.")
+                StatusCodes.Status409Conflict, "The item changed during the move. It was copied, and the changed version remains at the source.")
             : result.Outcomes[0].Created;
     }
 

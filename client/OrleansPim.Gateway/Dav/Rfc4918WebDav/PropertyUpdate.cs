@@ -50,7 +50,7 @@ internal sealed class PropertyUpdate
         {
             if (instruction.Name != Set && instruction.Name != Remove)
                 continue;
-            var properties = instruction.Find(PropertySelection.Prop) ?? throw HttpRefusal.BadRequest("A property update names properties.");
+            var properties = instruction.Find(PropertySelection.Prop) ?? throw HttpRefusal.BadRequest("A property update must contain a prop element.");
             foreach (var property in properties.Elements)
                 update.Add(property, instruction.Name == Set, isCreation, kind);
         }

@@ -37,7 +37,7 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
             return PropertySelection.Everything(isMinimal);
         return body.Name == Propfind && PropertySelection.Read(body, isMinimal) is { } selection
             ? selection
-            : throw HttpRefusal.BadRequest("A PROPFIND asks for prop, allprop or propname.");
+            : throw HttpRefusal.BadRequest("A PROPFIND request must contain prop, allprop or propname.");
     }
 
     private async Task<bool> TryAnswerItemAsync(DavCall call, PropertySelection selection)

@@ -18,12 +18,12 @@ internal sealed class ProppatchMethod : IDavMethod
     {
         var body = await call.ReadXmlAsync();
         if (body is null || body.Name != RootName)
-            throw HttpRefusal.BadRequest("A PROPPATCH has a propertyupdate.");
+            throw HttpRefusal.BadRequest("A PROPPATCH request must contain a propertyupdate element.");
         if (call.Path.Kind is not (DavPathKind.Collection or DavPathKind.Item or DavPathKind.Home))
-            throw HttpRefusal.Refused(Preconditions.NeedPrivileges, "The properties of this resource are ours.");
+            throw HttpRefusal.Refused(Preconditions.NeedPrivileges, "The properties of this resource are managed by the server.");
         var update = PropertyUpdate.Read(body, isCreation: false, call.Path.Kind);
         if (update.Values.Count == 0 && !update.Outcomes.Any())
-            throw HttpRefusal.BadRequest("A PROPPATCH sets or removes properties.");
+            throw HttpRefusal.BadRequest("A PROPPATCH request must set or remove at least one property.");
         if (call.Subscriber.Source?.Origin.Owner is not null)
         {
             foreach (var name in update.Values.Keys.Where(name => call.Path.Kind == DavPathKind.Item || !LinkProperties.IsAccepted(name)).ToList())

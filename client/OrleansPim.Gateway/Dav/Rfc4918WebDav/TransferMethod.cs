@@ -18,7 +18,7 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
     {
         var destination = Destination.Read(call);
         if (call.Path.Kind is not (DavPathKind.Item or DavPathKind.Collection))
-            throw HttpRefusal.Forbidden("This cannot be copied or moved.");
+            throw HttpRefusal.Forbidden("This resource cannot be copied or moved.");
         var isCreated = await crossing.TryAsync(call, destination, isCopy);
         isCreated ??= call.Path.Kind == DavPathKind.Item && !await IsFolderAsync(call)
             ? await TransferItemAsync(call, destination)
@@ -39,7 +39,7 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
     {
         var (source, target) = (call.Path, destination.Path.AsItem);
         if (target.Kind != DavPathKind.Item || target.Collection.Kind != source.Collection.Kind)
-            throw HttpRefusal.Forbidden("An item goes to an address of its own in a collection of its kind.");
+            throw HttpRefusal.Forbidden("The destination must be an item URL in a collection of the same kind.");
         if (target.Collection == source.Collection && target.Item == source.Item)
             throw HttpRefusal.Forbidden("Source and destination are the same.");
         var condition = await WriteCondition.ReadAsync(call);
@@ -76,7 +76,7 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
         var target = destination.CollectionOf(source.Kind);
         var depth = DepthHeader.Read(call.Http.Request, Depth.Infinity);
         if (depth == Depth.One || (depth == Depth.Zero && !isCopy))
-            throw HttpRefusal.BadRequest("Depth is infinity, or 0 for the copy of a collection without what is in it.");
+            throw HttpRefusal.BadRequest("Depth must be infinity, or 0 to copy a collection without its members.");
         var change = new TransferCollection
         {
             Collection = source,
@@ -89,7 +89,7 @@ internal abstract class TransferMethod(CrossTransfer crossing, bool isCopy) : ID
         if (result.Refusal is { Reason: RefusalReason.CollectionMissing } && !await FindFolderAsync(call, source))
             throw HttpRefusal.NotFound();
         if (result.Refusal is { Reason: RefusalReason.NotAllowed })
-            throw HttpRefusal.Forbidden("Source and destination are the same, or within each other, or the destination is too deep.");
+            throw HttpRefusal.Forbidden("Source and destination are the same, one contains the other, or the destination is nested too deeply.");
         return result.Refusal is { } refusal ? throw Refusals.Translate(refusal, call.Path.Owner, target) : result.Outcomes[0].Created;
     }
 
@@ -122,19 +122,19 @@ internal readonly record struct Destination(DavPath Path, bool MayOverwrite)
     {
         string? header = call.Http.Request.Headers["Destination"];
         if (string.IsNullOrWhiteSpace(header))
-            throw HttpRefusal.BadRequest("A COPY or MOVE has a Destination.");
+            throw HttpRefusal.BadRequest("A COPY or MOVE request must have a Destination header.");
 
         // An address ends before its query; whoever did not escape the mark would get another name than was meant.
         if (header.Contains('?', StringComparison.Ordinal))
-            throw HttpRefusal.BadRequest("A Destination has no query: a question mark in a name is %3F.");
+            throw HttpRefusal.BadRequest("The Destination must not have a query. Encode a question mark in a name as %3F.");
         var path = DavPath.ParseNew(header.Trim());
         if (path.Kind is not (DavPathKind.Item or DavPathKind.Collection) || path.Owner != call.Subscriber.Id)
-            throw HttpRefusal.Forbidden("Nothing can be put there.");
+            throw HttpRefusal.Forbidden("This destination is not allowed.");
         var mayOverwrite = call.Http.Request.Headers["Overwrite"].ToString().Trim().ToUpperInvariant() switch
         {
             "" or "T" => true,
             "F" => false,
-            _ => throw HttpRefusal.BadRequest("Overwrite is T or F."),
+            _ => throw HttpRefusal.BadRequest("The Overwrite header must be T or F."),
         };
         return new Destination(path, mayOverwrite);
     }
@@ -150,11 +150,11 @@ internal readonly record struct Destination(DavPath Path, bool MayOverwrite)
         {
             return Path is { Kind: DavPathKind.Collection, Collection: { IsValid: true } collection } && collection.Kind == kind
                 ? collection
-                : throw HttpRefusal.Refused(Preconditions.LocationOk(kind), "A collection goes to an address of its own in the home of its kind.");
+                : throw HttpRefusal.Refused(Preconditions.LocationOk(kind), "The destination must be a collection URL in the home of the same kind.");
         }
         var folder = Path.Kind == DavPathKind.Collection ? Path.Collection : Path.AsFolder;
         return (Path.Kind == DavPathKind.Collection || Path.Collection.Kind == kind) && folder is { Kind: CollectionKind.Photos, IsValid: true }
             ? folder
-            : throw HttpRefusal.Forbidden("A folder of photos goes to an address among photos.");
+            : throw HttpRefusal.Forbidden("The destination of a photo folder must be a folder URL under photos.");
     }
 }

@@ -24,8 +24,8 @@ internal static class CollectionCreation
         DavPathKind.Item when path.Collection.Kind == CollectionKind.Photos && path.AsFolder.IsValid => path.AsFolder,
         DavPathKind.Item => throw HttpRefusal.Refused(
             Preconditions.LocationOk(path.Collection.Kind),
-            (path.Collection.Kind == CollectionKind.Photos ? NameRefusal.Of(path.AsFolder) : null) ?? "There are no collections within this one."),
-        _ => throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "There is something at this address already."),
+            (path.Collection.Kind == CollectionKind.Photos ? NameRefusal.Of(path.AsFolder) : null) ?? "This collection cannot contain other collections."),
+        _ => throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "A resource already exists at this URL."),
     };
 
     /// <summary>Checks what the client says the collection is, and which components it takes.</summary>

@@ -55,5 +55,5 @@ internal sealed class MkcolMethod : IDavMethod
         }
     }
 
-    private static HttpRefusal Unsupported() => new(StatusCodes.Status415UnsupportedMediaType, "The body of a MKCOL is a mkcol element in XML.");
+    private static HttpRefusal Unsupported() => new(StatusCodes.Status415UnsupportedMediaType, "The body of a MKCOL request must be a mkcol XML element.");
 }

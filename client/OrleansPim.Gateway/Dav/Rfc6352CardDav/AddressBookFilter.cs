@@ -32,7 +32,7 @@ internal sealed class AddressBookFilter : IItemFilter
         if (element is null)
             return new AddressBookFilter([], isAllOf: false);
         if (element.Elements.Any(part => part.Name != PropFilter) || element.Elements.Count() > MaximumParts)
-            throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.AddressBook), $"A filter has up to {MaximumParts} prop-filters.");
+            throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.AddressBook), $"A filter is limited to {MaximumParts} prop-filters.");
         return new AddressBookFilter([.. element.Elements.Select(VCardPropertyFilter.Read)], IsAllOf(element));
     }
 
@@ -41,7 +41,7 @@ internal sealed class AddressBookFilter : IItemFilter
     {
         null or "anyof" => false,
         "allof" => true,
-        _ => throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.AddressBook), "A test is anyof or allof."),
+        _ => throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.AddressBook), "The test attribute must be anyof or allof."),
     };
 
     public bool MayMatch(ItemInfo item) => true;
@@ -76,7 +76,8 @@ internal sealed class VCardPropertyFilter
         _texts = [.. element.FindAll(PropertyName.CardDav("text-match")).Select(text => TextMatch.Read(text, CollectionKind.AddressBook))];
         if (_texts.Count > AddressBookFilter.MaximumParts)
             throw HttpRefusal.Refused(
-                Preconditions.SupportedFilter(CollectionKind.AddressBook), $"A prop-filter has up to {AddressBookFilter.MaximumParts} texts.");
+                Preconditions.SupportedFilter(CollectionKind.AddressBook),
+                $"A prop-filter is limited to {AddressBookFilter.MaximumParts} text-match elements.");
         _parameters =
         [
             .. element.FindAll(PropertyName.CardDav("param-filter"))
@@ -88,7 +89,7 @@ internal sealed class VCardPropertyFilter
     public static VCardPropertyFilter Read(DavElement element) => new(
         element,
         element.Attribute("name")?.ToUpperInvariant()
-            ?? throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.AddressBook), "A prop-filter has a name."));
+            ?? throw HttpRefusal.Refused(Preconditions.SupportedFilter(CollectionKind.AddressBook), "A prop-filter must have a name."));
 
     /// <summary>Whether a card fulfils it; where the budget does not tell, it may.</summary>
     public bool Matches(VCard card, StepBudget budget)

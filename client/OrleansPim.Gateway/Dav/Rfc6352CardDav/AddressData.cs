@@ -24,7 +24,7 @@ internal static class AddressData
         if (element.Attribute("content-type") is not (null or VCard.MediaType) || version is not (null or "3.0" or "4.0"))
         {
             throw HttpRefusal.Refused(
-                new Precondition(PropertyName.CardDav("supported-address-data-conversion")), "vCards are served in the versions 3.0 and 4.0 of text/vcard.");
+                new Precondition(PropertyName.CardDav("supported-address-data-conversion")), "vCards are available only as text/vcard, version 3.0 or 4.0.");
         }
         var names = PartialProperties.Read(element.FindAll(Prop));
         IBodySelection form = version switch

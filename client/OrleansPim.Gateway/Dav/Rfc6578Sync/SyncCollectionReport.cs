@@ -48,8 +48,8 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
         return page.Token switch
         {
             SyncTokenState.Valid => page,
-            SyncTokenState.TooOld => throw Refuse(call, collection, "The token is too old; synchronise from the beginning."),
-            _ => throw new UnavailableException("A sync token is ahead of the ledger: acknowledged changes were lost. The subscriber is held."),
+            SyncTokenState.TooOld => throw Refuse(call, collection, "The sync token is too old. Start a full sync."),
+            _ => throw new UnavailableException("A sync token is ahead of the ledger: acknowledged changes were lost. The subscriber is on hold."),
         };
     }
 
@@ -59,7 +59,7 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
         if (text.Length == 0)
             return null;
         return tokens.ReadAny(call.Subscriber.Id, collection, text)
-            ?? throw Refuse(call, collection, "The token is none of ours for this collection.");
+            ?? throw Refuse(call, collection, "The sync token is not valid for this collection.");
     }
 
     /// <summary>
@@ -76,7 +76,7 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
             return int.MaxValue;
         return int.TryParse(results.Text.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit > 0
             ? limit
-            : throw HttpRefusal.Refused(Preconditions.NumberOfMatches, "A limit is a positive number.");
+            : throw HttpRefusal.Refused(Preconditions.NumberOfMatches, "The limit must be a positive number.");
     }
 
     /// <summary>Depth is 0 by the RFC; its drafts, which some clients still speak, said 1 and had no sync-level.</summary>
@@ -84,9 +84,9 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
     {
         var level = body.Find(SyncLevel)?.Text.Trim().ToLowerInvariant();
         if (level is "infinite" or "infinity")
-            throw HttpRefusal.Refused(Preconditions.SyncTraversal, "The sync level is 1.");
+            throw HttpRefusal.Refused(Preconditions.SyncTraversal, "The sync-level must be 1.");
         if (level is not (null or "" or "1"))
-            throw HttpRefusal.BadRequest("The sync level is 1.");
+            throw HttpRefusal.BadRequest("The sync-level must be 1.");
         if (DepthHeader.Read(call.Http.Request, Depth.Zero) == Depth.Infinity)
             throw HttpRefusal.BadRequest("Depth is 0.");
     }

@@ -16,12 +16,12 @@ internal sealed class DeleteMethod(RecentDeletions deletions) : IDavMethod
 
         // A client that thinks it deletes less than it does is stopped (RFC 4918 section 9.6.1).
         if (path.Kind == DavPathKind.Collection && DepthHeader.Read(call.Http.Request, Depth.Infinity) != Depth.Infinity)
-            throw HttpRefusal.BadRequest("A collection is deleted with all that is in it: Depth is infinity.");
+            throw HttpRefusal.BadRequest("Depth must be infinity: a collection is deleted with all its members.");
         Change change = path.Kind switch
         {
             DavPathKind.Item => await NewItemChangeAsync(call),
             DavPathKind.Collection => new DeleteCollection { Collection = path.Collection },
-            _ => throw HttpRefusal.Forbidden("This is not yours to delete."),
+            _ => throw HttpRefusal.Forbidden("You cannot delete this resource."),
         };
         var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
         if (result.Refusal is { Reason: RefusalReason.ItemMissing or RefusalReason.CollectionMissing })

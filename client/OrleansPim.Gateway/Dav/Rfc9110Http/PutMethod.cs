@@ -28,7 +28,7 @@ internal sealed class PutMethod(UploadReader uploads) : IDavMethod
     {
         var path = call.Path;
         if (path.Kind != DavPathKind.Item)
-            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "A collection has no body to PUT.");
+            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "PUT is not allowed on a collection.");
         var condition = await WriteCondition.ReadAsync(call);
         await EarlyRefusal.CheckAsync(call, condition);
         var upload = await uploads.ReadAsync(call);

@@ -18,7 +18,8 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
     public async Task HandleAsync(DavCall call)
     {
         if (!OptionsAnswer.TakesPost(call.Path) || call.Http.Request.ContentType?.Contains("/xml", StringComparison.OrdinalIgnoreCase) != true)
-            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "POST shares a calendar, answers an invitation or registers for push, in XML.");
+            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed,
+                "POST requires an XML body that shares a calendar, replies to an invitation or registers for push.");
         OtherSites.Refuse(call.Http.Request);
         var body = await call.ReadXmlAsync();
         var shares = client.Shares(call.Subscriber.Id);
@@ -29,13 +30,13 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
         else if (body?.Name == Named("invite-reply") && call.Path.Kind == DavPathKind.Home)
             await ReplyAsync(call, shares, body);
         else
-            throw HttpRefusal.BadRequest("A collection takes a push-register, a calendar also a share, and the home of calendars an invite-reply.");
+            throw HttpRefusal.BadRequest("POST accepts push-register on a collection, share on a calendar, and invite-reply on the calendar home.");
     }
 
     private async Task ShareAsync(DavCall call, SubscriberShares shares, DavElement body)
     {
         if (call.Subscriber.Source is not null)
-            throw HttpRefusal.Refused(Preconditions.NeedPrivileges, "Only its owner shares a calendar.");
+            throw HttpRefusal.Refused(Preconditions.NeedPrivileges, "Only the owner can share a calendar.");
         var changes = body.Elements.Where(element => element.Name == Named("set") || element.Name == Named("remove")).Select(element => Read(call, element)).ToList();
         if (changes.Count > SharingInfo.MaximumGrants)
             throw ShareRefusals.Translate(RefusalReason.LimitReached);
@@ -54,11 +55,11 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
     {
         var state = body.Find(Named("invite-accepted")) is not null ? ShareState.Accepted
             : body.Find(Named("invite-declined")) is not null ? ShareState.Declined
-            : throw HttpRefusal.BadRequest("An invitation is accepted or declined.");
+            : throw HttpRefusal.BadRequest("The reply must accept or decline the invitation.");
         if (ShareId.Read(body.Find(Named("in-reply-to"))?.Text.Trim()) is not { } id
             || !await shares.AnswerAsync(requestIds.Next(), call.Device, id, state, call.Cancellation))
         {
-            throw HttpRefusal.Forbidden("There is no such invitation, or no more.");
+            throw HttpRefusal.Forbidden("The invitation does not exist or is no longer valid.");
         }
 
         if (state == ShareState.Declined)
@@ -71,7 +72,7 @@ internal sealed class ShareMethod(PimClient client, RequestIdSource requestIds, 
     {
         var person = PersonOf(instruction.Find(Href)?.Text.Trim() ?? string.Empty);
         if (person == call.Subscriber.Id)
-            throw HttpRefusal.BadRequest("This is your own name: you see the calendar already.");
+            throw HttpRefusal.BadRequest("You cannot share a calendar with yourself.");
         return instruction.Name == Named("remove")
             ? new EndShare(call.Path.Collection, person)
             : new GiveShare(call.Path.Collection, person, instruction.Find(Named("read-write")) is null ? ShareAccess.Read : ShareAccess.ReadWrite);

@@ -11,10 +11,10 @@ internal static class ShareRefusals
 
     /// <exception cref="HttpRefusal">Nobody can have that name.</exception>
     public static SubscriberId ReadPerson(string? typed) =>
-        FindPerson(typed) ?? throw HttpRefusal.BadRequest("Name the other person by the user name with which they sign in here.");
+        FindPerson(typed) ?? throw HttpRefusal.BadRequest("Enter the user name that the other person uses to sign in to this service.");
 
     public static HttpRefusal Translate(RefusalReason refusal) => refusal == RefusalReason.LimitReached
         ? new HttpRefusal(StatusCodes.Status507InsufficientStorage,
-            $"A subscriber has at most {SharingInfo.MaximumGrants} shares, fewer with very long names: end some first.")
+            $"A subscriber is limited to {SharingInfo.MaximumGrants} shares, or fewer with very long names. Remove some shares first.")
         : HttpRefusal.NotFound();
 }

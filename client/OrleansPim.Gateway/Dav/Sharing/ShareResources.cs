@@ -19,7 +19,7 @@ internal sealed class ShareResources(PimClient client)
     public static async Task AnswerOwnerAsync(DavCall call)
     {
         var info = await call.Subscriber.GetInfoAsync(ReadConsistency.Bounded, call.Cancellation);
-        var link = info.Shares?.Links.LastOrDefault(one => one.Owner == call.Path.Owner) ?? throw HttpRefusal.Forbidden("This address is not yours.");
+        var link = info.Shares?.Links.LastOrDefault(one => one.Owner == call.Path.Owner) ?? throw HttpRefusal.Forbidden("You do not have access to this URL.");
         await DescribeAsync(call, [new(call.Path.Href, new()
         {
             [WebDavProperties.ResourceType] = "<d:collection/><d:principal/>",
@@ -54,7 +54,7 @@ internal sealed class ShareResources(PimClient client)
                 call.Answer(StatusCodes.Status204NoContent);
                 break;
             default:
-                throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "Notifications are listed, read and deleted.");
+                throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "Notifications can only be listed, read and deleted.");
         }
     }
 

@@ -48,15 +48,15 @@ internal sealed partial class BasicAuthenticator(
         // Phones like to capitalise the first letter; ids have lower-case letters only, so nobody else can be meant.
         var user = credentials.User.Trim().ToLowerInvariant();
         if (!SubscriberId.TryParse(user, out var subscriber))
-            return Refuse(http, "a name that nobody can have");
+            return Refuse(http, "an invalid user name");
         var address = http.Connection.RemoteIpAddress ?? IPAddress.None;
         if (!cache.WasRight(fingerprint) && !throttle.TryEnter(address, user))
         {
-            LogDenied(address, "too many denials before");
+            LogDenied(address, "too many failed attempts");
             http.Response.Headers.RetryAfter = ((long)options.Value.DenialWindow.TotalSeconds).ToString(CultureInfo.InvariantCulture);
             throw new HttpRefusal(StatusCodes.Status429TooManyRequests, throttle.IsPaused(address, user)
-                ? "Too many wrong passwords for this account came from this address, so this one was not looked at: try again in a moment."
-                : "Too many wrong passwords for other accounts came from this address, so this one was not looked at: try again in a moment.");
+                ? "Too many failed sign-ins to this account from this IP address. The password was not checked. Try again in a moment."
+                : "Too many failed sign-ins to other accounts from this IP address. The password was not checked. Try again in a moment.");
         }
 
         // Changes, and devices in the middle of a sync, are left to the silo.
@@ -104,7 +104,7 @@ internal sealed partial class BasicAuthenticator(
     [LoggerMessage(4001, LogLevel.Information, "Denied a device from {Address}: {Reason}.")]
     private partial void LogDenied(IPAddress address, string reason);
 
-    [LoggerMessage(4004, LogLevel.Debug, "It was a device of subscriber {Subscriber}.")]
+    [LoggerMessage(4004, LogLevel.Debug, "The denied device tried to sign in as subscriber {Subscriber}.")]
     private partial void LogDeniedSubscriber(SubscriberId subscriber);
 }
 

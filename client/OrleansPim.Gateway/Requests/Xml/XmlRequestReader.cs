@@ -36,8 +36,8 @@ internal static class XmlRequestReader
         catch (XmlException exception)
         {
             throw body.Span.IndexOf("<!DOCTYPE"u8) >= 0
-                ? HttpRefusal.Refused(Preconditions.NoExternalEntities, "A document type is not accepted.")
-                : HttpRefusal.BadRequest($"The body is no well-formed XML (line {exception.LineNumber}).");
+                ? HttpRefusal.Refused(Preconditions.NoExternalEntities, "XML document type declarations are not allowed.")
+                : HttpRefusal.BadRequest($"The body is not well-formed XML (line {exception.LineNumber}).");
         }
     }
 
@@ -67,7 +67,7 @@ internal static class XmlRequestReader
                     break;
             }
         }
-        throw HttpRefusal.BadRequest("The body holds no XML element.");
+        throw HttpRefusal.BadRequest("The body contains no XML element.");
     }
 
     /// <summary>Ends the innermost element; returns it if it was the root.</summary>
@@ -99,7 +99,7 @@ internal static class XmlRequestReader
 
             // Reserved, and we could not name it in an answer: no prefix but its own may be bound to that namespace.
             if (name.Namespace == XmlNamespaces.Xml)
-                throw HttpRefusal.BadRequest("There are no elements in the namespace of XML itself.");
+                throw HttpRefusal.BadRequest("Elements in the reserved XML namespace are not allowed.");
             var (language, isEmpty) = (reader.XmlLang, reader.IsEmptyElement);
             return new OpenElement(name, ReadAttributes(reader), language, isEmpty);
         }
