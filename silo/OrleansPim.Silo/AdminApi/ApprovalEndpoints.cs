@@ -35,7 +35,7 @@ internal static class ApprovalEndpoints
             if (caller == Caller.WithNodeToken)
             {
                 return TypedResults.Problem(
-                    "An approval needs an owner with a name, and a token of their own: nobody knows who has the node's own token.",
+                    "Approval requires a named owner with a personal token. The node's own token does not identify an operator.",
                     statusCode: StatusCodes.Status403Forbidden);
             }
 
@@ -44,22 +44,24 @@ internal static class ApprovalEndpoints
             if (await subscribers.ReadAsync(request, cancellationToken) is { Unnamed: > 0 } list)
             {
                 return TypedResults.Problem(
-                    $"Not everybody on its list was named yet ({list.Subscribers.Count} of {request.List?.Digest.Count}), so nobody can look at it. "
-                    + $"Have {request.By} give the command again, and let it run to its end.",
+                    $"The action's subscriber list is incomplete ({list.Subscribers.Count} of {request.List?.Digest.Count}), so it cannot be reviewed. "
+                    + $"Ask {request.By} to run the command again and let it finish.",
                     statusCode: StatusCodes.Status412PreconditionFailed);
             }
 
             return await approvals.ApproveAsync(approval, caller.Name, cancellationToken) is { } approved
                 ? TypedResults.Ok(Describe(approved))
                 : TypedResults.Problem(
-                    "Nobody approves an order of their own: it needs the role owner and another person.", statusCode: StatusCodes.Status403Forbidden);
+                    "You cannot approve your own admin action. Another operator with the role owner must approve it.",
+                    statusCode: StatusCodes.Status403Forbidden);
         });
 
     private static async Task<ApprovalRequest?> FindAsync(ApprovalStore approvals, string id, CancellationToken cancellationToken) =>
         (await approvals.ListAsync(cancellationToken)).FirstOrDefault(one => one.Id == id);
 
     private static ProblemHttpResult Unknown(string id) => TypedResults.Problem(
-        $"No order {id} waits for a second person. It may be over: have it given again.", statusCode: StatusCodes.Status404NotFound);
+        $"No admin action {id} is waiting for approval. The request may have expired; "
+        + "ask the operator to run the command again.", statusCode: StatusCodes.Status404NotFound);
 
     private static ApprovalFigures Describe(ApprovalRequest request) => new(
         request.Id, request.By, request.What, request.Whom, request.Why, request.At, request.EndsAt, request.ApprovedBy)

@@ -19,7 +19,7 @@ internal static class AuditEndpoints
     private static async Task<Ok<OrderPage>> ListAsync(long? page, AuditLog trail, CancellationToken cancellationToken)
     {
         if (page < 1)
-            throw new InvalidException(InvalidReason.Limit, "Pages count from 1.");
+            throw new InvalidException(InvalidReason.Limit, "Page numbers start at 1.");
         var read = await trail.ReadAsync(page, cancellationToken);
         return TypedResults.Ok(new OrderPage([.. read.Entries.Reverse().Select(Describe)], read.Pages > 0 ? read.Pages : null));
     }
@@ -27,7 +27,7 @@ internal static class AuditEndpoints
     private static async Task<Ok<TrailReport>> VerifyAsync(string? known, AuditLog trail, HttpContext http, CancellationToken cancellationToken)
     {
         var mark = string.IsNullOrEmpty(known) ? null : AuditCheckpoint.Find(known)
-            ?? throw new InvalidException(InvalidReason.Limit, "This is no NUMBER:HASH as an earlier verification told.");
+            ?? throw new InvalidException(InvalidReason.Limit, "The checkpoint must have the form NUMBER:HASH, as returned by an earlier verification.");
         var findings = await trail.VerifyAsync(mark, cancellationToken);
 
         // A node that is alone has a copy to which nobody can write who can write to the regions.
@@ -38,5 +38,5 @@ internal static class AuditEndpoints
 
     private static OrderFigures Describe(AuditEntry entry) => entry.Read() is { } order
         ? new OrderFigures(entry.Number, order.At, order.By, NeededRole.NameOf(order.Role), order.What, order.Request, order.Why, order.For, order.IsLate)
-        : new OrderFigures(entry.Number, default, "?", "?", "somebody changed it: run pim audit verify", entry.Text, Why: null, [], IsLate: false);
+        : new OrderFigures(entry.Number, default, "?", "?", "entry was altered: run pim audit verify", entry.Text, Why: null, [], IsLate: false);
 }

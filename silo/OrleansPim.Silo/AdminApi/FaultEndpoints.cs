@@ -83,7 +83,7 @@ internal static class FaultEndpoints
 
     private static TimeSpan Seconds(double value) => Math.Abs(value) <= ClockFault.MaximumOffset.TotalSeconds
         ? TimeSpan.FromSeconds(value)
-        : throw new InvalidException(InvalidReason.Limit, $"A clock is set wrong by at most {ClockFault.MaximumOffset.TotalSeconds:0} seconds.");
+        : throw new InvalidException(InvalidReason.Limit, $"The clock offset must be at most {ClockFault.MaximumOffset.TotalSeconds:0} seconds.");
 
     private static Task<IResult> InjectAsync(
         string region, FaultRequest request, FaultInjector injector, AdminRequest admin, CancellationToken cancellationToken) =>
@@ -121,11 +121,11 @@ internal static class FaultEndpoints
         if (InjectedFault.KindOf(request.Kind) is not { } kind)
         {
             var kinds = string.Join(", ", Enum.GetValues<FaultKind>().Select(InjectedFault.NameOf));
-            throw new InvalidException(InvalidReason.Limit, $"There is no fault '{request.Kind}'; there are {kinds}.");
+            throw new InvalidException(InvalidReason.Limit, $"Unknown fault '{request.Kind}'. Valid faults: {kinds}.");
         }
 
         if (request.DurationSeconds < 1 || request.DurationSeconds > FaultInjector.MaximumDuration.TotalSeconds)
-            throw new InvalidException(InvalidReason.Limit, $"A fault lasts 1 to {FaultInjector.MaximumDuration.TotalSeconds:0} seconds.");
+            throw new InvalidException(InvalidReason.Limit, $"A fault must last 1 to {FaultInjector.MaximumDuration.TotalSeconds:0} seconds.");
         var fault = new Fault(
             kind,
             TimeSpan.FromMilliseconds(request.LatencyMilliseconds ?? 0),
@@ -144,7 +144,7 @@ internal static class FaultEndpoints
     }
 
     private static ProblemHttpResult NotAllowed() => TypedResults.Problem(
-        "This node lets nobody inject faults. Whoever runs it can start it with Pim:Faults:Allowed=true.",
+        "Fault injection is disabled on this node. To enable it, start the node with Pim:Faults:Allowed=true.",
         statusCode: StatusCodes.Status403Forbidden);
 
     private static ProblemHttpResult UnknownRegion(string region) =>

@@ -34,7 +34,7 @@ internal static class NewSubscribersEndpoint
         admin.RunAsync(Reissue, ids, async () =>
         {
             if (days < 1 || days > LinkRequest.MaximumLifetime.Days)
-                throw new InvalidException(InvalidReason.Limit, $"A link works for 1 to {LinkRequest.MaximumLifetime.Days} days.");
+                throw new InvalidException(InvalidReason.Limit, $"A link must be valid for 1 to {LinkRequest.MaximumLifetime.Days} days.");
             return await SubscriberListEndpoints.TreatAsync(ids, round, ReissueOneAsync, SubscriberListEndpoints.MaximumParallel, cancellationToken);
 
             async Task<FirstSecret?> ReissueOneAsync(string id, CancellationToken stop) =>
@@ -62,11 +62,15 @@ internal static class NewSubscribersEndpoint
     {
         var mistake = part switch
         {
-            _ when list.Length is 0 or > AuditRecord.MaximumLength => $"The name of a list has 1 to {AuditRecord.MaximumLength} characters.",
-            not { Key.Length: >= NewSubscribers.MinimumKeyLength, Run: > 0 } => $"A list has a key of {NewSubscribers.MinimumKeyLength} characters at least, and its runs count from 1.",
-            not { Subscribers.Count: > 0 and <= SubscriberList.MaximumLimit } => $"A part of a list has 1 to {SubscriberList.MaximumLimit} subscribers.",
-            _ when part.Subscribers.Select(one => one?.Id).OfType<string>().Distinct().Count() < part.Subscribers.Count => "Each subscriber of a list has an id, and is on it once.",
-            _ when part.LinkDays < 1 || part.LinkDays > LinkRequest.MaximumLifetime.Days => $"A link works for 1 to {LinkRequest.MaximumLifetime.Days} days.",
+            _ when list.Length is 0 or > AuditRecord.MaximumLength => $"The name of a list must have 1 to {AuditRecord.MaximumLength} characters.",
+            not { Key.Length: >= NewSubscribers.MinimumKeyLength, Run: > 0 } =>
+                $"The list key must have at least {NewSubscribers.MinimumKeyLength} characters, and run numbers start at 1.",
+            not { Subscribers.Count: > 0 and <= SubscriberList.MaximumLimit } =>
+                $"Each batch of a list must have 1 to {SubscriberList.MaximumLimit} subscribers.",
+            _ when part.Subscribers.Select(one => one?.Id).OfType<string>().Distinct().Count() < part.Subscribers.Count =>
+                "Each subscriber in a list must have an id and appear only once.",
+            _ when part.LinkDays < 1 || part.LinkDays > LinkRequest.MaximumLifetime.Days =>
+                $"A link must be valid for 1 to {LinkRequest.MaximumLifetime.Days} days.",
             _ => null,
         };
         if (mistake is not null)
@@ -92,7 +96,7 @@ internal static class NewSubscribersEndpoint
 
         // A silo of an older release knows neither links nor profiles, and makes the subscriber without them.
         if (request.LinkLifetime is not null && result.Link is null)
-            return new SubscriberOutcome<FirstSecret>(id, Report: null, "A silo of an older release has made no link: finish the upgrade first.");
+            return new SubscriberOutcome<FirstSecret>(id, Report: null, "No link was created because a silo runs an older version. Finish the upgrade first.");
         if (!result.HasProfile && request.Profile?.Trimmed() is { } profile && profile != SubscriberProfile.Empty)
             await subscriber.SetProfileAsync(new RequestIdSource().Next(), DeviceId.Administration, profile, cancellationToken);
         return new SubscriberOutcome<FirstSecret>(id, new FirstSecret(result.Credential?.Password, result.Link?.Path, result.Link?.Until), Failure: null);

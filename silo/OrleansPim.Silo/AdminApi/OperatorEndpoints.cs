@@ -29,8 +29,8 @@ internal static class OperatorEndpoints
         admin.RunAsync(new ActionKind("change the node's own token"), () => token.TryRenew()
             ? TypedResults.NoContent()
             : TypedResults.Problem(
-                "The settings say which token it is. Put a new one into Pim:Admin:Token of all silos and of the vault's process, "
-                + "and restart one after the other: the others serve meanwhile.",
+                "The token is set in the configuration. Set a new one in Pim:Admin:Token on all silos and the vault process, "
+                + "then restart them one at a time; the others keep serving.",
                 statusCode: StatusCodes.Status412PreconditionFailed));
 
     private static async Task<Ok<IReadOnlyList<OperatorFigures>>> ListAsync(OperatorStore operators, TimeProvider time, CancellationToken cancellationToken)
@@ -60,12 +60,12 @@ internal static class OperatorEndpoints
             if (NeededRole.Find(role) is not { } known)
             {
                 var roles = string.Join(", ", Enum.GetValues<OperatorRole>().Select(NeededRole.NameOf));
-                throw new InvalidException(InvalidReason.Limit, $"There is no role '{role}'; there are {roles}.");
+                throw new InvalidException(InvalidReason.Limit, $"Unknown role '{role}'. Valid roles: {roles}.");
             }
 
             var validity = days ?? DefaultDays;
             if (validity is < 1 or > MaximumDays)
-                throw new InvalidException(InvalidReason.Limit, $"A token works for 1 to {MaximumDays} days.");
+                throw new InvalidException(InvalidReason.Limit, $"A token must be valid for 1 to {MaximumDays} days.");
             var token = await operators.AddAsync(name, known, Caller.Of(http).Name, TimeSpan.FromDays(validity), cancellationToken);
             return Answer(name, role, token, validity);
         });
@@ -82,16 +82,17 @@ internal static class OperatorEndpoints
     private static void Check(string name)
     {
         if (!OperatorName.IsValid(name))
-            throw new InvalidException(InvalidReason.Limit, $"A name has 1 to {OperatorName.MaximumLength} characters from a-z 0-9 . _ @ - and is not {OperatorName.OfNodeToken}.");
+            throw new InvalidException(InvalidReason.Limit,
+                $"A name must have 1 to {OperatorName.MaximumLength} characters from a-z 0-9 . _ @ - and must not be {OperatorName.OfNodeToken}.");
     }
 
     private static Results<Created<OperatorAdded>, ProblemHttpResult> Answer(string name, string role, string? token, int days) => token is null
-        ? TypedResults.Problem($"{name} has a token already. Revoke it first, or choose another name.", statusCode: StatusCodes.Status409Conflict)
+        ? TypedResults.Problem($"{name} already has a token. Revoke it first, or choose another name.", statusCode: StatusCodes.Status409Conflict)
         : TypedResults.Created("/admin/operators", new OperatorAdded(name, role, token, days));
 
     private static Task<IResult> RevokeAsync(string name, OperatorStore operators, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind($"revoke the token of {name}"), async () =>
             await operators.RevokeAsync(name, cancellationToken)
                 ? TypedResults.NoContent()
-                : TypedResults.Problem($"Nobody is called {name}.", statusCode: StatusCodes.Status404NotFound));
+                : TypedResults.Problem($"There is no operator named {name}.", statusCode: StatusCodes.Status404NotFound));
 }

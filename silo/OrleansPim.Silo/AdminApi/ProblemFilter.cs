@@ -17,7 +17,7 @@ internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
         if (!readiness.IsStarted && context.HttpContext.GetEndpoint()?.Metadata.GetMetadata<AnsweredBeforeStart>() is null)
-            return Unavailable(context.HttpContext, "The node is still starting, or already stopping.");
+            return Unavailable(context.HttpContext, "The node is starting or stopping.");
         try
         {
             return await next(context);
@@ -39,7 +39,7 @@ internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
         InvalidException => Problem(StatusCodes.Status400BadRequest, exception),
         UnavailableException or ConflictException => Unavailable(context, exception.Message),
         UnknownOutcomeException => Unavailable(
-            context, $"It may or may not have been done: look before you repeat it. {exception.Message}"),
+            context, $"The outcome is unknown: check whether the action took effect before you retry. {exception.Message}"),
         _ => Problem(StatusCodes.Status500InternalServerError, exception),
     };
 

@@ -48,7 +48,7 @@ internal static class RecoveryEndpoints
             }
             catch (ReplicationException exception)
             {
-                throw new UnavailableException($"Whether the recovery has begun cannot be told; ask again. {exception.Message}");
+                throw new UnavailableException($"It is unknown whether the recovery has started. Try again. {exception.Message}");
             }
         });
     }
@@ -63,8 +63,9 @@ internal static class RecoveryEndpoints
                 && await round.FindHeldAsync(recovery, cancellationToken) is { } held)
             {
                 return TypedResults.Problem(
-                    $"The recovery goes on: {held} Phones would be told lists that lack changes. "
-                    + "See who may lack what with pim recover; pim recover --all serves everybody from what is left, and ends it.",
+                    $"The recovery cannot end yet: {held} Phones would receive listings that lack changes. "
+                    + "Run pim recover to see which subscribers may have lost data. "
+                    + "pim recover --all serves all subscribers from the remaining data and ends the recovery.",
                     statusCode: StatusCodes.Status412PreconditionFailed);
             }
 
@@ -76,7 +77,7 @@ internal static class RecoveryEndpoints
             }
             catch (ReplicationException exception)
             {
-                throw new UnavailableException($"Whether the recovery has ended cannot be told; ask again. {exception.Message}");
+                throw new UnavailableException($"It is unknown whether the recovery has ended. Try again. {exception.Message}");
             }
         });
 }

@@ -48,7 +48,7 @@ internal static class RegionEndpoints
             catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
             {
                 throw new UnavailableException(
-                    $"Whether region {name} keeps its vote cannot be told now: give the order again. {exception.Message}");
+                    $"It is unknown whether region {name} still has its vote. Run the command again. {exception.Message}");
             }
         });
 
@@ -73,7 +73,7 @@ internal static class RegionEndpoints
             }
             catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
             {
-                throw new UnavailableException($"Nothing was begun, because it cannot be told whether silos of an older release live: {exception.Message}");
+                throw new UnavailableException($"Nothing was started, because the check for running silos of an older version failed: {exception.Message}");
             }
         });
 
@@ -96,7 +96,7 @@ internal static class RegionEndpoints
             }
             catch (ReplicationException exception)
             {
-                throw new UnavailableException($"The replacement of region {name} by {by} was not given up: {exception.Message}");
+                throw new UnavailableException($"The replacement of region {name} by {by} was not canceled: {exception.Message}");
             }
         });
 
@@ -115,7 +115,7 @@ internal static class RegionEndpoints
         : TypedResults.Problem(refusal, statusCode: StatusCodes.Status412PreconditionFailed);
 
     private static ProblemHttpResult Unknown(string name) =>
-        TypedResults.Problem($"No region is called {name}.", statusCode: StatusCodes.Status404NotFound);
+        TypedResults.Problem($"There is no region named {name}.", statusCode: StatusCodes.Status404NotFound);
 
     private static Region? Find(RegionSet regions, string name) =>
         regions.Regions.FirstOrDefault(region => string.Equals(region.Name.Value, name, StringComparison.Ordinal));

@@ -22,11 +22,11 @@ internal static class ReplicaEndpoints
         }
         catch (RegionUnavailableException exception)
         {
-            throw new UnavailableException($"The regions cannot be compared, since one does not answer: {exception.Message}");
+            throw new UnavailableException($"The regions cannot be compared because one does not answer: {exception.Message}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new UnavailableException("The regions cannot be compared, since one does not answer within the replica timeout.");
+            throw new UnavailableException("The regions cannot be compared because one does not answer within the replica timeout.");
         }
     }
 }

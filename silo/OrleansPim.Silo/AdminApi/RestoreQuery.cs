@@ -27,12 +27,12 @@ internal sealed record RestoreQuery(string To, bool? OnlyMissing, bool? OnlyRest
     {
         var collection = Collection is null ? (CollectionId?)null : ReadCollection(Collection);
         if (Item is not null && (collection is null || !ItemName.IsValid(Item)))
-            throw new InvalidException(InvalidReason.Argument, "An item has a name such as x.vcf, and needs its collection.");
+            throw new InvalidException(InvalidReason.Argument, "Specify an item by its name, such as x.vcf, together with its collection.");
         var sequence = long.TryParse(To, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
             : await subscriber.FindSequenceAsync(OrderedMoment.ReadTime(To, Time), cancellationToken);
         if (sequence == 0)
-            throw new InvalidException(InvalidReason.NotFound, "There was nothing yet at that time.");
+            throw new InvalidException(InvalidReason.NotFound, "No data existed yet at that time.");
         return new RestoreRequest
         {
             Sequence = sequence,
@@ -70,6 +70,6 @@ internal sealed record RestoreQuery(string To, bool? OnlyMissing, bool? OnlyRest
 
         throw new InvalidException(
             InvalidReason.Argument,
-            "A collection is named as kind and name, such as addressBook/contacts, calendar/calendar or photos/2026; pim subscriber show lists them.");
+            "Specify a collection by kind and name, such as addressBook/contacts, calendar/calendar or photos/2026; pim subscriber show lists them.");
     }
 }

@@ -60,7 +60,7 @@ internal static class SubscriberEndpoints
             var result = await client.Subscriber(subscriber).ProvisionAsync(Device(device ?? DefaultDevice), cancellationToken);
             return result is { Created: true, Credential: { } credential }
                 ? Added(subscriber, credential)
-                : TypedResults.Problem($"Subscriber {subscriber} exists already; it was left as it is.", statusCode: StatusCodes.Status409Conflict);
+                : TypedResults.Problem($"Subscriber {subscriber} already exists and was not changed.", statusCode: StatusCodes.Status409Conflict);
         });
 
     private static Task<IResult> SetProfileAsync(
@@ -120,13 +120,14 @@ internal static class SubscriberEndpoints
             {
                 null => TypedResults.NoContent(),
                 _ when isReplaced => TypedResults.Problem(
-                    $"Device {label} was the own password of subscriber {subscriber}, and was replaced or revoked too long ago. Send a link for a new one.",
+                    $"Device {label} was the account password of subscriber {subscriber} and was replaced or revoked too long ago. "
+                    + "Send a link to set a new one.",
                     statusCode: StatusCodes.Status409Conflict),
                 Contracts.Changes.RefusalReason.ItemMissing => TypedResults.Problem(
-                    $"No device {label} of subscriber {subscriber} was revoked, as far as the history reaches. Add it anew.",
+                    $"The retained history has no revoked device {label} of subscriber {subscriber}. Add the device again.",
                     statusCode: StatusCodes.Status404NotFound),
                 Contracts.Changes.RefusalReason.PreconditionFailed => TypedResults.Problem(
-                    $"Device {label} of subscriber {subscriber} is let in already.", statusCode: StatusCodes.Status409Conflict),
+                    $"Device {label} of subscriber {subscriber} already has access.", statusCode: StatusCodes.Status409Conflict),
                 var reason => TypedResults.Problem(Refusal(subscriber, label, reason), statusCode: StatusCodes.Status409Conflict),
             };
         });
@@ -138,16 +139,18 @@ internal static class SubscriberEndpoints
     private static string Refusal(SubscriberId subscriber, DeviceId device, Contracts.Changes.RefusalReason? reason) =>
         reason switch
         {
-            Contracts.Changes.RefusalReason.LimitReached => $"Subscriber {subscriber} has {SubscriberLimits.Devices} devices, and may not have more; revoke one first.",
-            Contracts.Changes.RefusalReason.NotAllowed => $"The account of subscriber {subscriber} is deleted: pim subscriber return {subscriber}",
-            _ => $"Subscriber {subscriber} has a device {device} already; revoke it first, or choose another label.",
+            Contracts.Changes.RefusalReason.LimitReached =>
+                $"Subscriber {subscriber} has reached the limit of {SubscriberLimits.Devices} devices; revoke one first.",
+            Contracts.Changes.RefusalReason.NotAllowed =>
+                $"The account of subscriber {subscriber} is deleted. To restore it, run: pim subscriber return {subscriber}",
+            _ => $"Subscriber {subscriber} already has a device {device}; revoke it first, or choose another label.",
         };
 
     /// <summary>Reads a device's label.</summary>
     /// <exception cref="InvalidException">It is none.</exception>
     public static DeviceId Device(string text) => DeviceId.IsValid(text)
         ? new DeviceId(text)
-        : throw new InvalidException(InvalidReason.DeviceId, $"A device has 1 to {DeviceId.MaximumLength} characters from a-z 0-9 . _ -");
+        : throw new InvalidException(InvalidReason.DeviceId, $"A device label must have 1 to {DeviceId.MaximumLength} characters from a-z 0-9 . _ -");
 
     private static SubscriberFigures Figures(SubscriberInfo info) => new(
         info.Id.Value,

@@ -63,7 +63,7 @@ internal static class SubscriberListEndpoints
         where T : class
     {
         if (ids.Length is < 1 or > SubscriberList.MaximumLimit)
-            throw new InvalidException(InvalidReason.Limit, $"A list has 1 to {SubscriberList.MaximumLimit} subscribers.");
+            throw new InvalidException(InvalidReason.Limit, $"A list must have 1 to {SubscriberList.MaximumLimit} subscribers.");
         return TypedResults.Ok(await round.AskAsync(
             ids,
             new RoundPace(parallel, Patience),

@@ -25,7 +25,7 @@ internal static class UpgradeEndpoint
             }
             catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
             {
-                throw new UnavailableException($"The upgrade may or may not be finalized: run the command again. {exception.Message}");
+                throw new UnavailableException($"It is unknown whether the upgrade was finalized. Run the command again. {exception.Message}");
             }
         });
 }

@@ -55,7 +55,8 @@ internal static class VaultEndpoints
     }
 
     private static ProblemHttpResult NoVault() => TypedResults.Problem(
-        "This process keeps no vault: in a cluster, ask the one with the role 'vault' (--url); a node with the role 'all' keeps one unless Pim:Vault:Enabled is false.",
+        "This process has no backup vault. In a cluster, use the process with the role 'vault' (--url). "
+        + "A node with the role 'all' has a vault unless Pim:Vault:Enabled is false.",
         statusCode: StatusCodes.Status412PreconditionFailed);
 
     /// <summary>Names the way by which people come back where no process both reads the vault and writes the regions.</summary>
@@ -66,7 +67,8 @@ internal static class VaultEndpoints
     }
 
     private static ProblemHttpResult NameDirect(string id) => TypedResults.Problem(
-        $"Silos of a cluster cannot read the vault, and the vault's process cannot write the regions. Where the environment names both, as Pim__Vault__... and Pim__Regions__..., one command does it: pim vault restore {id} --direct",
+        $"In a cluster, silos cannot read the vault and the vault process cannot write to the regions. Set both Pim__Vault__... and Pim__Regions__... "
+        + $"in the environment, then run: pim vault restore {id} --direct",
         statusCode: StatusCodes.Status412PreconditionFailed);
 
     // Nothing of it is kept before somebody says that it was noted down.
@@ -90,7 +92,7 @@ internal static class VaultEndpoints
         admin.RunAsync(Lock(vault, AuditRule.Log), async () =>
         {
             var parsed = RecoveryKey.TryParse(key.Text)
-                ?? throw new InvalidException(InvalidReason.Limit, "A recovery key has eight groups of five digits and letters.");
+                ?? throw new InvalidException(InvalidReason.Limit, "A recovery key must have eight groups of five digits and letters.");
             return TypedResults.Ok(VaultReporter.Describe(keeper, await vault.ChangeAsync(parsed).WaitAsync(cancellationToken)));
         });
 
@@ -150,7 +152,8 @@ internal static class VaultEndpoints
     private static async Task<Results<Ok<VaultForkReport>, ProblemHttpResult>> InspectAsync(string id, VaultKeeper keeper, CancellationToken cancellationToken) =>
         await FindAsync(keeper, SubscriberId.Parse(id), cancellationToken) is { } report
             ? TypedResults.Ok(report)
-            : TypedResults.Problem($"What the regions have of {id} continues what the vault has: there is no fork.", statusCode: StatusCodes.Status404NotFound);
+            : TypedResults.Problem(
+                $"Subscriber {id} has no fork: the data in the regions continues the history in the vault.", statusCode: StatusCodes.Status404NotFound);
 
     private static Task<IResult> AcceptAsync(
         [FromBody] string[] ids, string reason, bool? dryRun, HttpContext http, SubscriberRound round, VaultKeeper keeper, AdminRequest admin,
@@ -158,7 +161,7 @@ internal static class VaultEndpoints
         admin.RunAsync(AcceptForks(reason), ids, isDryRun: dryRun == true, async () =>
         {
             if (string.IsNullOrWhiteSpace(reason) || reason.Length > MaximumReasonLength)
-                throw new InvalidException(InvalidReason.Limit, $"A reason has 1 to {MaximumReasonLength} characters.");
+                throw new InvalidException(InvalidReason.Limit, $"A reason must have 1 to {MaximumReasonLength} characters.");
             return await SubscriberListEndpoints.TreatAsync(ids, round, async (id, stop) =>
             {
                 var subscriber = SubscriberId.Parse(id);

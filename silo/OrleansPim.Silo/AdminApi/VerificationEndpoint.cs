@@ -31,12 +31,13 @@ internal static class VerificationEndpoint
         {
             var subscriber = SubscriberId.Parse(id);
             if (grace is not (null or (>= 0 and <= CollectionReport.MaximumGrace)))
-                throw new InvalidException(InvalidReason.Limit, $"The grace is 0 to {CollectionReport.MaximumGrace} seconds.");
+                throw new InvalidException(InvalidReason.Limit, $"The grace period must be 0 to {CollectionReport.MaximumGrace} seconds.");
 
             // What only the lost changes name looks like garbage, and is all that could bring them back with their head.
             var standing = await client.Subscriber(subscriber).GetStandingAsync(cancellationToken);
             if (standing.Hold is { } hold)
-                throw new UnavailableException($"The subscriber is held ({hold.Reason}), and nothing is deleted that may bring back what is missing.");
+                throw new UnavailableException(
+                    $"The subscriber is on hold ({hold.Reason}). Garbage is not collected, because it may help to recover the missing data.");
             if (standing.IsLeaving)
                 await client.Subscriber(subscriber).DeleteAccountAsync(cancellationToken);
             RegionTraffic.AttributeTo(TrafficCause.Gc);

@@ -64,6 +64,6 @@ internal sealed partial class DiagnosisWatch(SignReader signs, RegionSet regions
     [LoggerMessage(5031, LogLevel.Information, "Region {Region} is no longer {Kind}, after {Duration}.")]
     private partial void LogEnds(RegionName region, string kind, TimeSpan duration);
 
-    [LoggerMessage(5032, LogLevel.Critical, "The regions were not judged, because of a fault of ours; it is tried again.")]
+    [LoggerMessage(5032, LogLevel.Critical, "Diagnosing the regions failed because of a bug; will retry.")]
     private partial void LogBroke(Exception exception);
 }

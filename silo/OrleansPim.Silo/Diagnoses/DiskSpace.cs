@@ -17,5 +17,5 @@ internal sealed record DiskSpace(long FreeBytes, long TotalBytes)
 
     /// <inheritdoc/>
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{FreeBytes / Mebibyte:N0} of {TotalBytes / Mebibyte:N0} MiB of its disk are free");
+        string.Create(CultureInfo.InvariantCulture, $"{FreeBytes / Mebibyte:N0} of {TotalBytes / Mebibyte:N0} MiB on its disk are free");
 }

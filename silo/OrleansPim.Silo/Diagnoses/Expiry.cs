@@ -16,14 +16,17 @@ internal static class Expiry
     public static string? Warn(RegionSigns region, IReadOnlyList<RegionSigns> regions, DateTimeOffset now)
     {
         if (region.Credential?.Failure is { } failure)
-            return $"Its new credential is not used. {failure}";
+            return $"Its new credential is not in use. {failure}";
         if (region.Credential?.EndsAt is not { } end || end - now > Notice)
             return null;
         var order = regions.Where(other => other.Credential?.EndsAt is not null).OrderBy(other => other.Credential!.EndsAt).ToList();
-        var when = end > now ? Text($"ends on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC, in {(end - now).TotalDays:0.#} days") : Text($"ended on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC");
+        var when = end > now
+            ? Text($"expires on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC, in {(end - now).TotalDays:0.#} days")
+            : Text($"expired on {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC");
         return order.Count == 1
-            ? $"Its signature {when}."
-            : $"Its signature {when}. They end in this order: {string.Join(", ", order.Select(other => Text($"{other.Name} ({other.Credential!.EndsAt!.Value.UtcDateTime:yyyy-MM-dd})")))}.";
+            ? $"Its SAS token {when}."
+            : $"Its SAS token {when}. The tokens expire in this order: "
+                + $"{string.Join(", ", order.Select(other => Text($"{other.Name} ({other.Credential!.EndsAt!.Value.UtcDateTime:yyyy-MM-dd})")))}.";
     }
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);

@@ -19,23 +19,33 @@ internal static class NextStep
         return kind switch
         {
             DiagnosisKind.Healthy => string.Empty,
-            DiagnosisKind.Strays => $"Find out who else writes into region {name}'s {place}; what you know to be nobody's may be deleted.",
-            DiagnosisKind.Undecided => $"Leave region {name}'s {place} as it is, and run `pim impact`: it names who is held, and `pim subscriber accept-loss ID` goes on from what is left.",
-            DiagnosisKind.FillingUp => $"Give the disk of region {name}'s {place} more room before it is full, and delete nothing in there.",
-            DiagnosisKind.Expiring => $"Put a new signature for region {name}'s {place} into its place; let the regions' signatures end weeks apart, and renew one after the other.",
-            DiagnosisKind.Full => $"Make room on the disk of region {name}'s {place}, but delete nothing in there: the region then catches up by itself.",
-            DiagnosisKind.ReadOnly => $"Make region {name}'s {place} writable again; if its disk became read-only by itself, the disk fails and needs to be replaced.",
+            DiagnosisKind.Strays => $"Find out what else writes to region {name}'s {place}; delete only blobs that you know are unused.",
+            DiagnosisKind.Undecided =>
+                $"Leave region {name}'s {place} as it is and run `pim impact` to list the subscribers on hold; "
+                + "`pim subscriber accept-loss ID` continues from the remaining data.",
+            DiagnosisKind.FillingUp => $"Add disk space for region {name}'s {place} before it is full; do not delete anything in it.",
+            DiagnosisKind.Expiring =>
+                $"Replace the SAS token for region {name}'s {place}; keep the regions' expiry dates weeks apart, and renew one token at a time.",
+            DiagnosisKind.Full =>
+                $"Free up disk space for region {name}'s {place}, but do not delete anything in it; the region then catches up automatically.",
+            DiagnosisKind.ReadOnly =>
+                $"Make region {name}'s {place} writable again; if the disk became read-only on its own, it is failing and must be replaced.",
             DiagnosisKind.Denied => place.IsFolder
-                ? $"Let the node's user read and write region {name}'s {place}."
+                ? $"Give the node's user read and write access to region {name}'s {place}."
                 : $"Renew region {name}'s own credential for its {place}.",
-            DiagnosisKind.Slow => $"Look for load or a fault of what holds region {name}'s {place}; the service goes on with the others, so restart nothing.",
+            DiagnosisKind.Slow =>
+                $"Check the storage behind region {name}'s {place} for load or failures; "
+                + "the service continues with the other regions, so do not restart anything.",
             DiagnosisKind.Behind when region.Complaint.Length > 0 =>
-                $"See to what the store in region {name}'s {place} complains of: what it lacks is brought by itself as soon as it takes it.",
-            DiagnosisKind.Behind => $"Wait: region {name} is brought what its {place} lacks by itself; take no other region down before.",
-            DiagnosisKind.Rebuilding => $"Wait: region {name}'s {place} is refilled from the others; take no other region down before.",
-            DiagnosisKind.Unreachable => $"Bring back what region {name}'s {place} depends on, its machine, disk or network; it then catches up by itself.",
-            DiagnosisKind.Quarantined when region.IsVerified => $"Run `pim region admit {name}`: region {name}'s {place} is refilled and verified, and waits for its vote.",
-            DiagnosisKind.WithoutVote => $"Leave region {name}'s {place} as it is, and do what the reason asks for; where it asks for nothing, wait.",
+                $"Fix the error reported by the store in region {name}'s {place}; the region catches up automatically once it accepts writes.",
+            DiagnosisKind.Behind => $"Wait: region {name}'s {place} is catching up automatically; do not take another region down until it is done.",
+            DiagnosisKind.Rebuilding =>
+                $"Wait: region {name}'s {place} is being rebuilt from the other regions; do not take another region down until it is done.",
+            DiagnosisKind.Unreachable =>
+                $"Bring the machine, disk or network of region {name}'s {place} back online; the region then catches up automatically.",
+            DiagnosisKind.Quarantined when region.IsVerified =>
+                $"Run `pim region admit {name}`: region {name}'s {place} is rebuilt and verified, and is waiting for its vote.",
+            DiagnosisKind.WithoutVote => $"Leave region {name}'s {place} as it is and follow the instructions in the reason; if there are none, wait.",
             _ => CanRefill(region, regions, quorum) ? Refill(kind, region) : Spare(region, regions, quorum),
         };
     }
@@ -46,15 +56,17 @@ internal static class NextStep
     private static string Refill(DiagnosisKind kind, RegionSigns region)
     {
         var (name, place) = (region.Name, region.Place);
-        var order = region.RebuildsByItself ? "by itself" : $"by `pim region rebuild {name}`";
+        var order = region.RebuildsByItself ? "automatically" : $"when you run `pim region rebuild {name}`";
         return kind switch
         {
             DiagnosisKind.Malformed when place.IsFolder =>
-                $"Move region {name}'s folder away (mv {place.Address} {place.Address}.damaged): it is made anew and refilled from the others {order}.",
+                $"Move region {name}'s folder away (mv {place.Address} {place.Address}.damaged): it is recreated and rebuilt from the other regions {order}.",
             DiagnosisKind.Missing when !place.IsFolder =>
-                $"Undelete region {name}'s {place} (az storage container restore). Only if it is gone for good, `pim region init --recreate {name}` makes an empty one, which is refilled from the others {order}.",
-            DiagnosisKind.Missing => $"Wait: region {name}'s {place} is made anew and refilled from the others {order}.",
-            _ => $"Run `pim region rebuild {name}` if it does not begin by itself: region {name}'s {place} is refilled from the others.",
+                $"Undelete region {name}'s {place} (az storage container restore). "
+                + $"Only if it is permanently lost, run `pim region init --recreate {name}` to create an empty one, "
+                + $"which is rebuilt from the other regions {order}.",
+            DiagnosisKind.Missing => $"Wait: region {name}'s {place} is recreated and rebuilt from the other regions {order}.",
+            _ => $"Run `pim region rebuild {name}` if the rebuild does not start automatically: it rebuilds region {name}'s {place} from the other regions.",
         };
     }
 
@@ -62,11 +74,11 @@ internal static class NextStep
     {
         var spare = $"Leave region {region.Name}'s {region.Place} as it is";
         if (regions.Count(IsLeft) < quorum)
-            return $"{spare}: too few others are left to refill it from, and `pim recover` says how to go on.";
+            return $"{spare}: too few other regions remain to rebuild it; run `pim recover` for the next steps.";
         RegionName[] others = [.. regions.Where(other => other != region && !other.IsWhole).Select(other => other.Name)];
         return others.Length == 1
-            ? $"{spare} until region {others[0]} has everything and votes: only then can it be refilled."
-            : $"{spare} until the regions {string.Join(" and ", others)} have everything and vote: only then can it be refilled.";
+            ? $"{spare} until region {others[0]} is complete and voting: only then can it be rebuilt."
+            : $"{spare} until regions {string.Join(" and ", others)} are complete and voting: only then can it be rebuilt.";
     }
 
     // One that is silent, full or read-only still has what it had.

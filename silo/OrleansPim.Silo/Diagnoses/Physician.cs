@@ -24,20 +24,24 @@ internal static class Physician
         if (kind == DiagnosisKind.Healthy && Expiry.Warn(region, regions, now) is { } warning)
             (kind, reason) = (DiagnosisKind.Expiring, warning);
         if (kind == DiagnosisKind.Healthy && region.Strays.Count > 0)
-            (kind, reason) = (DiagnosisKind.Strays, Text($"It holds {region.Strays.Count:N0} blobs that no release puts there, or that are nobody's: {region.Strays}. They are left alone, and disturb nobody."));
+            (kind, reason) = (DiagnosisKind.Strays,
+                Text($"It contains {region.Strays.Count:N0} unknown or orphaned blobs: {region.Strays}. They are harmless and are left in place."));
         return new RegionDiagnosis(region.Name, kind, now, reason, NextStep.Of(kind, region, regions, quorum));
     })];
 
     private static (DiagnosisKind Kind, string Reason) Examine(RegionSigns region, IReadOnlyList<RegionSigns> regions) => region switch
     {
         { Trouble: { } trouble } => (KindOf(trouble.Failure), WithDisk(trouble.Message, region)),
-        { Rebuild: { } rebuild } => (DiagnosisKind.Rebuilding, Text($"{region.Reason} {rebuild.Done:N0} of {rebuild.Total:N0} blobs are back.")),
+        { Rebuild: { } rebuild } => (DiagnosisKind.Rebuilding, Text($"{region.Reason} {rebuild.Done:N0} of {rebuild.Total:N0} blobs are rebuilt.")),
         { Answers: false } => (DiagnosisKind.Unreachable, region.Reason),
         { IsQuarantined: true } => (DiagnosisKind.Quarantined, region.Reason),
         { HasVote: false } => (DiagnosisKind.WithoutVote, region.Reason),
-        _ when IsSlow(region, regions) => (DiagnosisKind.Slow, Text($"An answer takes {region.Pace!.Value.TotalMilliseconds:N0} ms, and that of the fastest region {Fastest(regions).TotalMilliseconds:N0} ms.")),
-        { Missing: > 0 } when region.Lag > LongLag => (DiagnosisKind.Behind, Text($"It lacks {region.Missing:N0} blobs that others have, the oldest for {region.Lag.TotalSeconds:N0} s. {region.Complaint}").TrimEnd()),
-        { Undecided.Count: > 0 } => (DiagnosisKind.Undecided, Text($"The regions cannot tell what {region.Undecided.Count:N0} of its records held: {region.Undecided}. Nobody takes them for empty.")),
+        _ when IsSlow(region, regions) => (DiagnosisKind.Slow,
+            Text($"It answers in {region.Pace!.Value.TotalMilliseconds:N0} ms; the fastest region answers in {Fastest(regions).TotalMilliseconds:N0} ms.")),
+        { Missing: > 0 } when region.Lag > LongLag => (DiagnosisKind.Behind,
+            Text($"It lacks {region.Missing:N0} blobs that other regions have, the oldest for {region.Lag.TotalSeconds:N0} s. {region.Complaint}").TrimEnd()),
+        { Undecided.Count: > 0 } => (DiagnosisKind.Undecided,
+            Text($"The content of {region.Undecided.Count:N0} of its records cannot be determined: {region.Undecided}. They are not treated as empty.")),
         { Disk: { IsNearlyFull: true } disk } => (DiagnosisKind.FillingUp, $"Only {disk}."),
         _ => (DiagnosisKind.Healthy, string.Empty),
     };

@@ -26,9 +26,11 @@ internal sealed partial class BadReleaseGrain(
     {
         var subscriber = SubscriberId.Parse(this.GetPrimaryKeyString());
         if (!injector.IsAllowed || !subscriber.Value.StartsWith(DrillPrefix, StringComparison.Ordinal))
-            throw new InvalidException(InvalidReason.SubscriberId, $"Only subscribers whose ids begin with {DrillPrefix} are damaged on purpose, where faults are allowed.");
+            throw new InvalidException(InvalidReason.SubscriberId,
+                $"Only subscribers whose ids begin with {DrillPrefix} can be damaged, and only where fault injection is enabled.");
         if (release.Length is 0 or > MaximumRelease || release == settings.WriterRelease)
-            throw new InvalidException(InvalidReason.Limit, $"A bad release has a name of 1 to {MaximumRelease} characters that is not this release's own.");
+            throw new InvalidException(InvalidReason.Limit,
+                $"The name of the simulated bad version must have 1 to {MaximumRelease} characters and differ from the running version.");
         LogDamage(release);
         try
         {
@@ -68,7 +70,7 @@ internal sealed partial class BadReleaseGrain(
         }
         : new DeleteItem { Collection = CollectionId.Contacts, Name = new ItemName(name) };
 
-    [LoggerMessage(5207, LogLevel.Warning, "Contacts of a drill are damaged on purpose, in the name of release {Release}.")]
+    [LoggerMessage(5207, LogLevel.Warning, "Fault injected: damaging a drill's contacts as version {Release}.")]
     private partial void LogDamage(string release);
 }
 

@@ -24,7 +24,7 @@ internal sealed partial class ClockFault : IHostedService, IDisposable
         _logger = logger;
         _timer = clock.CreateTimer(_ => Heal(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         meters.Create(SiloMeter.Name).CreateObservableGauge(
-            "pim.clock.offset", () => Offset.TotalSeconds, "s", "How far an operator set the node's clock wrong on purpose.");
+            "pim.clock.offset", () => Offset.TotalSeconds, "s", "The clock offset that an operator injected into the node.");
     }
 
     /// <summary>Whether an operator allowed faults when the node was started.</summary>
@@ -40,7 +40,7 @@ internal sealed partial class ClockFault : IHostedService, IDisposable
     public void Inject(TimeSpan offset, TimeSpan duration)
     {
         if (duration < TimeSpan.FromSeconds(1) || duration > FaultInjector.MaximumDuration)
-            throw new InvalidException(InvalidReason.Limit, $"A fault lasts 1 to {FaultInjector.MaximumDuration.TotalSeconds:0} seconds.");
+            throw new InvalidException(InvalidReason.Limit, $"A fault must last 1 to {FaultInjector.MaximumDuration.TotalSeconds:0} seconds.");
         _clock.Offset = offset;
         _timer.Change(duration, Timeout.InfiniteTimeSpan);
         LogInjected(offset, duration);
@@ -68,10 +68,10 @@ internal sealed partial class ClockFault : IHostedService, IDisposable
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
 
-    [LoggerMessage(5203, LogLevel.Warning, "Fault injected on purpose: the clock is wrong by {Offset}, for {Duration} at most.")]
+    [LoggerMessage(5203, LogLevel.Warning, "Fault injected: the clock is offset by {Offset} for at most {Duration}.")]
     private partial void LogInjected(TimeSpan offset, TimeSpan duration);
 
-    [LoggerMessage(5204, LogLevel.Warning, "Injected fault healed: the clock is right again.")]
+    [LoggerMessage(5204, LogLevel.Warning, "Injected fault healed: the clock is correct again.")]
     private partial void LogHealed();
 }
 

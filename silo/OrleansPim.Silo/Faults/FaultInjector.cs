@@ -49,7 +49,7 @@ internal sealed partial class FaultInjector : IHostedService, IDisposable
         _logger = logger;
         _timer = time.CreateTimer(_ => HealExpired(), null, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
         meters.Create(SiloMeter.Name).CreateObservableGauge(
-            "pim.fault.injected", Measure, description: "1 while a fault lasts that an operator injected into the region.");
+            "pim.fault.injected", Measure, description: "1 while an injected fault is active in the region.");
     }
 
     /// <summary>Whether an operator allowed faults when the node was started.</summary>
@@ -118,20 +118,20 @@ internal sealed partial class FaultInjector : IHostedService, IDisposable
     private string? ObstacleTo(RegionName region, Fault fault)
     {
         if (_faults.TryGetValue(region, out var present))
-            return $"Region {region} has a fault already: {present.Kind}, until {present.EndsAt:u}. Heal it first.";
+            return $"Region {region} already has a fault: {present.Kind}, until {present.EndsAt:u}. Heal it first.";
         if (fault.Kind == FaultKind.Loss && !_faults.IsEmpty && _faults.Values.All(other => other.Fault.Kind == FaultKind.Loss))
-            return _faults.Count + 1 < _stores.Count ? null : "One region has to be left: there would be nothing to go on from.";
+            return _faults.Count + 1 < _stores.Count ? null : "At least one region must stay free of faults, or there would be no data to recover from.";
         if (_faults.Values.FirstOrDefault(other => other.Fault.IsDestructive) is { } destructive)
             return $"Region {destructive.Region} is being drilled with {destructive.Kind}; a second fault at the same time could lose data.";
         if (fault.Kind == FaultKind.Forgery && _seals.Stage != SealStage.Demanded)
-            return "The regions are not sealed, so what is forged in one of them would be copied to the others. Order pim region seal first.";
+            return "The regions are not sealed (authenticated), so data forged in one would be copied to the others. Run pim region seal first.";
         if (!fault.IsDestructive)
             return null;
         if (!_faults.IsEmpty)
-            return $"A {InjectedFault.NameOf(fault.Kind)} is done only while no other fault lasts; a second one at the same time could lose data.";
+            return $"The fault {InjectedFault.NameOf(fault.Kind)} can be injected only while no other fault is active; two at the same time could lose data.";
         return _reporter.Report().Healthy
             ? null
-            : $"A {InjectedFault.NameOf(fault.Kind)} is done only while every region answers, votes and is complete; see pim status.";
+            : $"The fault {InjectedFault.NameOf(fault.Kind)} can be injected only while every region is available, voting and complete; see pim status.";
     }
 
     private async Task BreakAsync(InjectedFault fault, CancellationToken cancellationToken)
@@ -146,7 +146,7 @@ internal sealed partial class FaultInjector : IHostedService, IDisposable
             throw exception switch
             {
                 InvalidOperationException => new ConflictException(exception.Message),
-                RegionUnavailableException => new UnavailableException($"Region {fault.Region} could not be broken: {exception.Message}"),
+                RegionUnavailableException => new UnavailableException($"Could not inject the fault into region {fault.Region}: {exception.Message}"),
                 _ => exception,
             };
         }
@@ -165,7 +165,7 @@ internal sealed partial class FaultInjector : IHostedService, IDisposable
     private IEnumerable<Measurement<int>> Measure() => Faults.Select(fault => new Measurement<int>(
         1, new KeyValuePair<string, object?>("region", fault.Region.Value), new KeyValuePair<string, object?>("kind", fault.Kind)));
 
-    [LoggerMessage(5201, LogLevel.Warning, "Fault injected on purpose: {Kind} in region {Region}, until {EndsAt} at the latest.")]
+    [LoggerMessage(5201, LogLevel.Warning, "Fault injected: {Kind} in region {Region}, until {EndsAt} at the latest.")]
     private partial void LogInjected(string kind, RegionName region, DateTimeOffset endsAt);
 
     [LoggerMessage(5202, LogLevel.Warning, "Injected fault healed: {Kind} in region {Region}.")]

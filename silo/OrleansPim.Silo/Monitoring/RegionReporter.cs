@@ -84,7 +84,7 @@ internal sealed class RegionReporter(
         return supervisor.Configuration?.Change is { } change
             ? new ReplacementReport(change.Old.Value, change.New.Value, ReplacementReport.Elsewhere, false)
             {
-                Failure = "It was begun and does not go on in this process. If no other process does it, order it again.",
+                Failure = "The operation was started but is not running in this process. If no other process is running it, run the command again.",
             }
             : null;
     }

@@ -65,7 +65,7 @@ internal sealed class SharedDocument<T>(DocumentPool documents, string key, T em
                 return after;
         }
 
-        throw new QuorumUnavailableException($"Others changed {_name} {MaximumRaces} times meanwhile; try again.");
+        throw new QuorumUnavailableException($"{_name} was changed concurrently {MaximumRaces} times; try again.");
     }
 
     // Whether it was done is seen in what is there next: the change finds its own work.
@@ -92,12 +92,12 @@ internal sealed class SharedDocument<T>(DocumentPool documents, string key, T em
             using var document = JsonDocument.Parse(payload);
             var format = document.RootElement.GetProperty("format").GetInt32();
             if (format > Format)
-                throw new CorruptReplicasException($"{_name} has form {format} and this release reads {Format}: use a newer one.");
-            return document.RootElement.GetProperty("value").Deserialize<T>(Json) ?? throw new JsonException("It is null.");
+                throw new CorruptReplicasException($"{_name} has format {format}, but this version reads format {Format}. Use a newer version.");
+            return document.RootElement.GetProperty("value").Deserialize<T>(Json) ?? throw new JsonException("The value is null.");
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {
-            throw new CorruptReplicasException($"{_name} cannot be understood: {exception.Message}");
+            throw new CorruptReplicasException($"{_name} cannot be parsed: {exception.Message}");
         }
     }
 

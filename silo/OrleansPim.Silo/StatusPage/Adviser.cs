@@ -24,7 +24,7 @@ internal static class Adviser
     /// <summary>What a person should know and do, the most urgent first and what mends itself last; empty when all is well.</summary>
     /// <remarks>With wrong settings all else that a process sees follows from them, and what is said to that would mislead.</remarks>
     public static IReadOnlyList<Advice> Judge(StatusView view) => view.SettingsFault is { } fault
-        ? [Now("PimNotReady", "The settings of this process keep it from the regions.") with { Step = fault }]
+        ? [Now("PimNotReady", "This process cannot use the regions because of its configuration.") with { Step = fault }]
         :
         [
             .. JudgeSafety(view).Concat(JudgeVault(view)).Concat(JudgeRegions(view)).Concat(JudgeProcesses(view)).Concat(JudgeService(view)).Concat(JudgeRoom(view))
@@ -35,25 +35,30 @@ internal static class Adviser
     {
         var safety = view.Safety;
         if (view is { RecoveringSince: not null, Restoring: { } restoring })
-            yield return Now("PimRecovering", string.Create(CultureInfo.InvariantCulture, $"Everybody comes back from the vault: {restoring.Back:N0} of {restoring.Total:N0} subscribers are served, and the others get 503 until they are back.")) with { IsMending = true, Step = "Wait. Only if that number does not grow, run `pim vault restore --all` again: it goes on where it was." };
+            yield return Now("PimRecovering", string.Create(CultureInfo.InvariantCulture,
+                $"A full restore is in progress: {restoring.Back:N0} of {restoring.Total:N0} subscribers are served; "
+                + $"the others get 503 until they are restored."))
+                with { IsMending = true, Step = "Wait. Only if that number stops growing, run `pim vault restore --all` again to resume." };
         else if (view.RecoveringSince is { } since)
-            yield return Now("PimRecovering", $"The deployment recovers from a loss since {Ages.Duration(view.Now - since)}: subscribers get 503 until they are released.");
+            yield return Now("PimRecovering",
+                $"A recovery from data loss has been in progress for {Ages.Duration(view.Now - since)}; subscribers get 503 until their hold is lifted.");
         if (safety.Held > 0 && view.Restoring is null)
-            yield return Now("PimSubscribersHeld", $"{Count(safety.Held, "subscriber is", "subscribers are")} held: their phones get 503 so that no copy is wiped.");
+            yield return Now("PimSubscribersHeld",
+                $"{Count(safety.Held, "subscriber is", "subscribers are")} on hold; their phones get 503 so that no copy is wiped.");
         if (safety.BelowQuorum > 0)
             yield return Now("PimBelowQuorum", $"{Count(safety.BelowQuorum, "ledger is", "ledgers are")} known to be in fewer regions than a quorum.");
         if (safety.Violations > Earlier(view, sample => sample.Violations))
-            yield return Now("PimIntegrityViolation", "Stored data contradicted itself in the last minutes; none of it was served.");
+            yield return Now("PimIntegrityViolation", "Stored data failed an integrity check in the last few minutes; none of it was served.");
         if (safety.GuardTrips > Earlier(view, sample => sample.GuardTrips))
-            yield return Now("PimAmnesiaGuardTripped", "In the last minutes a phone or a store knew more than a ledger.");
+            yield return Now("PimAmnesiaGuardTripped", "In the last few minutes, a phone or a store has seen a newer state than the ledger has.");
         if (safety.MassDeletions - Earlier(view, sample => sample.MassDeletions) is var deletions && IsJump(view, deletions))
-            yield return Now("PimMassDeletions", $"Devices deleted much of {Count(deletions, "collection", "collections")} in the last minutes.");
+            yield return Now("PimMassDeletions", $"Devices deleted much of {Count(deletions, "collection", "collections")} in the last few minutes.");
         if (view.People is { Waiting: > 0 } people)
-            yield return Soon("PimOrderUnapproved", $"{Count(people.Waiting, "order waits", "orders wait")} for a second owner.");
+            yield return Soon("PimOrderUnapproved", $"{Count(people.Waiting, "admin action is", "admin actions are")} waiting for two-person approval.");
         if (view.People is { OpenSpares: { Count: > 0 } spares })
-            yield return Now("PimSpareTokenUsed", $"The spare token {string.Join(", ", spares)} was used: somebody opened its envelope.");
+            yield return Now("PimSpareTokenUsed", $"The break-glass (spare) token {string.Join(", ", spares)} was used.");
         if (safety.OldestRepair > StuckRepair)
-            yield return Soon("PimRepairStuck", $"Something has lacked a replica for {Ages.Duration(safety.OldestRepair)}.");
+            yield return Soon("PimRepairStuck", $"Some data has lacked a replica for {Ages.Duration(safety.OldestRepair)}.");
         else if (safety.UnderReplicated > 0 && safety.OldestRepair > LongLag)
             yield return Soon("PimUnderReplicated", $"{Count(safety.UnderReplicated, "ledger has", "ledgers have")} not been in every region for over a minute.");
     }
@@ -65,17 +70,22 @@ internal static class Adviser
     private static IEnumerable<Advice> JudgeVault(StatusView view)
     {
         if (view.Vault is { Forked: > 0 } vault)
-            yield return Now("PimVaultForked", $"{Count(vault.Forked, "ledger does", "ledgers do")} not continue what the vault has: the regions went back in time, or somebody rewrote them.");
+            yield return Now("PimVaultForked",
+                $"{Count(vault.Forked, "ledger has", "ledgers have")} diverged from the backup vault: the regions were rolled back or rewritten.");
         if (view.Vault is { Differing: > 0 } other)
-            yield return Now("PimVaultDiffers", $"{Count(other.Differing, "subscriber", "subscribers")} would not come back from the vault as they are in the regions.");
+            yield return Now("PimVaultDiffers",
+                $"Restore tests of {Count(other.Differing, "subscriber", "subscribers")} do not match the data in the regions.");
         if (view.Vault is { IsGone: true })
-            yield return Soon("PimVaultGone", "The vault is gone: its disk may not be mounted. No new one begins before somebody says so.");
+            yield return Soon("PimVaultGone",
+                "The backup vault is missing; its disk may not be mounted. A new vault is created only when an operator requests it.");
         if (view.Vault is { } untried && (untried.RehearsedWithin > RehearsalDeadline || untried.SinceRehearsal > TimeSpan.FromDays(1) + LateVault * untried.Interval))
-            yield return Soon("PimVaultNotRehearsed", $"No restore from the vault was rehearsed for {Ages.Duration(untried.SinceRehearsal)}, and that of everybody not within {Ages.Duration(untried.RehearsedWithin)}.");
+            yield return Soon("PimVaultNotRehearsed",
+                $"Restore tests are overdue: none has run for {Ages.Duration(untried.SinceRehearsal)}, and not all subscribers were tested within "
+                + $"{Ages.Duration(untried.RehearsedWithin)}.");
         if (view.Vault is { } late && late.Behind > LateVault * late.Interval)
-            yield return Soon("PimVaultBehind", $"The vault is {Ages.Duration(late.Behind)} behind.");
+            yield return Soon("PimVaultBehind", $"The backup is {Ages.Duration(late.Behind)} behind.");
         else if (view.Vault is { IsGone: false, Error: { } error } && view.Voting >= view.Quorum)
-            yield return Soon("PimVaultFailing", $"The last run of the vault failed: {error}");
+            yield return Soon("PimVaultFailing", $"The last backup run failed: {error}");
         if (view.VaultElsewhere is { IsWell: false } elsewhere)
         {
             var urgency = elsewhere.Alert is "PimVaultForked" or "PimVaultDiffers" or "PimNotReady" ? Urgency.Now : Urgency.Soon;
@@ -86,24 +96,25 @@ internal static class Adviser
     private static IEnumerable<Advice> JudgeRegions(StatusView view)
     {
         if (view.IsStarted && view.Voting < view.Quorum)
-            yield return Now("PimNoQuorum", $"{view.Voting} of {view.Regions.Count} regions answer and have a vote; {view.Quorum} are needed, so nothing can be changed.");
+            yield return Now("PimNoQuorum",
+                $"{view.Voting} of {view.Regions.Count} regions are available and voting; {view.Quorum} are needed, so all writes fail.");
         foreach (var region in view.Regions)
         {
             if (JudgeRegion(region) is { } advice)
                 yield return advice with { Step = region.Step, IsMending = region.Condition == DiagnosisKind.Rebuilding && view.Voting >= view.Quorum };
             if (view.HoldsLedgers && view.Now - (region.LastScrub ?? view.Began) > ScrubDeadline)
-                yield return Soon("PimScrubOverdue", $"Region {region.Name} was not compared with the others for two days.");
+                yield return Soon("PimScrubOverdue", $"Region {region.Name} has not been scrubbed for over two days.");
         }
     }
 
     private static Advice? JudgeRegion(RegionView region) => region.Condition switch
     {
         DiagnosisKind.Quarantined or DiagnosisKind.Rebuilding =>
-            Now("PimRegionQuarantined", $"Region {region.Name} forgot something and has no vote until it is rebuilt."),
+            Now("PimRegionQuarantined", $"Region {region.Name} is quarantined and has no vote until it is rebuilt."),
         DiagnosisKind.Unreachable or DiagnosisKind.Missing => Soon("PimRegionUnavailable", $"Region {region.Name} does not answer."),
-        DiagnosisKind.Full => Soon("PimRegionFull", $"Region {region.Name} has no room left and takes no changes."),
-        DiagnosisKind.Denied => Soon("PimRegionDenied", $"Region {region.Name} refuses our credential."),
-        DiagnosisKind.Expiring => Soon("PimCredentialEnds", $"The credential for region {region.Name} ends soon, or a new one cannot be used."),
+        DiagnosisKind.Full => Soon("PimRegionFull", $"Region {region.Name} is out of space and rejects writes."),
+        DiagnosisKind.Denied => Soon("PimRegionDenied", $"Region {region.Name} rejects this node's credential."),
+        DiagnosisKind.Expiring => Soon("PimCredentialEnds", $"The credential for region {region.Name} expires soon, or its replacement is unusable."),
         DiagnosisKind.FillingUp => Soon("PimRegionFillingUp", $"The disk of region {region.Name} is nearly full."),
         DiagnosisKind.Malformed or DiagnosisKind.ReadOnly or DiagnosisKind.Undecided or DiagnosisKind.Slow => Soon("PimRegionSick", $"Region {region.Name} is {region.Condition.Name()}."),
 
@@ -114,7 +125,8 @@ internal static class Adviser
     private static IEnumerable<Advice> JudgeProcesses(StatusView view)
     {
         if (view is { IsStarted: true, Silos: 0 })
-            yield return Now("PimNoGateway", "No silo is connected, so phones get 503.") with { Step = "Look whether silos run, and whether this gateway may reach them." };
+            yield return Now("PimNoGateway", "No silo is connected, so phones get 503.")
+                with { Step = "Check that silos are running and that this gateway can reach them." };
         if (view.Cluster is { IsComplete: false } cluster)
             yield return Soon("PimSiloDown", cluster.Describe()) with { Step = SilosReport.Step };
         if (view.Gateways is { IsComplete: false } gateways)
@@ -133,11 +145,12 @@ internal static class Adviser
         foreach (var trouble in view.Certificates)
             yield return Soon("PimCredentialEnds", trouble);
         if (NodeHistory.IsStandstill(view.History, view.Now))
-            yield return Now("PimNothingCommits", "Changes were asked for in the last minute, and not one was committed.");
+            yield return Now("PimNothingCommits", "Every commit in the last minute failed.");
         var failures = view.History.Sum(sample => sample.FailuresPerSecond);
         var share = failures / (failures + view.History.Sum(sample => sample.CommitsPerSecond));
         if (share > FastBurn * ErrorBudget)
-            yield return Now("PimCommitBudgetFastBurn", string.Create(CultureInfo.InvariantCulture, $"{share * 100:0.#} % of the changes of the last minutes failed."));
+            yield return Now("PimCommitBudgetFastBurn", string.Create(CultureInfo.InvariantCulture,
+                $"{share * 100:0.#} % of commits failed in the last few minutes."));
     }
 
     private static Advice Now(string runbook, string finding) => new(runbook, Urgency.Now, finding);

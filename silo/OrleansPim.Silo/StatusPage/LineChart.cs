@@ -81,7 +81,7 @@ internal sealed record LineChart(string Id, string Title, string Unit, params Ch
     private static Markup Describe(ChartLine line, StatusView view)
     {
         var values = view.History.Select(line.Value).OfType<double>().ToList();
-        var words = values.Count == 0 ? "nothing yet" : $"{Number(values[^1])} last, {Number(values.Max())} at most";
+        var words = values.Count == 0 ? "no data yet" : $"latest {Number(values[^1])}, peak {Number(values.Max())}";
         return Markup.Of($"""<span class="key {line.Style}">{line.Name}: {words}.</span> """);
     }
 

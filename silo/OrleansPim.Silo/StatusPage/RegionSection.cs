@@ -6,7 +6,7 @@ namespace OrleansPim.Silo.StatusPage;
 internal static class RegionSection
 {
     public static Markup Of(StatusView view) => view is { Regions.Count: 0, Silos: { } silos }
-        ? Markup.Of($"""<p>This gateway knows no regions, but silos: {silos} of them {(silos == 1 ? "is" : "are")} connected. The silos' pages show the regions.</p>""")
+        ? Markup.Of($"""<p>This gateway is connected to {silos} {(silos == 1 ? "silo" : "silos")}. The silos' status pages show the regions.</p>""")
         : Markup.Of($"""
         <p>{view.Voting} of {view.Regions.Count} regions answer and have a vote; {view.Quorum} are needed to acknowledge a change.</p>
         <ul class="regions">{view.Regions.Select(region => Write(region, view))}</ul>
@@ -15,7 +15,7 @@ internal static class RegionSection
     private static Markup Write(RegionView region, StatusView view)
     {
         var (style, word) = Describe(region.Condition);
-        var scrub = region.LastScrub is { } moment ? Ages.Ago(moment, view.Now) : new Markup("not since the node began");
+        var scrub = region.LastScrub is { } moment ? Ages.Ago(moment, view.Now) : new Markup("not since the node started");
         var reason = region.Reason.Length > 0 ? Markup.Of($"""<p class="reason">{region.Reason}</p>""") : Markup.None;
         var step = region.Step.Length > 0 ? Markup.Of($"""<p class="step"><strong>Next step:</strong> {RunbookMarkup.Inline(region.Step)}</p>""") : Markup.None;
         return Markup.Of($"""
@@ -29,8 +29,8 @@ internal static class RegionSection
     private static Markup Figures(RegionView region, Markup scrub) => Markup.Of($"""
             <dl><dt>Lag</dt><dd>{(region.Missing == 0 ? "none" : Ages.Duration(region.Lag))}</dd>
             <dt>Known to be missing</dt><dd>{region.Missing}</dd>
-            <dt>Brought since the node began</dt><dd>{region.Repaired}</dd>
-            <dt>Last whole comparison</dt><dd>{scrub}</dd></dl>
+            <dt>Repaired since the node started</dt><dd>{region.Repaired}</dd>
+            <dt>Last full scrub</dt><dd>{scrub}</dd></dl>
             """);
 
     private static Markup Progress(RegionView region) => region is { RebuiltBlobs: { } done, BlobsToRebuild: { } total and > 0 }
@@ -42,13 +42,13 @@ internal static class RegionSection
         DiagnosisKind.Healthy => ("good", "healthy"),
         DiagnosisKind.Behind => ("warn", "catching up"),
         DiagnosisKind.Rebuilding => ("warn", "being rebuilt"),
-        DiagnosisKind.Strays => ("warn", "holds strays"),
+        DiagnosisKind.Strays => ("warn", "has unknown blobs"),
         DiagnosisKind.FillingUp => ("warn", "nearly full"),
-        DiagnosisKind.Expiring => ("warn", "credential ends"),
+        DiagnosisKind.Expiring => ("warn", "credential expiring"),
         DiagnosisKind.Slow => ("warn", "slow"),
         DiagnosisKind.WithoutVote => ("warn", "has no vote"),
         DiagnosisKind.Unreachable => ("bad", "does not answer"),
-        DiagnosisKind.Denied => ("bad", "refuses us"),
+        DiagnosisKind.Denied => ("bad", "access denied"),
         _ => ("bad", condition.Name()),
     };
 }

@@ -7,7 +7,7 @@ namespace OrleansPim.Silo.StatusPage;
 internal static class StatusDocument
 {
     private static readonly Markup OnePerson = new(
-        "<p>One person can do everything: orders that hurt many need nobody else as long as fewer than two owners have names. <code>pim operator add NAME --role owner</code> names one.</p>");
+        "<p>Two-person approval is off until there are two named owners. Add one with <code>pim operator add NAME --role owner</code>.</p>");
 
     /// <summary>The page.</summary>
     public static Markup Of(StatusView view)
@@ -22,17 +22,17 @@ internal static class StatusDocument
             <p class="asof"><span id="asof" data-live>As of {Ages.Clock(view.Now)}, running for {Ages.Duration(view.Now - view.Began)}.{Processes(view)}</span>
             <button type="button" id="pause" aria-pressed="false" hidden>Pause refreshing</button></p>
             <p id="stale" role="alert" hidden></p>
-            <noscript><p>Reload the page for newer figures.</p></noscript>
+            <noscript><p>Reload the page to update it.</p></noscript>
             </header>
             <main id="content" tabindex="-1">
             <section id="next" data-live aria-labelledby="next-title"><h2 id="next-title">What to do next</h2>{AdviceSection.Of(view, advice)}</section>
             <section id="regions" data-live aria-labelledby="regions-title"><h2 id="regions-title">Regions</h2>{Regions(view)}</section>
-            <section id="room" data-live aria-labelledby="room-title"><h2 id="room-title">Room and growth</h2>{RoomSection.Of(view)}</section>
+            <section id="room" data-live aria-labelledby="room-title"><h2 id="room-title">Storage and growth</h2>{RoomSection.Of(view)}</section>
             <section id="charts" data-live aria-labelledby="charts-title"><h2 id="charts-title">Changes</h2>{Charts(view)}</section>
-            <section id="safety" data-live aria-labelledby="safety-title"><h2 id="safety-title">Subscriber safety</h2>{(view.HoldsLedgers ? Safety(view.Safety) : Markup.Of($"<p>A {NameOf(view)} holds no ledgers; the silos' pages show what is missing, held and repaired.</p>"))}{(view.Vault is { } vault ? Vault(vault, view.Now) : new Markup(""))}{Elsewhere(view)}{(view.People is { NeedsTwo: false } ? OnePerson : new Markup(""))}</section>
+            <section id="safety" data-live aria-labelledby="safety-title"><h2 id="safety-title">Subscriber safety</h2>{(view.HoldsLedgers ? Safety(view.Safety) : Markup.Of($"<p>A {NameOf(view)} holds no ledgers; the silos' status pages show missing data, holds and repairs.</p>"))}{(view.Vault is { } vault ? Vault(vault, view.Now) : new Markup(""))}{Elsewhere(view)}{(view.People is { NeedsTwo: false } ? OnePerson : new Markup(""))}</section>
             <section id="drills" data-live aria-labelledby="drills-title"><h2 id="drills-title">Drills</h2>{Drills(view)}</section>
             </main>
-            <footer><p>Figures of this node since it began: nothing here is about one subscriber. <a href="/metrics">Metrics</a> <a href="/health/ready">Readiness</a></p></footer>
+            <footer><p>Statistics of this node since it started. This page shows no data about individual subscribers. <a href="/metrics">Metrics</a> <a href="/health/ready">Readiness</a></p></footer>
             """));
     }
 
@@ -41,9 +41,9 @@ internal static class StatusDocument
     {
         _ when !view.IsStarted && view.SettingsFault is null => ("warn", "The node is starting or stopping"),
         [] => ("good", "All is well"),
-        [{ IsMending: true }, ..] => ("warn", "The service is mending itself"),
-        [{ Urgency: Urgency.Now }, ..] => ("bad", "A person must act now"),
-        _ => ("warn", "The service goes on, with less in reserve"),
+        [{ IsMending: true }, ..] => ("warn", "The service is repairing itself"),
+        [{ Urgency: Urgency.Now }, ..] => ("bad", "An operator must act now"),
+        _ => ("warn", "The service is running, but needs attention"),
     };
 
     // Whoever is missing stands among the advice.
@@ -63,7 +63,7 @@ internal static class StatusDocument
     private static Markup Charts(StatusView view)
     {
         if (!view.HoldsLedgers)
-            return Markup.Of($"<p>A {NameOf(view)} commits no changes; the silos' pages show what became of them.</p>");
+            return Markup.Of($"<p>A {NameOf(view)} commits no changes; the silos' status pages show the commit statistics.</p>");
         var rate = new LineChart(
             "rate", "Commits", "per second",
             new ChartLine("Acknowledged", "first", sample => sample.CommitsPerSecond),
@@ -71,7 +71,7 @@ internal static class StatusDocument
         var latency = new LineChart(
             "latency", "Time to acknowledge", "milliseconds",
             new ChartLine("Median", "first", sample => sample.MedianSeconds * 1_000),
-            new ChartLine("99 % are faster than", "second", sample => sample.P99Seconds * 1_000));
+            new ChartLine("99th percentile", "second", sample => sample.P99Seconds * 1_000));
         return Markup.Of($"""<div class="charts">{rate.Draw(view)}{latency.Draw(view)}</div>""");
     }
 
@@ -79,25 +79,26 @@ internal static class StatusDocument
         <dl class="figures">
         {Figure("Ledgers not in every region", safety.UnderReplicated, "warn")}
         {Figure("Ledgers below a quorum", safety.BelowQuorum, "bad")}
-        {Figure("Subscribers held", safety.Held, "bad")}
+        {Figure("Subscribers on hold", safety.Held, "bad")}
         {Figure("Replicas waiting for repair", safety.RepairQueue, "warn")}
-        {Figure("Contradictions found", safety.Violations, "warn")}
-        {Figure("Answers refused by the amnesia guard", safety.GuardTrips, "warn")}
+        {Figure("Integrity violations", safety.Violations, "warn")}
+        {Figure("Responses refused by the amnesia guard", safety.GuardTrips, "warn")}
         </dl>
-        <p>{(safety.RepairQueue == 0 ? "Nothing is known to be missing anywhere." : $"The oldest repair has waited for {Ages.Duration(safety.OldestRepair)}.")}</p>
+        <p>{(safety.RepairQueue == 0 ? "No data is known to be missing." : $"The oldest repair has waited for {Ages.Duration(safety.OldestRepair)}.")}</p>
         """);
 
     private static Markup Vault(VaultView vault, DateTimeOffset now) => Markup.Of($"""
-        <p>The vault is at most {Ages.Duration(vault.Behind)} behind. {(vault.RehearsedAt is { } at ? Markup.Of($"A restore from it was rehearsed {Ages.Ago(at, now)}.") : new Markup("No restore from it was rehearsed yet."))} {(vault.IsInFolder ? "A folder protects from loss and mistakes only: whoever may write it may delete it." : "Whether anybody can delete it depends on the retention of its container or bucket.")}{(vault.Error is null ? "" : $" The last run failed: {vault.Error}")}</p>
-        {(vault.IsLocked ? new Markup("") : new Markup("<p>Whoever can read the vault can also forge what comes back from it: <code>pim vault key</code> ends that.</p>"))}
-        {(vault.Damaged == 0 ? new Markup("") : Markup.Of($"<p>Packs of the vault that are damaged or missing: {vault.Damaged}. <code>pim vault status</code> names them.</p>"))}
-        {(vault.Unsealed == 0 ? new Markup("") : Markup.Of($"<p>Somebody else than its own process has added {vault.Unsealed} files to the vault. They do not count; <code>pim vault status</code> names them.</p>"))}
+        <p>The backup is at most {Ages.Duration(vault.Behind)} behind. {(vault.RehearsedAt is { } at ? Markup.Of($"The last restore test ran {Ages.Ago(at, now)}.") : new Markup("No restore test has run yet."))} {(vault.IsInFolder ? "A folder protects only against loss and mistakes: any user with write access can delete it." : "Protection against deletion depends on the retention policy of its container or bucket.")}{(vault.Error is null ? "" : $" The last run failed: {vault.Error}")}</p>
+        {(vault.IsLocked ? new Markup("") : new Markup("<p>An attacker who can read the vault can also forge the data restored from it. Run <code>pim vault key</code> to prevent this.</p>"))}
+        {(vault.Damaged == 0 ? new Markup("") : Markup.Of($"<p>Damaged or missing packs in the vault: {vault.Damaged}. <code>pim vault status</code> lists them.</p>"))}
+        {(vault.Unsealed == 0 ? new Markup("") : Markup.Of($"<p>Files in the vault without a valid MAC (seal): {vault.Unsealed}. They are ignored; <code>pim vault status</code> lists them.</p>"))}
         """);
 
     private static Markup Elsewhere(StatusView view) => view switch
     {
         { VaultElsewhere: { } vault } => Markup.Of($"<p>{vault.Describe()}</p>"),
-        { HoldsLedgers: true, Cluster: not null } => new Markup("<p>This silo does not know whether there is a vault: <code>Pim:Vault:Url</code> names the process that keeps it.</p>"),
+        { HoldsLedgers: true, Cluster: not null } => new Markup(
+            "<p>This silo does not know whether there is a backup vault. Set <code>Pim:Vault:Url</code> to the vault process's URL.</p>"),
         _ => new Markup(""),
     };
 

@@ -23,7 +23,7 @@ internal static class StatusEndpoints
 
     private static Markup Whole(Runbook runbook) => PageShell.Of(
         $"{runbook.Name} - OrleansPim",
-        Markup.Of($"""<main id="content" class="runbook">{RunbookMarkup.Of(runbook)}<p><a href="/">How the node is now</a></p></main>"""));
+        Markup.Of($"""<main id="content" class="runbook">{RunbookMarkup.Of(runbook)}<p><a href="/">Node status</a></p></main>"""));
 
     private static ContentHttpResult Page(HttpContext http, Markup page)
     {

@@ -29,7 +29,7 @@
       show(new DOMParser().parseFromString(await answer.text(), 'text/html'));
       stale.hidden = true;
     } catch {
-      if (stale.hidden) stale.textContent = 'The node does not answer: what is below is old.';
+      if (stale.hidden) stale.textContent = 'The node does not answer; the data below is out of date.';
       stale.hidden = false;
     }
   }

@@ -68,7 +68,7 @@ internal sealed class ImpactSurvey(
         var furthest = devices.MaxBy(device => device.Seen)!;
         return New(
             id, AffectedSubscriber.DeviceAhead, missingIn,
-            "A phone had seen more than was brought back. It keeps its copy, which has what is missing here: export it there, and import the file.") with
+            "A phone has seen a newer state than was restored. Its copy still has the missing data: export it on the phone and import the file.") with
         {
             Since = furthest.At,
             Witnessed = furthest.Seen,
@@ -102,15 +102,16 @@ internal static class LossAdvice
     {
         var lost = loss.Needed.Count > 0 ? loss.Needed : loss.Past;
         var more = lost.Count == 1 ? string.Empty : string.Create(CultureInfo.InvariantCulture, $" and {lost.Count - 1:N0} more");
-        return $"In no region any more: {lost[0].Value}{more}. If the store keeps deleted blobs, bring them back in one region. Otherwise {AdviceFor(loss)}.";
+        return $"Missing from all regions: {lost[0].Value}{more}. If the store retains deleted blobs, undelete them in one region. "
+            + $"Otherwise {AdviceFor(loss)}.";
     }
 
     private static string AdviceFor(LedgerLoss loss)
     {
         if (loss.Needed.Count == 0)
-            return "all is served, and only restores to that time are refused";
+            return "all current data is served, and only restores to that time are refused";
         return loss.Needed[0].Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal)
-            ? "photos and long items that need it are answered with 503 until a device stores them again, or deletes them"
-            : "the subscriber is held once it is opened again; pim subscriber accept-loss goes on from what is left";
+            ? "requests for the affected photos and large items get 503 until a device stores them again or deletes them"
+            : "the subscriber is put on hold when it is next loaded; pim subscriber accept-loss continues from the remaining data";
     }
 }

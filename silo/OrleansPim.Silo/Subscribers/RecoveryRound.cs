@@ -28,7 +28,7 @@ internal sealed class RecoveryRound(SubscriberListing subscribers, PimClient cli
     public async Task<RecoveryPage> RunAsync(RecoveryRequest request, CancellationToken cancellationToken)
     {
         if (request.Limit is < 1 or > RecoveryRequest.MaximumLimit || request.Subscribers.Count > RecoveryRequest.MaximumLimit)
-            throw new InvalidException(InvalidReason.Limit, $"At most {RecoveryRequest.MaximumLimit} subscribers at a time.");
+            throw new InvalidException(InvalidReason.Limit, $"One request can cover at most {RecoveryRequest.MaximumLimit} subscribers.");
         List<string> ids = [.. request.Subscribers.Select(id => SubscriberId.Parse(id).Value).Distinct()];
         string? after = null;
         if (ids.Count == 0)

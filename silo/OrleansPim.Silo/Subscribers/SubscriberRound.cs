@@ -47,7 +47,7 @@ internal sealed class SubscriberRound(TimeProvider time)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return unknown(id, $"It did not answer within {limit.TotalSeconds:0} s.");
+            return unknown(id, $"The subscriber did not answer within {limit.TotalSeconds:0} s.");
         }
     }
 }

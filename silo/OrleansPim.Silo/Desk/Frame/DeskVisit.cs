@@ -29,7 +29,8 @@ internal sealed class DeskVisit(HttpContext http)
     public SubscriberId? Id => SubscriberId.TryParse(http.Request.RouteValues["id"] as string, out var id) ? id : null;
 
     /// <exception cref="InvalidException">The address names nobody.</exception>
-    public SubscriberClient Subscriber => Get<PimClient>().Subscriber(Id ?? throw new InvalidException(InvalidReason.UnknownSubscriber, "This is no subscriber's id."));
+    public SubscriberClient Subscriber => Get<PimClient>().Subscriber(Id ?? throw new InvalidException(InvalidReason.UnknownSubscriber,
+        "The subscriber id is not valid."));
 
     /// <summary>How a handler gets one.</summary>
     public static ValueTask<DeskVisit?> BindAsync(HttpContext http) => new(new DeskVisit(http));

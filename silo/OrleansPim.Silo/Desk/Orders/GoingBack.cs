@@ -105,7 +105,7 @@ internal static class GoingBack
     [
         .. request.Query["deletions"].ToString().Split(',').Select(text => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var before)
             ? before
-            : throw new InvalidException(InvalidReason.Argument, "Each mass deletion is named by the number of the entry before it.")),
+            : throw new InvalidException(InvalidReason.Argument, "Specify each mass deletion by the number of the entry before it.")),
     ];
 
     private static IResult Tell(Press press, UndoResult result)

@@ -22,7 +22,7 @@ internal sealed record Reversal(ChangeSpan Span, CollectionId? Collection, bool 
     public static Reversal Read(HttpRequest request, bool onlyRemovals) => new(ReadSpan(request.Query["first"], request), ReadCollection(request), onlyRemovals)
     {
         Until = request.Query["until"].ToString() is { Length: > 0 } until
-            ? RestoreTime.Read(until) ?? throw new InvalidException(InvalidReason.Argument, "until is a time such as 2026-03-01T12:00:00Z.")
+            ? RestoreTime.Read(until) ?? throw new InvalidException(InvalidReason.Argument, "until must be a time such as 2026-03-01T12:00:00Z.")
             : null,
     };
 
@@ -33,7 +33,7 @@ internal sealed record Reversal(ChangeSpan Span, CollectionId? Collection, bool 
         var by = request.Query["by"].ToString();
         return TryRead(first, out var from) && TryRead(request.Query["last"], out var to) && from <= to && (by.Length == 0 || DeviceId.IsValid(by))
             ? new ChangeSpan(from, to, by.Length == 0 ? null : new DeviceId(by))
-            : throw new InvalidException(InvalidReason.Argument, "Changes are named by the first and the last entry, and by the device that made them.");
+            : throw new InvalidException(InvalidReason.Argument, "Specify the changes by their first and last entry and by the device that made them.");
 
         static bool TryRead(string? text, out long entry) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out entry) && entry > 0;
     }

@@ -18,7 +18,7 @@ internal sealed partial class DrillNotice
     public DrillNotice(IMeterFactory meters, ILogger<DrillNotice> logger)
     {
         _logger = logger;
-        meters.Create(SiloMeter.Name).CreateObservableGauge("pim.drill.running", Measure, description: "1 while a drill is under way.");
+        meters.Create(SiloMeter.Name).CreateObservableGauge("pim.drill.running", Measure, description: "1 while a drill is running.");
     }
 
     /// <summary>The drill that is under way; <see langword="null"/> if none is.</summary>
@@ -44,11 +44,11 @@ internal sealed partial class DrillNotice
         if (!DrillResult.IsName(name))
             throw new InvalidException(InvalidReason.Limit, $"name must have 1 to {DrillResult.MaximumNameLength} characters from a-z 0-9 -");
         if (limit < TimeSpan.FromSeconds(1) || limit > MaximumDuration)
-            throw new InvalidException(InvalidReason.Limit, $"A drill takes 1 to {MaximumDuration.TotalSeconds:0} seconds.");
+            throw new InvalidException(InvalidReason.Limit, $"A drill must last 1 to {MaximumDuration.TotalSeconds:0} seconds.");
         lock (_gate)
         {
             if (Name is { } running)
-                throw new ConflictException($"Another drill runs: {running}. One at a time.");
+                throw new ConflictException($"Another drill is running: {running}. Only one drill can run at a time.");
             _drill = (name, TimeProvider.System.GetTimestamp(), limit);
         }
 
@@ -71,7 +71,7 @@ internal sealed partial class DrillNotice
     private IEnumerable<Measurement<int>> Measure() =>
         Name is { } name ? [new Measurement<int>(1, new KeyValuePair<string, object?>("drill", name))] : [];
 
-    [LoggerMessage(5205, LogLevel.Warning, "The drill {Drill} begins; what breaks from now on may be its doing, for {Limit} at most.")]
+    [LoggerMessage(5205, LogLevel.Warning, "The drill {Drill} has started and may cause failures for at most {Limit}.")]
     private partial void LogBegun(string drill, TimeSpan limit);
 
     [LoggerMessage(5206, LogLevel.Warning, "The drill {Drill} has ended.")]

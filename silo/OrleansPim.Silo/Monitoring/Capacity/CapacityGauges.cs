@@ -15,14 +15,18 @@ internal sealed class CapacityGauges
         var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge("pim.subscribers", () => Count(census => census.Subscribers), description: "Subscribers in the regions, at the last census.");
         meter.CreateObservableGauge(
-            "pim.quota.near", () => Count(census => census.NearQuota), description: "Subscribers whose contents take over nine tenths of the quota.");
+            "pim.quota.near", () => Count(census => census.NearQuota), description: "Subscribers that use over 90 % of the quota.");
         meter.CreateObservableGauge(
-            "pim.quota.largest_ratio", () => Count(census => (double)census.LargestBytes / census.Quota), description: "The share of the quota that the largest subscriber's contents take.");
-        meter.CreateObservableGauge("pim.room.used", () => Measure(place => place.Bytes), "By", "What lies in a region or in the vault.");
-        meter.CreateObservableGauge("pim.room.free", () => Measure(place => place.FreeBytes), "By", "What its disk and its capacity leave.");
+            "pim.quota.largest_ratio", () => Count(census => (double)census.LargestBytes / census.Quota),
+                description: "The fraction of the quota that the largest subscriber uses.");
+        meter.CreateObservableGauge("pim.room.used", () => Measure(place => place.Bytes), "By", "Bytes stored in a region or in the backup vault.");
+        meter.CreateObservableGauge("pim.room.free", () => Measure(place => place.FreeBytes), "By",
+            "Free space, limited by the disk and the configured capacity.");
         meter.CreateObservableGauge(
-            "pim.room.left", () => Measure(place => place.DaysLeft * TimeSpan.SecondsPerDay ?? double.PositiveInfinity), "s", "When it is full, if it goes on growing so.");
-        meter.CreateObservableGauge("pim.room.short", () => Measure(place => place.IsShort ? 1 : 0), description: "1 while a person has to give it more room.");
+            "pim.room.left", () => Measure(place => place.DaysLeft * TimeSpan.SecondsPerDay ?? double.PositiveInfinity), "s",
+                "Time until the storage location is full at the current growth rate.");
+        meter.CreateObservableGauge("pim.room.short", () => Measure(place => place.IsShort ? 1 : 0),
+            description: "1 while the storage location is low on space and needs more.");
     }
 
     private IEnumerable<Measurement<double>> Count(Func<CensusReport, double> value) => _watch.Report.Census is { } census ? [new Measurement<double>(value(census))] : [];

@@ -76,6 +76,6 @@ internal sealed partial class CensusTaker(
         return fullest;
     }
 
-    [LoggerMessage(5521, LogLevel.Debug, "Region {Region} was not counted: {Reason}")]
+    [LoggerMessage(5521, LogLevel.Debug, "The census of region {Region} failed: {Reason}")]
     private partial void LogUncounted(RegionName region, string reason);
 }

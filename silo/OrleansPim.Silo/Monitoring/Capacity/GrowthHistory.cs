@@ -70,6 +70,6 @@ internal sealed partial class GrowthHistory
         }
     }
 
-    [LoggerMessage(5520, LogLevel.Warning, "{Path} cannot be used, so the forecast of room begins anew with each start. {Reason}")]
+    [LoggerMessage(5520, LogLevel.Warning, "{Path} cannot be used, so the capacity forecast is reset at each restart. {Reason}")]
     private static partial void LogForgets(ILogger logger, string? path, string reason);
 }

@@ -19,12 +19,12 @@ internal sealed class Readiness(IHostApplicationLifetime lifetime, IOptions<Node
     {
         var obstacles = new List<string>();
         if (!IsStarted)
-            obstacles.Add("The node is still starting, or already stopping.");
+            obstacles.Add("The node is starting or stopping.");
         if (options.Value.Role == NodeRole.Gateway || regions is null || reporter is null)
             return obstacles;
         var voting = reporter.Voting();
         if (voting < regions.Quorum.Size)
-            obstacles.Add($"{voting} of {regions.Quorum.Replicas} regions answer and have a vote; {regions.Quorum.Size} are needed.");
+            obstacles.Add($"{voting} of {regions.Quorum.Replicas} regions are available and voting; {regions.Quorum.Size} are needed.");
         return obstacles;
     }
 }

@@ -8,5 +8,5 @@ namespace OrleansPim.Silo.Monitoring.Metrics;
 internal sealed class LossGauges
 {
     public LossGauges(IMeterFactory meters, RegionScrubber scrubber) => meters.Create(SiloMeter.Name).CreateObservableGauge(
-        "pim.incomplete_ledgers", () => (long)(scrubber.Losses?.Incomplete ?? 0), description: "Ledgers that need what no region holds any more.");
+        "pim.incomplete_ledgers", () => (long)(scrubber.Losses?.Incomplete ?? 0), description: "Ledgers that need blobs that are missing from all regions.");
 }

@@ -15,6 +15,6 @@ internal sealed class ReadyGauge
             "pim.ready",
             () => readiness.Obstacles().Count == 0 ? 1 : 0,
             description: "1 while the process has started and, unless it is a gateway, can use a quorum of regions.");
-        meter.CreateObservableGauge("pim.blob.format", () => (int)RegionSet.NewestBlobFormat, description: "The newest blob format that this release reads.");
+        meter.CreateObservableGauge("pim.blob.format", () => (int)RegionSet.NewestBlobFormat, description: "The newest blob format that this version reads.");
     }
 }

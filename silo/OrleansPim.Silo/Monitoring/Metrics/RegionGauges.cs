@@ -24,7 +24,7 @@ internal sealed class RegionGauges
             "pim.region.quarantined",
             () => Measure(status => status.Region.Standing.IsQuarantined),
             description: "1 while the region's store has no vote until it is rebuilt.");
-        meter.CreateObservableGauge("pim.region.diagnosis", Diagnoses, description: "1 for what ails the region now, and 0 for everything else.");
+        meter.CreateObservableGauge("pim.region.diagnosis", Diagnoses, description: "1 for the region's current diagnosis, 0 for all others.");
     }
 
     private IEnumerable<Measurement<int>> Diagnoses() =>

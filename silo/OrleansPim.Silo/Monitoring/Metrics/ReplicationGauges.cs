@@ -42,35 +42,36 @@ internal sealed class ReplicationGauges
     private void AddLacks(Meter meter)
     {
         meter.CreateObservableGauge(
-            "pim.recovering", () => _regions.Recovery is null ? 0 : 1, description: "Whether every subscriber is held until released, after a loss.");
+            "pim.recovering", () => _regions.Recovery is null ? 0 : 1,
+                description: "1 during a recovery from data loss, when each subscriber is on hold until the hold is lifted.");
         meter.CreateObservableGauge(
             "pim.under_replicated", () => _regions.Figures.UnderReplicated, description: "Ledgers known not to be in every region.");
         meter.CreateObservableGauge(
             "pim.below_quorum", () => _regions.Figures.StayingBelowQuorum(_time), description: "Ledgers known for 15 s to be in fewer regions than a quorum.");
         meter.CreateObservableGauge(
-            "pim.repair_queue_length", () => QueueLength, description: "Replicas that are known to lack something, those of a rebuild too.");
+            "pim.repair_queue_length", () => QueueLength, description: "Replicas known to need repair, including those of a rebuild.");
         meter.CreateObservableGauge(
-            "pim.repair_oldest_age", () => OldestAge.TotalSeconds, "s", "How long the oldest of them has lacked it.");
+            "pim.repair_oldest_age", () => OldestAge.TotalSeconds, "s", "The age of the oldest pending repair.");
     }
 
     private void AddRepairs(Meter meter)
     {
         meter.CreateObservableCounter(
-            "pim.repairs", () => Count(figures => figures.Repairs, "reason"), description: "Replicas that were given what they lacked.");
+            "pim.repairs", () => Count(figures => figures.Repairs, "reason"), description: "Replicas that were repaired.");
         meter.CreateObservableCounter(
-            "pim.scrub_blobs", () => Count(figures => figures.Scrubbed, "outcome"), description: "Blobs that were compared.");
+            "pim.scrub_blobs", () => Count(figures => figures.Scrubbed, "outcome"), description: "Blobs compared by the scrub.");
         meter.CreateObservableGauge(
             "pim.scrub_last_complete_timestamp",
             () => Times(figures => figures.LastScrub),
             "s",
-            "When the last comparison ended that left nothing missing.");
+            "When the last scrub that left nothing missing finished.");
         meter.CreateObservableGauge(
             "pim.scrub_deep_last_complete_timestamp",
             () => Times(figures => figures.LastDeepScrub),
             "s",
-            "When every blob was last read whole, and proven or repaired.");
+            "When every blob was last read in full and verified or repaired.");
         meter.CreateObservableCounter(
-            "pim.integrity_violations", Violations, description: "Times that something stored contradicted itself.");
+            "pim.integrity_violations", Violations, description: "Times that stored data failed an integrity check.");
     }
 
     private IEnumerable<RebuildProgress> Rebuilds() => _supervisor.Statuses.Select(status => status.Rebuild).OfType<RebuildProgress>();

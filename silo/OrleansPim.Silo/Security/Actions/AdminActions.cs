@@ -68,8 +68,8 @@ internal sealed class AdminActions(
         var record = RecordOf(action);
         var (whom, list) = ScopeOf(action, record);
         return await approvals.IsApprovedAsync(record, whom, list, cancellationToken) ? null : TypedResults.Problem(
-            "This needs a second person, and the vault's process can ask nobody. "
-            + "Give the same order to a silo first (pim --url), have it approved, and then give it here again.",
+            "This action needs two-person approval, which the vault process cannot request. "
+            + "Send the same command to a silo first (pim --url), have it approved, and then run it here again.",
             statusCode: StatusCodes.Status412PreconditionFailed);
     }
 
@@ -120,10 +120,10 @@ internal sealed class AdminActions(
     {
         var mistake = action switch
         {
-            { Subscribers.Count: > SubscriberList.MaximumLimit } => $"A list has at most {SubscriberList.MaximumLimit} subscribers.",
-            { Reason.Length: > AuditRecord.MaximumLength } => $"A reason has at most {AuditRecord.MaximumLength} characters.",
+            { Subscribers.Count: > SubscriberList.MaximumLimit } => $"A list must have at most {SubscriberList.MaximumLimit} subscribers.",
+            { Reason.Length: > AuditRecord.MaximumLength } => $"A reason must have at most {AuditRecord.MaximumLength} characters.",
             { Reason.Length: 0, Actor.Role: OperatorRole.Support } =>
-                $"Say why, with pim --reason TEXT or the header {AdminAction.ReasonHeader}: the role support asks for it.",
+                $"The role support must give a reason. Use pim --reason TEXT or the header {AdminAction.ReasonHeader}.",
             _ => null,
         };
         if (mistake is not null)
@@ -138,7 +138,7 @@ internal sealed class AdminActions(
         if (!parts.Contains(part))
         {
             throw new InvalidException(
-                InvalidReason.Limit, $"The header {ListDigest.Header} does not name the list of this request: give the whole list again.");
+                InvalidReason.Limit, $"The header {ListDigest.Header} does not match the list in this request. Send the whole list again.");
         }
 
         return parts.Count == 1 && record.For.Count < 2
@@ -149,11 +149,12 @@ internal sealed class AdminActions(
     private static ProblemHttpResult Refuse(ApprovalRequest asked)
     {
         var who = asked.NeedsTwoOthers
-            ? "This needs two owners, since nobody knows who has the node's own token; with a token of yours it needs one. Ask both"
-            : $"This needs a second person, an owner other than {asked.By}. Ask one";
-        var cause = asked.Other is { } other ? $"Order {other} was not approved for exactly these subscribers. " : "";
+            ? "This action needs approval from two owners, because the node's own token does not identify an operator; with a personal token it needs one. "
+            + "Ask both"
+            : $"This action needs approval from an owner other than {asked.By}. Ask one";
+        var cause = asked.Other is { } other ? $"Admin action {other} was not approved for exactly these subscribers. " : "";
         return TypedResults.Problem(
-            $"{cause}{who} to give the command: pim approve {asked.Id}. Then give the same order again, within {ApprovalList.Validity.TotalMinutes:0} minutes.",
+            $"{cause}{who} to run: pim approve {asked.Id}. Then run the same command again within {ApprovalList.Validity.TotalMinutes:0} minutes.",
             statusCode: StatusCodes.Status412PreconditionFailed,
             extensions: [new(ApprovalMember, asked.Id)]);
     }

@@ -33,9 +33,10 @@ internal sealed record ApprovalList(IReadOnlyList<ApprovalRequest> Requests)
         if (current.Any(one => one.IsFor(request.By, request.What, request.Whom, request.List?.Digest)))
             return this;
         if (current.Count(one => one.By == request.By) >= MaximumCountOfOne)
-            throw new InvalidException(InvalidReason.Limit, $"{MaximumCountOfOne} orders of {request.By} wait for a second person already. One order may be for a list of subscribers.");
+            throw new InvalidException(InvalidReason.Limit,
+                $"{MaximumCountOfOne} admin actions of {request.By} are already waiting for approval. One action can cover a list of subscribers.");
         if (current.Count >= MaximumCount)
-            throw new InvalidException(InvalidReason.Limit, $"{MaximumCount} orders wait for a second person already.");
+            throw new InvalidException(InvalidReason.Limit, $"{MaximumCount} admin actions are already waiting for approval.");
         var other = current.LastOrDefault(one => one.ApprovedBy is not null && one.By == request.By && one.What == request.What);
         return new ApprovalList([.. current, request with { Other = other?.Id }]);
     }

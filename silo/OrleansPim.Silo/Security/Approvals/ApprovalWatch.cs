@@ -22,9 +22,10 @@ internal sealed partial class ApprovalWatch : PeriodicWatch
     {
         (_approvals, _operators, _time, _logger) = (approvals, operators, time, logger);
         meters.Create(SiloMeter.Name).CreateObservableGauge(
-            "pim.orders.unapproved", () => _notice?.Waiting.Count ?? 0, description: "Orders that wait for a second owner.");
+            "pim.orders.unapproved", () => _notice?.Waiting.Count ?? 0, description: "Admin actions waiting for two-person approval.");
         meters.Create(SiloMeter.Name).CreateObservableGauge(
-            "pim.operators.spares_open", () => _notice?.OpenSpares.Count ?? 0, description: "Spare tokens that were used, and still work.");
+            "pim.operators.spares_open", () => _notice?.OpenSpares.Count ?? 0,
+                description: "Break-glass (spare) tokens that have been used and are still valid.");
     }
 
     /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
@@ -44,13 +45,15 @@ internal sealed partial class ApprovalWatch : PeriodicWatch
             LogWaits(request.Id, request.By, request.EndsAt);
     }
 
-    [LoggerMessage(5413, LogLevel.Error, "The spare token {Name} was used: somebody opened its envelope. pim audit list says for what. Revoke it with pim operator revoke, and seal another.")]
+    [LoggerMessage(5413, LogLevel.Error,
+        "The break-glass (spare) token {Name} was used; pim audit list shows for what. Revoke it with pim operator revoke and create a new one.")]
     private partial void LogOpened(string name);
 
-    [LoggerMessage(5410, LogLevel.Warning, "Order {Id} of {By} waits for a second owner until {EndsAt:u}. Another owner reads what will happen with pim approve.")]
+    [LoggerMessage(5410, LogLevel.Warning,
+        "Admin action {Id} by {By} is waiting for two-person approval until {EndsAt:u}. Another owner can review it with pim approve.")]
     private partial void LogWaits(string id, string by, DateTimeOffset endsAt);
 
-    [LoggerMessage(5411, LogLevel.Debug, "Whether orders wait for a second owner cannot be told now: {Reason}")]
+    [LoggerMessage(5411, LogLevel.Debug, "Could not check for pending approvals: {Reason}")]
     protected override partial void LogUnknown(string reason);
 }
 

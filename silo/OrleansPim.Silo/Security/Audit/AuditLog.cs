@@ -63,12 +63,12 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
             var page = number > newest.Pages ? newest : await PageAt(number).ReadAsync(cancellationToken);
             problems.AddRange(page.Check(next, hash));
             problems.AddRange(marks.Where(mark => page.Entries.Any(entry => entry.Number == mark.Number && entry.Hash != mark.Hash))
-                .Select(mark => $"Order {mark.Number}, or one before it, is another than was seen before."));
+                .Select(mark => $"Audit entry {mark.Number}, or an earlier one, has changed since it was last seen."));
             (next, hash) = (page.Last + 1, page.LastHash);
         }
 
         problems.AddRange(marks.Where(mark => mark.Number > newest.Last)
-            .Select(mark => $"Orders {newest.Last + 1} to {mark.Number} were cut off: they were seen before."));
+            .Select(mark => $"Audit entries {newest.Last + 1} to {mark.Number} were seen before and have been truncated."));
         return new TrailFindings(new AuditCheckpoint(newest.Last, newest.LastHash), [.. problems.Distinct()]);
     }
 
@@ -156,7 +156,7 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
             return;
         var page = await PageAt(full.Pages + 1).ChangeAsync(former => former.Entries.Count == 0 ? full : former, cancellationToken);
         if (page?.LastHash != full.LastHash)
-            throw new CorruptReplicasException($"Page {full.Pages + 1} of the orders is there already, with others in it.");
+            throw new CorruptReplicasException($"Page {full.Pages + 1} of the audit log already exists with different entries.");
         await _newest.ChangeAsync(newest => newest.Pages == full.Pages && newest.IsFull ? newest.Next() : newest, cancellationToken);
     }
 
@@ -183,10 +183,12 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
         return page.HashOf(mark.Number) == mark.Hash;
     }
 
-    [LoggerMessage(5401, LogLevel.Information, "Order {Number} is noted down; its hash is {Hash}.")]
+    [LoggerMessage(5401, LogLevel.Information, "Audit entry {Number} was written; its hash is {Hash}.")]
     private partial void LogNoted(long number, string hash);
 
-    [LoggerMessage(5402, LogLevel.Error, "The trail of orders was cut or written anew: it had {Seen}, which pim audit verify --known takes, and now ends at {Number}. Find out who could write to the regions.")]
+    [LoggerMessage(5402, LogLevel.Error,
+        "The audit log was truncated or rewritten: it contained {Seen} (pass this to pim audit verify --known) and now ends at {Number}. "
+        + "Find out who had write access to the regions.")]
     private partial void LogCut(AuditCheckpoint seen, long number);
 
     private sealed class Batch
@@ -194,7 +196,7 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
         public List<AuditRecord> Orders { get; } = [];
 
         /// <summary>Why they are not noted down; <see langword="null"/> once they are.</summary>
-        public string? Failure { get; set; } = "Whoever was to write it has failed.";
+        public string? Failure { get; set; } = "The writer of the audit entry failed.";
     }
 }
 

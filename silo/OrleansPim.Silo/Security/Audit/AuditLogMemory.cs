@@ -49,6 +49,6 @@ internal sealed partial class AuditLogMemory(string? path, ILogger<AuditLogMemor
         }
     }
 
-    [LoggerMessage(5403, LogLevel.Warning, "How far the orders reach cannot be remembered in the data folder: {Reason}")]
+    [LoggerMessage(5403, LogLevel.Warning, "Could not keep the audit log checkpoint in the data folder: {Reason}")]
     private partial void LogUnwritten(string reason);
 }

@@ -14,9 +14,11 @@ internal sealed class AuditMeter
     public AuditMeter(IMeterFactory meters)
     {
         var meter = meters.Create(SiloMeter.Name);
-        meter.CreateObservableCounter("pim.orders.accounts", () => Interlocked.Read(ref _accounts), description: "Accounts to which operators' orders did something.");
-        meter.CreateObservableCounter("pim.orders.beyond_limit", () => Interlocked.Read(ref _beyondLimit), description: "Orders of people who had helped as many subscribers within an hour as they may.");
-        meter.CreateObservableCounter("pim.orders.cuts", () => Interlocked.Read(ref _cuts), description: "How often the trail of orders ended earlier than it was seen before.");
+        meter.CreateObservableCounter("pim.orders.accounts", () => Interlocked.Read(ref _accounts), description: "Accounts affected by admin actions.");
+        meter.CreateObservableCounter("pim.orders.beyond_limit", () => Interlocked.Read(ref _beyondLimit),
+            description: "Admin actions by operators who had reached the hourly limit on account changes.");
+        meter.CreateObservableCounter("pim.orders.cuts", () => Interlocked.Read(ref _cuts),
+            description: "Times the audit log was found to be shorter than previously seen.");
     }
 
     /// <summary>An order does something to so many accounts.</summary>

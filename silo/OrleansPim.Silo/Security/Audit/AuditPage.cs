@@ -53,11 +53,11 @@ internal sealed record AuditPage(long Pages, long First, string Before, IReadOnl
     public IEnumerable<string> Check(long first, string before)
     {
         if (First != first || Before != before)
-            yield return $"Orders from {Math.Min(First, first)} on were cut out or exchanged.";
+            yield return $"Audit entries from {Math.Min(First, first)} onward were removed or replaced.";
         for (var (index, hash) = (0, Before); index < Entries.Count; hash = Entries[index++].Hash)
         {
             if (Entries[index].Number != First + index || !Entries[index].Follows(hash))
-                yield return $"Order {First + index} was changed.";
+                yield return $"Audit entry {First + index} was altered.";
         }
     }
 }

@@ -120,7 +120,7 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"The regions did not take it within {Patience.TotalSeconds:0} s.";
+            return $"The regions did not accept the audit entry within {Patience.TotalSeconds:0} s.";
         }
     }
 
@@ -139,12 +139,14 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
 
     private sealed record Failure(string Reason, long At);
 
-    [LoggerMessage(5404, LogLevel.Warning, "An order is noted down in this process's data folder only, until a quorum answers: {Reason}")]
+    [LoggerMessage(5404, LogLevel.Warning, "An audit entry is stored only in this process's data folder until a quorum is available: {Reason}")]
     private partial void LogKept(string reason);
 
-    [LoggerMessage(5405, LogLevel.Error, "{By} ordered to {What} (order {Id}), and only this line notes it down. Keep it: neither a quorum nor the data folder took it. {Reason}")]
+    [LoggerMessage(5405, LogLevel.Error,
+        "{By} requested: {What} (admin action {Id}). Keep this line: it is the only record, because neither a quorum nor the data folder accepted the audit "
+        + "entry. {Reason}")]
     private partial void LogOnly(string by, string what, Guid id, string reason);
 
-    [LoggerMessage(5406, LogLevel.Warning, "Orders still wait in the data folder to be noted down on the quorum: {Reason}")]
+    [LoggerMessage(5406, LogLevel.Warning, "Audit entries in the data folder are still waiting to be written to a quorum: {Reason}")]
     private partial void LogWaiting(string reason);
 }

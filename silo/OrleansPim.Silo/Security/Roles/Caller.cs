@@ -13,5 +13,5 @@ internal sealed record Caller(string Name, OperatorRole Role)
 
     /// <summary>Who sent this request.</summary>
     public static Caller Of(HttpContext http) =>
-        http.Features.Get<Caller>() ?? throw new InvalidOperationException("Nobody was let in with this request.");
+        http.Features.Get<Caller>() ?? throw new InvalidOperationException("The request has no authenticated caller.");
 }

@@ -31,7 +31,8 @@ internal sealed partial class OperatorGate(
         {
             await RefuseAsync(
                 context, StatusCodes.Status503ServiceUnavailable,
-                $"Whose token this is cannot be told now, since too few regions answer. The node's own token works all the same; it is in {NodeTokenPlace}. {exception.Message}");
+                $"The token cannot be verified because too few regions answer. The node's own token still works; it is in {NodeTokenPlace}. "
+                + $"{exception.Message}");
             return;
         }
         catch (SignInUnavailableException exception)
@@ -39,7 +40,8 @@ internal sealed partial class OperatorGate(
             LogNoProvider(exception.Message);
             await RefuseAsync(
                 context, StatusCodes.Status503ServiceUnavailable,
-                $"Your sign-in cannot be checked now. Tokens from pim operator add work all the same, and so does the node's own; it is in {NodeTokenPlace}. {exception.Message}");
+                $"Your SSO sign-in cannot be verified now. Tokens from pim operator add still work, as does the node's own token, which is in "
+                + $"{NodeTokenPlace}. {exception.Message}");
             return;
         }
 
@@ -47,10 +49,11 @@ internal sealed partial class OperatorGate(
         {
             await NoteStrangerAsync(finding, context);
             context.Response.Headers[HeaderNames.WWWAuthenticate] = "Bearer";
-            var trouble = finding.Trouble.Length > 0 ? finding.Trouble : "Yours is missing, unknown, revoked or over.";
+            var trouble = finding.Trouble.Length > 0 ? finding.Trouble : "Your token is missing, unknown, revoked or expired.";
             await RefuseAsync(
                 context, StatusCodes.Status401Unauthorized,
-                $"This needs a token with the role {role}, as a bearer token. {trouble} An owner makes one with: pim operator add NAME --role {role}. The node's own token is in {NodeTokenPlace}.");
+                $"This request needs a bearer token with the role {role}. {trouble} An owner can create one with: pim operator add NAME --role {role}. "
+                + $"The node's own token is in {NodeTokenPlace}.");
             return;
         }
 
@@ -59,7 +62,8 @@ internal sealed partial class OperatorGate(
             var his = finding.Role is { } one ? $"the role {NeededRole.NameOf(one)}" : "no role";
             LogRefused(name, his, context.Request.Method, (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText, role);
             await attempts.AddAsync(name, finding.Role, $"it needs the role {role}", context);
-            await RefuseAsync(context, StatusCodes.Status403Forbidden, $"This needs the role {role}, and {name} has {his}. {finding.Trouble}".TrimEnd());
+            await RefuseAsync(context, StatusCodes.Status403Forbidden,
+                $"This request needs the role {role}, but {name} has {his}. {finding.Trouble}".TrimEnd());
             return;
         }
 
@@ -67,7 +71,9 @@ internal sealed partial class OperatorGate(
         {
             await attempts.AddAsync(name, has, "a spare token gives no orders", context);
             await RefuseAsync(
-                context, StatusCodes.Status403Forbidden, $"The spare token {name} gives no orders: it approves those of others. Give this one with a token of your own, and approve it with the spare one.");
+                context, StatusCodes.Status403Forbidden,
+                    $"The break-glass (spare) token {name} can only approve admin actions. "
+                    + "Run this action with your personal token, then approve it with the break-glass token.");
             return;
         }
 
@@ -108,7 +114,9 @@ internal sealed partial class OperatorGate(
             try
             {
                 if ((await operators.GetAsync(context.RequestAborted)).FindBar(name) is { } since)
-                    return new SignInFinding(name, null, $"An owner keeps {name} out since {since.UtcDateTime:u}, and lets you in again with: pim operator add {name} --role owner.");
+                    return new SignInFinding(name, null,
+                        $"An owner revoked the access of {name} at {since.UtcDateTime:u}. An owner can reinstate it with: "
+                        + $"pim operator add {name} --role owner.");
                 if (role == OperatorRole.Owner)
                     await operators.RememberAsync(name, context.RequestAborted);
             }
@@ -122,16 +130,16 @@ internal sealed partial class OperatorGate(
         return finding;
     }
 
-    [LoggerMessage(5407, LogLevel.Warning, "{Name} with {Role} asked for {Method} {Route}, which needs the role {Needed}. Nothing was done.")]
+    [LoggerMessage(5407, LogLevel.Warning, "Denied a request by {Name} with {Role}: {Method} {Route} needs the role {Needed}.")]
     private partial void LogRefused(string name, string role, string method, string? route, string needed);
 
-    [LoggerMessage(5408, LogLevel.Warning, "The company's sign-in of somebody cannot be checked now; named tokens work. {Reason}")]
+    [LoggerMessage(5408, LogLevel.Warning, "An SSO sign-in could not be verified; named tokens still work. {Reason}")]
     private partial void LogNoProvider(string reason);
 
-    [LoggerMessage(5409, LogLevel.Warning, "That {Name} is an owner was not noted down; it is tried again. {Reason}")]
+    [LoggerMessage(5409, LogLevel.Warning, "Could not record that {Name} is an owner; will retry. {Reason}")]
     private partial void LogNotRemembered(string name, string reason);
 
-    [LoggerMessage(5412, LogLevel.Warning, "Somebody at {Address} asked for {Method} {Route} with a token that opens nothing. Nothing was done. {Trouble}")]
+    [LoggerMessage(5412, LogLevel.Warning, "Denied a request from {Address} for {Method} {Route}: the token is not valid. {Trouble}")]
     private partial void LogStranger(System.Net.IPAddress? address, string method, string? route, string trouble);
 
     private static Task RefuseAsync(HttpContext context, int status, string detail) =>

@@ -69,7 +69,8 @@ internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
         if (former?.IsValid(now) == true)
             return null;
         return former is null && Entries.Count >= MaximumCount
-            ? throw new InvalidException(InvalidReason.Limit, $"There are {MaximumCount} operators already. Name one anew whose token is worthless, under the same name.")
+            ? throw new InvalidException(InvalidReason.Limit,
+                $"The limit of {MaximumCount} operators has been reached. Reuse the name of an operator whose token is no longer valid.")
             : this with
             {
                 Entries = [.. Entries.Where(one => one != former), entry],
@@ -144,7 +145,7 @@ internal sealed record OperatorEntry(string Name, OperatorRole Role, string Toke
 
     /// <summary>Since when the token is worthless, or will be, for people.</summary>
     [JsonIgnore]
-    public string End => RevokedAt is { } at ? $"was revoked at {at.UtcDateTime:u}" : $"ended at {EndsAt.UtcDateTime:u}";
+    public string End => RevokedAt is { } at ? $"was revoked at {at.UtcDateTime:u}" : $"expired at {EndsAt.UtcDateTime:u}";
 
     /// <summary>Whether the token opens anything at this time.</summary>
     public bool IsValid(DateTimeOffset now) => RevokedAt is null && now < EndsAt;

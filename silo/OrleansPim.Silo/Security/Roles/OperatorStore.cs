@@ -135,7 +135,8 @@ internal sealed class OperatorStore(DocumentPool documents, TimeProvider time)
         {
             if (former is not null && time.GetElapsedTime(former.At) < Emergency)
                 return former.List;
-            throw exception as ReplicationException ?? new QuorumUnavailableException($"The regions did not say within {Patience.TotalSeconds:0} s who may do what.");
+            throw exception as ReplicationException ?? new QuorumUnavailableException(
+                $"The regions did not return the operator list within {Patience.TotalSeconds:0} s.");
         }
     }
 

@@ -76,15 +76,19 @@ internal sealed class SingleSignOn(IOptions<OpenIdOptions> options, TimeProvider
     {
         var name = person.FindFirstValue(_options.NameClaim)?.ToLowerInvariant();
         if (name is null)
-            return SignInFinding.Unknown($"Your sign-in does not say who you are: it has no claim {_options.NameClaim}.");
+            return SignInFinding.Unknown($"Your SSO token does not identify you: it has no claim {_options.NameClaim}.");
         if (!OperatorName.IsValid(name))
-            return SignInFinding.Unknown($"Your sign-in's claim {_options.NameClaim} is no name that this service can note down: 1 to {OperatorName.MaximumLength} characters from a-z 0-9 . _ @ -.");
+            return SignInFinding.Unknown(
+                $"The claim {_options.NameClaim} of your SSO token is not a valid operator name: "
+                + $"1 to {OperatorName.MaximumLength} characters from a-z 0-9 . _ @ -.");
 
         // Whole values only: a "project owner" of something else is no owner here.
         var roles = person.FindAll(_options.RoleClaim).Select(claim => NeededRole.Find(claim.Value)).OfType<OperatorRole>().ToList();
         return roles.Count > 0
             ? new SignInFinding(name, roles.Max())
-            : new SignInFinding(name, null, $"The claim {_options.RoleClaim} of the sign-in names none of {string.Join(", ", Enum.GetValues<OperatorRole>().Select(NeededRole.NameOf))}.");
+            : new SignInFinding(name, null,
+                $"The claim {_options.RoleClaim} of your SSO token contains none of "
+                + $"{string.Join(", ", Enum.GetValues<OperatorRole>().Select(NeededRole.NameOf))}.");
     }
 
     private bool CheckTimes(DateTime? from, DateTime? until, SecurityToken token)
@@ -94,21 +98,24 @@ internal sealed class SingleSignOn(IOptions<OpenIdOptions> options, TimeProvider
         // Not every provider says from when on a token is valid, but all say when they made it.
         var begin = from ?? (token is JsonWebToken { IssuedAt: var made } && made > DateTime.MinValue ? made : null);
         if (until is null)
-            throw new SecurityTokenNoExpirationException("Your sign-in has no end.");
+            throw new SecurityTokenNoExpirationException("Your SSO token has no expiry time.");
         if (begin > now + ClockTolerance)
-            throw new SecurityTokenNotYetValidException($"Your sign-in is valid from {Text(begin.Value)} on, and the clock of this node says {Text(now)}: one of the clocks is wrong.");
+            throw new SecurityTokenNotYetValidException(
+                $"Your SSO token is not valid before {Text(begin.Value)}, and this node's time is {Text(now)}. One of the clocks is wrong.");
         return until > now - ClockTolerance
             ? true
-            : throw new SecurityTokenExpiredException($"Your sign-in ended at {Text(until.Value)}, and the clock of this node says {Text(now)}. Sign in again; if you just did, one of the clocks is wrong.");
+            : throw new SecurityTokenExpiredException(
+                $"Your SSO token expired at {Text(until.Value)}, and this node's time is {Text(now)}. Sign in again; "
+                + "if you just did, one of the clocks is wrong.");
     }
 
     private string Explain(Exception? failure) => failure switch
     {
         SecurityTokenExpiredException or SecurityTokenNotYetValidException or SecurityTokenNoExpirationException => failure.Message,
-        SecurityTokenInvalidAudienceException => $"Your sign-in was made for another service, not for {_options.Audience}.",
-        SecurityTokenInvalidIssuerException => $"Your sign-in comes from another identity provider than {_options.Issuer}.",
-        SecurityTokenSignatureKeyNotFoundException or SecurityTokenInvalidSignatureException => $"Your sign-in is not signed by {_options.Issuer}.",
-        _ => "Your sign-in cannot be read.",
+        SecurityTokenInvalidAudienceException => $"Your SSO token was issued for another service, not for {_options.Audience}.",
+        SecurityTokenInvalidIssuerException => $"Your SSO token was issued by an identity provider other than {_options.Issuer}.",
+        SecurityTokenSignatureKeyNotFoundException or SecurityTokenInvalidSignatureException => $"Your SSO token is not signed by {_options.Issuer}.",
+        _ => "Your SSO token cannot be read.",
     };
 
     private static string Text(DateTime moment) => moment.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
