@@ -72,7 +72,8 @@ internal sealed class NamedSilos(IReadOnlyList<SiloPlace> places, TimeProvider t
         // Names may be gone although the silos are not.
         return last is not null
             ? [.. last.Silos]
-            : throw new SiloUnavailableException($"No silo is known, since no name in Pim:Gateway:Silos has an address. {string.Join(' ', found.Select(one => one.Trouble))}");
+            : throw new SiloUnavailableException("No silo is known: no name in Pim:Gateway:Silos resolves to an address. "
+                + $"{string.Join(' ', found.Select(one => one.Trouble))}");
     }
 
     private async Task<(IEnumerable<Uri> Silos, string? Trouble)> FindAsync(SiloPlace place, CancellationToken cancellationToken)

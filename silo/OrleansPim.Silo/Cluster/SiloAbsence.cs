@@ -18,7 +18,7 @@ internal static class SiloAbsence
                 return next(context);
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             context.Response.Headers.RetryAfter = retryAfter;
-            return context.Response.WriteAsync("Not available now; your data is safe. Please try again later.\n", context.RequestAborted);
+            return context.Response.WriteAsync("The service is temporarily unavailable. Your data is safe. Please try again later.\n", context.RequestAborted);
         });
     }
 }

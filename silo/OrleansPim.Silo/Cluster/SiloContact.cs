@@ -25,7 +25,8 @@ internal sealed partial class SiloContact(ILogger<SiloContact> logger, NamedSilo
         LogLost(silos?.Names ?? "its cluster's silos");
     }
 
-    [LoggerMessage(5013, LogLevel.Error, "No silo is connected any more, so phones get 503 until one of {Names} answers. Look whether silos run, and whether this gateway may reach them.")]
+    [LoggerMessage(5013, LogLevel.Error, "No silo is connected, so devices get 503 until one of {Names} responds. "
+        + "Check that silos are running and that this gateway can reach them.")]
     private partial void LogLost(string names);
 
     [LoggerMessage(5014, LogLevel.Information, "Silos are connected again: {Count}.")]

@@ -43,6 +43,6 @@ internal sealed partial class SiloRoll(
         }
     }
 
-    [LoggerMessage(5012, LogLevel.Debug, "A silo did not say which silos take calls; another one is asked. {Reason}")]
+    [LoggerMessage(5012, LogLevel.Debug, "A silo did not return the list of active silos; trying another silo. {Reason}")]
     private partial void LogNoAnswer(string reason);
 }

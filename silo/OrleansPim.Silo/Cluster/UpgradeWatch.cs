@@ -80,7 +80,7 @@ internal sealed partial class UpgradeWatch(
     {
         // An older silo may host the list of processes, and could not answer for the gateways.
         if (await silos.FindWithoutNewestFormatAsync(cancellationToken) is { Count: > 0 } older)
-            return [$"These silos run an older release, or are still starting: {string.Join(", ", older)}."];
+            return [$"These silos run an older version, or are still starting: {string.Join(", ", older)}."];
         string?[] obstacles = [await CheckGatewaysAsync(cancellationToken), await CheckVaultAsync(cancellationToken)];
         return [.. obstacles.OfType<string>()];
     }
@@ -93,21 +93,21 @@ internal sealed partial class UpgradeWatch(
             return "The list of gateways was restarted a moment ago: wait ten seconds.";
         var older = processes.Where(seen => seen is { HasEnded: false, Process: { Silo: null, BlobFormat: < RegionSet.NewestBlobFormat } })
             .Select(seen => $"{seen.Process.Host} ({seen.Process.Phones})").ToList();
-        return older.Count == 0 ? null : $"These gateways run an older release: {string.Join(", ", older)}.";
+        return older.Count == 0 ? null : $"These gateways run an older version: {string.Join(", ", older)}.";
     }
 
     private async Task<string?> CheckVaultAsync(CancellationToken cancellationToken) => vault is null
         ? null
         : await vault.AskBlobFormatAsync(cancellationToken) switch
         {
-            null => $"The vault process at {vault.Report.Url} does not answer, so its release is unknown.",
-            < (int)RegionSet.NewestBlobFormat => $"The vault process at {vault.Report.Url} runs an older release.",
+            null => $"The vault process at {vault.Report.Url} does not respond, so its version is unknown.",
+            < (int)RegionSet.NewestBlobFormat => $"The vault process at {vault.Report.Url} runs an older version.",
             _ => null,
         };
 
-    [LoggerMessage(5575, LogLevel.Information, "The upgrade is finalized: releases before 0.3.0 can no longer use these regions.")]
+    [LoggerMessage(5575, LogLevel.Information, "The upgrade is finalized: versions before 0.3.0 can no longer use these regions.")]
     private partial void LogFinalized();
 
-    [LoggerMessage(5576, LogLevel.Debug, "The check for processes of older releases failed: {Reason}")]
+    [LoggerMessage(5576, LogLevel.Debug, "The check for processes of older versions failed: {Reason}")]
     protected override partial void LogUnknown(string reason);
 }

@@ -97,7 +97,8 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         application.MapStatusPage(node.GetRequiredService<GatewayStatus>().Read);
         application.MapHealth();
         MapMetrics(application);
-        application.MapFallback("/admin/{**path}", static () => Refuse("This gateway knows no regions, and so nobody's token: ask a silo's administration."));
+        application.MapFallback("/admin/{**path}", static () => Refuse("This gateway has no regions configured, so it cannot verify tokens. "
+            + "Use a silo's admin API."));
         return application;
     }
 
@@ -154,7 +155,8 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
     {
         administration.MapRegions();
         administration.MapVault().MapDirectRestores();
-        administration.MapFallback("{**path}", static () => Refuse("A vault's process does not do this: ask a silo's administration.")).Needs(OperatorRole.Viewer);
+        administration.MapFallback("{**path}", static () => Refuse("A vault process does not support this request. "
+            + "Use a silo's admin API.")).Needs(OperatorRole.Viewer);
     }
 
     private void MapAdministration(RouteGroupBuilder administration)
@@ -193,7 +195,8 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         else
         {
             // "Not found" would be taken for a region or subscriber that is not there.
-            administration.MapFallback("{**path}", static () => Refuse("A gateway does not do this: ask a silo's administration.")).Needs(OperatorRole.Viewer);
+            administration.MapFallback("{**path}", static () => Refuse("A gateway does not support this request. "
+                + "Use a silo's admin API.")).Needs(OperatorRole.Viewer);
         }
 
         administration.MapDrills();

@@ -9,10 +9,10 @@ internal static class NodeProgram
 {
     private const string Help =
         """
-        Runs a node of OrleansPim until it is stopped. The first start makes the folder data here, and prints what to enter on a phone.
+        Runs an OrleansPim node until it is stopped. The first start creates the folder ./data and prints the settings to enter on a phone.
 
-        Settings come from the environment, as Pim__Gateway__Url=..., or from here, as --Pim:Gateway:Url=...; docs/configuration.md has all of them.
-        Operators use pim: see pim --help.
+        Use environment variables (Pim__Gateway__Url=...) or arguments (--Pim:Gateway:Url=...) for settings. See docs/configuration.md.
+        To operate the node, use the pim command: see pim --help.
         """;
 
     /// <summary>Runs until somebody stops it.</summary>
@@ -50,7 +50,7 @@ internal static class NodeProgram
         catch (Exception exception)
         {
             // The edge of the process: whatever this is, a person must read it, and the exit code must not be 0.
-            await error.WriteLineAsync($"OrleansPim stops because of an error that is not foreseen:{Environment.NewLine}{exception}");
+            await error.WriteLineAsync($"OrleansPim stops because of an unexpected error:{Environment.NewLine}{exception}");
             return (int)NodeExitCode.Failed;
         }
     }
@@ -67,7 +67,7 @@ internal static class NodeProgram
             // be started again in the same process.
             throw new StartRefusedException(
                 NodeExitCode.Failed,
-                $"Too few regions answered while it started, so nothing is served. Start it again; an orchestrator does so by itself. {obstacle}",
+                $"Too few regions responded during startup, so the node is not serving. Restart it; an orchestrator does so automatically. {obstacle}",
                 exception);
         }
 

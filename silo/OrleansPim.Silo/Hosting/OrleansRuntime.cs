@@ -112,6 +112,6 @@ internal sealed partial class SiloSearch(TimeProvider time, ILogger<SiloSearch> 
         return true;
     }
 
-    [LoggerMessage(5010, LogLevel.Warning, "No silo can be reached yet, so nothing is served; looking again: {Reason}")]
+    [LoggerMessage(5010, LogLevel.Warning, "No silo is reachable yet, so requests are not served. Retrying: {Reason}")]
     private partial void LogWaiting(string reason);
 }

@@ -98,7 +98,7 @@ internal sealed class PimNode : IAsyncDisposable
         try
         {
             if (!await _limit.HoldAsync(StartPartsAsync(cancellationToken)))
-                throw new OperationCanceledException("It was told to stop, and went on to start.");
+                throw new OperationCanceledException("Startup continued after a stop was requested.");
         }
         catch
         {
@@ -106,7 +106,7 @@ internal sealed class PimNode : IAsyncDisposable
             var isToldToStop = Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
             await AbandonAsync();
             if (isToldToStop)
-                throw Services.GetRequiredService<NodeStop>().Cause ?? new StartRefusedException(NodeExitCode.Stopped, "It was told to stop while it started.");
+                throw Services.GetRequiredService<NodeStop>().Cause ?? new StartRefusedException(NodeExitCode.Stopped, "A stop was requested during startup.");
             throw;
         }
     }
@@ -117,7 +117,7 @@ internal sealed class PimNode : IAsyncDisposable
     {
         if (!await _limit.HoldAsync(_application.WaitForShutdownAsync()))
             await _console.WriteLineAsync(
-                $"Not everything ended within {StopLimit.ShutdownTimeout.TotalSeconds} s, and the rest is cut off. Nothing that was acknowledged is lost.");
+                $"Shutdown did not finish within {StopLimit.ShutdownTimeout.TotalSeconds} s, so the remaining work is aborted. No acknowledged write is lost.");
         if (Services.GetRequiredService<NodeStop>().Cause is { } cause)
             throw cause;
     }
@@ -148,7 +148,7 @@ internal sealed class PimNode : IAsyncDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new StartRefusedException(NodeExitCode.WrongSetting, $"Pim:DataPath: {exception.Message} Each node needs a data folder of its own.", exception);
+            throw new StartRefusedException(NodeExitCode.WrongSetting, $"Pim:DataPath: {exception.Message} Each node needs its own data folder.", exception);
         }
     }
 

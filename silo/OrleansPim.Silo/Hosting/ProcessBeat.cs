@@ -71,6 +71,6 @@ internal sealed partial class ProcessBeat(
         BlobFormat = RegionSet.NewestBlobFormat,
     };
 
-    [LoggerMessage(5501, LogLevel.Debug, "No silo noted down that this process lives: {Reason}")]
+    [LoggerMessage(5501, LogLevel.Debug, "No silo recorded the heartbeat of this process: {Reason}")]
     private partial void LogUnheard(string reason);
 }

@@ -52,7 +52,8 @@ internal sealed class RegionInit(
         catch (RegionUnavailableException exception)
         {
             throw new StartRefusedException(
-                NodeExitCode.Failed, $"The store of region {region.Name} could not be made: {exception.Message} Resolve that, then run it again.", exception);
+                NodeExitCode.Failed, $"The store of region {region.Name} could not be created: "
+                    + $"{exception.Message} Fix the cause, then run this command again.", exception);
         }
     }
 }
@@ -76,16 +77,18 @@ internal static class InitDecision
     public static string? FindObstacle(bool isKnown, IReadOnlyList<Place> places, IReadOnlyCollection<string> recreated, int quorum)
     {
         if (recreated.FirstOrDefault(name => !places.Any(place => place.Name == name)) is { } stranger)
-            return $"No region is called {stranger}: the settings name {string.Join(", ", places.Select(place => place.Name))}.";
+            return $"No region is named {stranger}: the settings list {string.Join(", ", places.Select(place => place.Name))}.";
         if (places.Where(place => recreated.Contains(place.Name) && place.Finding != StoreFinding.Missing).Select(place => place.Name).FirstOrDefault() is { } there)
-            return $"Region {there} is there, or does not answer now. Only one that is gone is made anew; a region that is there is rebuilt with `pim region quarantine {there}` and `pim region rebuild {there}`.";
+            return $"Region {there} exists or is not responding. Only a lost region can be recreated. "
+                + $"To rebuild an existing region, use `pim region quarantine {there}` and `pim region rebuild {there}`.";
         var missing = places.Where(place => place.Finding == StoreFinding.Missing && !recreated.Contains(place.Name)).ToList();
         if (!isKnown || missing.Count == 0 || (missing.TrueForAll(place => place.HealsByItself) && places.Count - missing.Count - recreated.Count >= quorum))
             return null;
         var names = string.Join(" and ", missing.Select(place => place.Name));
-        return $"This deployment exists, but {names} {(missing.Count == 1 ? "is" : "are")} missing, and nothing was made in {(missing.Count == 1 ? "its" : "their")} place. "
-            + "Bring back what was deleted: mount the disk, or restore the container (az storage container list --include-deleted, az storage container restore), "
-            + "which cannot be done any more once another one has its name. "
-            + $"Only if a region is gone for good: `pim region init --recreate {missing[0].Name}` makes that one anew, and it is refilled from the others.";
+        return $"This deployment exists, but {names} {(missing.Count == 1 ? "is" : "are")} missing, and nothing was created in "
+            + $"{(missing.Count == 1 ? "its" : "their")} place. "
+            + "Restore the missing storage: mount the disk, or restore the container (az storage container list --include-deleted, "
+            + "az storage container restore), which is no longer possible after another container is created with its name. "
+            + $"Only if a region is permanently lost: `pim region init --recreate {missing[0].Name}` recreates it, and it is refilled from the others.";
     }
 }

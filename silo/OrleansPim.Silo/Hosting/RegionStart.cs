@@ -47,7 +47,7 @@ internal sealed partial class RegionStart(
                 var advice = decision.IsAllLost ? await vault.FindWayBackAsync(cancellationToken) : null;
                 throw new StartRefusedException(NodeExitCode.DataMissing, advice is null ? decision.Reason : $"{decision.Reason}{Environment.NewLine}{advice}");
             case StartAction.Form when await vault.FindWayBackAsync(cancellationToken) is { } wayBack:
-                throw new StartRefusedException(NodeExitCode.DataMissing, $"There is no data here, but this is no first start. {wayBack}");
+                throw new StartRefusedException(NodeExitCode.DataMissing, $"No data was found, but this is not a first start. {wayBack}");
             case StartAction.Form:
                 LogForming(decision.Reason);
                 recordKey.Keep();
@@ -108,7 +108,8 @@ internal sealed partial class RegionStart(
         catch (Exception exception) when (exception is RegionUnavailableException or ReplicationException)
         {
             throw new StartRefusedException(
-                NodeExitCode.Failed, $"The regions could not be formed: {exception.Message} Nothing was served yet; start again once that is resolved.", exception);
+                NodeExitCode.Failed, $"The regions could not be initialized: {exception.Message} Nothing was served yet. "
+                    + "Fix the cause, then start again.", exception);
         }
     }
 

@@ -22,7 +22,7 @@ internal static class SparePorts
             if (configuration[setting] is not null || !ListenPort.IsTaken(usual) || FindFree(usual) is not { } spare)
                 continue;
             configuration[setting] = format.Replace("*", $"{spare}", StringComparison.Ordinal);
-            yield return $"Port {usual} is in use by another program: {setting} is {configuration[setting]} this time.";
+            yield return $"Port {usual} is in use by another program: {setting} is {configuration[setting]} for this run.";
         }
     }
 

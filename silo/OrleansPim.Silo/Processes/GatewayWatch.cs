@@ -21,9 +21,10 @@ internal sealed partial class GatewayWatch : BackgroundService
     {
         (_grains, _time, _logger) = (grains, time, logger);
         var meter = meters.Create(SiloMeter.Name);
-        meter.CreateObservableGauge("pim.gateways.serving", () => _report?.Serving ?? 0, description: "Gateways of the cluster that this silo hears of.");
         meter.CreateObservableGauge(
-            "pim.gateways.missing", () => _report?.Missing.Count ?? 0, description: "Gateways of the cluster that should serve and are not heard of.");
+            "pim.gateways.serving", () => _report?.Serving ?? 0, description: "Gateways of the cluster that this silo knows to be serving.");
+        meter.CreateObservableGauge(
+            "pim.gateways.missing", () => _report?.Missing.Count ?? 0, description: "Expected gateways of the cluster that are not reporting.");
     }
 
     /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
@@ -60,6 +61,6 @@ internal sealed partial class GatewayWatch : BackgroundService
     [LoggerMessage(5504, LogLevel.Warning, "{Found}")]
     private partial void LogMissing(string found);
 
-    [LoggerMessage(5505, LogLevel.Debug, "Whether a gateway is missing cannot be told now: {Reason}")]
+    [LoggerMessage(5505, LogLevel.Debug, "The check for missing gateways failed: {Reason}")]
     private partial void LogUnknown(string reason);
 }

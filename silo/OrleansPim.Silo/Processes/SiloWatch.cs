@@ -21,7 +21,8 @@ internal sealed partial class SiloWatch : PeriodicWatch
     {
         (_membership, _logger) = (membership, logger);
         meters.Create(SiloMeter.Name).CreateObservableGauge(
-            "pim.silos.missing", () => _report is { } report ? Math.Max(0, report.Expected - report.Serving) : 0, description: "Silos of the cluster that should serve and do not.");
+            "pim.silos.missing", () => _report is { } report ? Math.Max(0, report.Expected - report.Serving) : 0,
+            description: "Expected silos of the cluster that are not serving.");
     }
 
     /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
@@ -41,6 +42,6 @@ internal sealed partial class SiloWatch : PeriodicWatch
     [LoggerMessage(5502, LogLevel.Warning, "{Found}")]
     private partial void LogMissing(string found);
 
-    [LoggerMessage(5503, LogLevel.Debug, "Whether a silo is missing cannot be told now: {Reason}")]
+    [LoggerMessage(5503, LogLevel.Debug, "The check for missing silos failed: {Reason}")]
     protected override partial void LogUnknown(string reason);
 }

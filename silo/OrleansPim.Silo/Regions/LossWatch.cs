@@ -28,9 +28,9 @@ internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider t
         {
             stop.Because(
                 NodeExitCode.DataMissing,
-                "All region stores were deleted while the node ran. It stops instead of starting as new, because phones would then "
-                + "delete what they still hold. Bring back the regions' folders or containers, then start again. If they are gone for good, "
-                + "start again all the same: that names the command which brings everybody back from the vault.");
+                "All region stores were deleted while the node was running. It stops instead of starting empty, because phones would then "
+                + "delete their own copies. Restore the regions' folders or containers, then restart. If they are permanently lost, "
+                + "restart anyway: the node prints the command for a full restore from the vault.");
         }
     }
 

@@ -10,7 +10,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
 {
     private static readonly RecoveryReport Nothing = new(
         RecoveryReport.None, null, null, string.Empty, [], [], 0, null,
-        "Nothing is to be done. If phones or people prove that changes are missing for many, `pim recover begin` holds everybody until each was looked at.");
+        "No action is needed. If devices or reports show that many subscribers lack changes, `pim recover begin` puts all subscribers on hold for review.");
 
     // What is left of the work once its recovery has ended: the last region gets what it lacks, and everybody is served.
     private volatile Task? _rest;
@@ -21,9 +21,9 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
     /// <summary>Why a recovery is under way, for people.</summary>
     public static string Describe(RecoveryCause cause) => cause switch
     {
-        RecoveryCause.GoneOn => "Too few regions were left, and the service went on from what those held.",
-        RecoveryCause.WentBack => "All regions went back in time: older copies were put in their place.",
-        RecoveryCause.Restored or RecoveryCause.Returning => "All regions were lost, and everybody is being brought back from the vault.",
+        RecoveryCause.GoneOn => "Too few regions remained, and a forced recovery continued from their data.",
+        RecoveryCause.WentBack => "All regions were rolled back: they were replaced with older copies.",
+        RecoveryCause.Restored or RecoveryCause.Returning => "All regions were lost, and a full restore from the vault is in progress.",
         _ => "An operator declared that changes are missing.",
     };
 
@@ -43,9 +43,9 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
             return new RecoveryReport(
                 RecoveryReport.Recovering, recovery.Id, recovery.Since, Describe(recovery.Cause), [], [], work?.Done ?? 0, null,
                 recovery.IsFromVault
-                    ? "Wait, or go on with `pim vault restore --all` if it broke off. `pim impact` names those who are not back yet."
-                    : "See who may lack what, and bring newer copies of the regions back if there are any. When what is missing is lost for good, "
-                    + "`pim recover ID...` serves some again, and `pim recover --all` everybody.")
+                    ? "Wait, or resume with `pim vault restore --all` if it was interrupted. `pim impact` lists the subscribers not yet restored."
+                    : "Check which subscribers may lack changes, and restore newer copies of the regions if any exist. If the changes are permanently lost, "
+                    + "`pim recover ID...` lifts the hold for the given subscribers, and `pim recover --all` for all.")
             {
                 Restoring = ProgressOf(recovery),
                 Declared = recovery.Cause == RecoveryCause.Declared,
@@ -55,8 +55,8 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
         if (work is { IsRunning: true } && recoverer.WaitAsync() != _rest)
         {
             return new RecoveryReport(
-                RecoveryReport.Uniting, null, null, "Too few regions are left.", [], [], work.Done, null,
-                "Wait: what the regions still hold is being brought together. Nobody is served before that is done.");
+                RecoveryReport.Uniting, null, null, "Too few regions remain.", [], [], work.Done, null,
+                "Wait while the data of the remaining regions is merged. No subscriber is served until that finishes.");
         }
 
         return supervisor.HasQuorum ? Nothing : await PlanAsync(work, cancellationToken);
@@ -65,11 +65,11 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
     private async Task<RecoveryReport> PlanAsync(RecoveryWork? work, CancellationToken cancellationToken)
     {
         var plan = await recoverer.PlanAsync(cancellationToken);
-        var brokeOff = work?.Failure is { } failure ? $" The last attempt broke off: {failure}" : string.Empty;
+        var brokeOff = work?.Failure is { } failure ? $" The last attempt was interrupted: {failure}" : string.Empty;
         return new RecoveryReport(
-            RecoveryReport.Needed, null, null, $"No quorum of regions votes, so nobody is served.{brokeOff}",
+            RecoveryReport.Needed, null, null, $"The regions have no quorum, so no subscriber is served.{brokeOff}",
             [.. plan.Left.Select(region => region.Value)], [.. plan.Empty.Select(region => region.Value)], work?.Done ?? 0, plan.Refusal,
-            plan.Refusal ?? "Bring the other regions back if they still exist anywhere: nothing is lost then. If they are gone for good, "
-            + "`pim recover begin` goes on from what is left, and holds everybody until each was looked at.");
+            plan.Refusal ?? "If the other regions still exist, bring them back online: no data is lost then. If they are permanently lost, "
+            + "`pim recover begin` forces a recovery from the remaining data and puts all subscribers on hold for review.");
     }
 }

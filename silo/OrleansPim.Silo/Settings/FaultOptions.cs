@@ -31,7 +31,7 @@ internal sealed class FaultOptionsValidator : IValidateOptions<FaultOptions>
     /// <inheritdoc/>
     public ValidateOptionsResult Validate(string? name, FaultOptions options) => options.LacksSecondPermission
         ? ValidateOptionsResult.Fail(
-            "Pim:Faults:Allowed is set although Pim:Faults:Environment is production. If regions of production are really meant to be broken on "
-            + "purpose, say so a second time with Pim:Faults:AllowedInProduction.")
+            "Pim:Faults:Allowed is set although Pim:Faults:Environment is production. To inject faults into production regions on "
+            + "purpose, confirm with Pim:Faults:AllowedInProduction.")
         : ValidateOptionsResult.Success;
 }

@@ -56,12 +56,13 @@ internal sealed record NodeSettings(
         if (settings.Gateway.Proxies.Count > 0 && bool.TryParse(configuration["ForwardedHeaders_Enabled"], out var believesAll) && believesAll)
         {
             throw new StartRefusedException(
-                NodeExitCode.WrongSetting, "Pim:Gateway:Proxies is set, but ASPNETCORE_FORWARDEDHEADERS_ENABLED believes whoever reaches the gateway. Remove the second.");
+                NodeExitCode.WrongSetting, "Pim:Gateway:Proxies is set, but ASPNETCORE_FORWARDEDHEADERS_ENABLED trusts forwarded headers from any client. "
+                    + "Remove that variable.");
         }
 
         return settings.Ports().Where(one => one.Port != 0).GroupBy(one => one.Port).FirstOrDefault(same => same.Count() > 1) is { } twice
             ? throw new StartRefusedException(
-                NodeExitCode.WrongSetting, $"{string.Join(" and ", twice.Select(one => one.Setting))} have the same port; each needs one of its own.")
+                NodeExitCode.WrongSetting, $"{string.Join(" and ", twice.Select(one => one.Setting))} have the same port; each needs its own.")
             : settings;
     }
 
@@ -100,7 +101,8 @@ internal sealed record NodeSettings(
         if (NamesSilos(configuration) && configuration.GetSection($"{NodeOptions.Section}:Regions").GetChildren().Any())
         {
             throw new StartRefusedException(
-                NodeExitCode.WrongSetting, $"{SilosSetting} and Pim:Regions are both set, and a gateway finds silos by one of them. Remove Pim:Regions: this gateway needs no region, and no credential of one.");
+                NodeExitCode.WrongSetting, $"{SilosSetting} and Pim:Regions are both set, but a gateway uses only one of them to find silos. "
+                    + "Remove Pim:Regions: this gateway needs no regions or region credentials.");
         }
     }
 
@@ -134,20 +136,22 @@ internal sealed record NodeSettings(
             {
                 throw new StartRefusedException(NodeExitCode.WrongSetting, isHttps
                     ? $"{section}:Url begins with https://, which needs {section}:Certificate:Path."
-                    : $"{section}:Certificate is set, but {section}:Url begins with http://: make it https://.");
+                    : $"{section}:Certificate is set, but {section}:Url begins with http://: change it to https://.");
             }
         }
 
         if (Node.Role == NodeRole.All && Cluster.Certificate.IsSet)
         {
             throw new StartRefusedException(
-                NodeExitCode.WrongSetting, $"{ClusterNameOptions.Section}:Certificate is only for the roles silo and gateway; a node with the role all is reached from its own machine only.");
+                NodeExitCode.WrongSetting, $"{ClusterNameOptions.Section}:Certificate is only for the roles silo and gateway; a node with the role all is "
+                    + "reachable only from its own machine.");
         }
 
         if (UsesClusterTls && string.IsNullOrEmpty(Cluster.Certificate.AuthorityPath))
         {
             throw new StartRefusedException(
-                NodeExitCode.WrongSetting, $"{ClusterNameOptions.Section}:Certificate:AuthorityPath is missing: it names the authority that other silos' and gateways' certificates have to come from.");
+                NodeExitCode.WrongSetting, $"{ClusterNameOptions.Section}:Certificate:AuthorityPath is missing: "
+                    + "it names the CA that must have issued the certificates of other silos and gateways.");
         }
 
         foreach (var use in Certificates)

@@ -30,7 +30,7 @@ internal sealed class OpenIdOptions : IValidatableObject
 
     /// <inheritdoc/>
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) => IsOn && string.IsNullOrEmpty(Audience)
-        ? [new ValidationResult("Pim:Admin:OpenId:Audience is missing: without it, tokens for any other service of the same provider would do.")]
+        ? [new ValidationResult("Pim:Admin:OpenId:Audience is missing: without it, tokens for any other service of the same provider would be accepted.")]
         : [];
 }
 

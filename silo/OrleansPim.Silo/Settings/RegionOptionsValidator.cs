@@ -47,14 +47,15 @@ internal sealed class RegionOptionsValidator : IValidateOptions<NodeOptions>
         else if (options.Role != NodeRole.All && options.DataPath is { Length: > 0 } && NetworkOf(options.PathOf(region)) is { } network)
         {
             failures.Add(
-                $"{setting}:Path lies on a network file system ({network}), where one process at a time can use a region, and a cluster has several. Nothing was "
-                + "changed. If they all run on one machine, stop them, copy the folder to a local disk and name it here. Otherwise keep regions in Azure.");
+                $"{setting}:Path is on a network file system ({network}), where only one process at a time can use a region, but a cluster has several. "
+                + "Nothing was changed. If all processes run on one machine, stop them, copy the folder to a local disk and set that path here. "
+                + "Otherwise keep regions in Azure.");
         }
 
         foreach (var (otherSetting, other) in regions.Take(index))
         {
             if (other.Name == region.Name)
-                failures.Add($"{setting}:Name is '{region.Name}' like {otherSetting}:Name; names must differ.");
+                failures.Add($"{setting}:Name is '{region.Name}', the same as {otherSetting}:Name; names must differ.");
             else if (IsSameFolder(options, other, region))
                 failures.Add($"{setting}:Path is the folder of {otherSetting}; one lost disk would lose two regions.");
             else if (IsSameAccount(other, region))

@@ -46,7 +46,8 @@ internal sealed class ReplicationOptions
     public IList<string> RecordKeys { get; } = [];
 
     /// <summary>Ids of record keys that are lost for good: what is sealed with them is believed by its checksum. Default none.</summary>
-    [RecordKeyIds(ErrorMessage = "Pim:Replication:LostRecordKeys: each must be the id of a record key, 16 hexadecimal digits, as messages name it.")]
+    [RecordKeyIds(ErrorMessage = "Pim:Replication:LostRecordKeys: each must be the id of an integrity key (record key): "
+        + "16 hexadecimal digits, as shown in error messages.")]
     public IList<string> LostRecordKeys { get; } = [];
 
     /// <summary>What the registers make of it.</summary>

@@ -31,8 +31,8 @@ internal sealed class S3VaultOptions
         if (!string.IsNullOrEmpty(Endpoint) && !(Uri.TryCreate(Endpoint, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttps || address.IsLoopback)))
             yield return "Endpoint must be an address with https, except on the loopback address.";
         if (string.IsNullOrEmpty(AccessKey) != string.IsNullOrEmpty(SecretKey))
-            yield return "AccessKey and SecretKey belong together.";
+            yield return "AccessKey and SecretKey must be set together.";
         if (!string.IsNullOrEmpty(CredentialFile) && !string.IsNullOrEmpty(AccessKey))
-            yield return "CredentialFile takes the place of AccessKey: leave one of them out.";
+            yield return "CredentialFile and AccessKey cannot both be set: remove one.";
     }
 }

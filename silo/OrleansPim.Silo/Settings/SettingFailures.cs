@@ -15,7 +15,7 @@ internal static class SettingFailures
 
         // The binder's own message names no role that there is.
         InvalidOperationException { Message: var message } when message.Contains("'Pim:Role'", StringComparison.Ordinal) =>
-            [$"Pim:Role is one of {string.Join(", ", Enum.GetNames<NodeRole>()).ToLowerInvariant()}."],
+            [$"Pim:Role must be one of {string.Join(", ", Enum.GetNames<NodeRole>()).ToLowerInvariant()}."],
 
         // Elsewhere it names the key: "Failed to convert configuration value 'x' at 'Pim:Silo:Port' to ...".
         InvalidOperationException { Message: var message } when message.Contains("'Pim:", StringComparison.Ordinal) => [message],

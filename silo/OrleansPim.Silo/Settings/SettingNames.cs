@@ -26,7 +26,7 @@ internal sealed partial class SettingNames
         return configuration.GetSection(NodeOptions.Section).AsEnumerable()
             .Where(setting => setting.Key != NodeOptions.Section && setting.Value is not null && !IsKnown(setting.Key, isEmpty: setting.Value.Length == 0))
             .Select(setting => setting.Key).Where(name => !ServiceLink().IsMatch(name)).Concat(misspelt)
-            .Select(name => $"{name} is no setting. Do you mean {FindNearest(name)}?");
+            .Select(name => $"{name} is not a setting. Did you mean {FindNearest(name)}?");
     }
 
     /// <summary>Refuses a name on the command line without a value: the last one would be ignored, and any other would take the next argument for its value.</summary>
@@ -37,7 +37,7 @@ internal sealed partial class SettingNames
             && !argument.Contains('=', StringComparison.Ordinal)
             && (index + 1 == arguments.Length || arguments[index + 1].StartsWith("--", StringComparison.Ordinal)));
         if (bare.FirstOrDefault() is { } name)
-            throw new StartRefusedException(NodeExitCode.WrongSetting, $"{name[2..]} has no value. Write {name}=true, or what else it is to be.");
+            throw new StartRefusedException(NodeExitCode.WrongSetting, $"{name[2..]} has no value. Write {name}=true, or another value.");
     }
 
     // A file may have an empty list or section.

@@ -13,7 +13,7 @@ internal static class VaultPath
         var path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(vault.Path.Length > 0 ? vault.Path : Beside(data)));
         return !IsInside(path, data) ? path : throw new StartRefusedException(
             NodeExitCode.WrongSetting,
-            $"Pim:Vault:Path: {path} lies inside the data folder {data}, and would be lost with it. Name a folder elsewhere, best on another disk.");
+            $"Pim:Vault:Path: {path} is inside the data folder {data}, and would be lost with it. Choose a folder outside it, preferably on another disk.");
     }
 
     /// <summary>Whether a path is a folder, or lies in it.</summary>

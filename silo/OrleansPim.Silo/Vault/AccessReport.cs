@@ -34,13 +34,14 @@ internal sealed class AccessReport(NodeOptions node)
         var subscribers = lines.Select(line => line.Split('\t')).Where(cells => cells.Length == 3).ToLookup(cells => cells[0], cells => cells[1]);
         List<string> summary =
         [
-            Describe(AccessEffectKind.PausedShare, "Shares paused", "Each answers 503 until its owner confirms it in the portal."),
-            Describe(AccessEffectKind.EndedSecretLink, "Secret calendar links ended", "Their owners have to make new ones."),
-            Describe(AccessEffectKind.EndedOneTimeLink, "One-time links ended", "They answer 410."),
+            Describe(AccessEffectKind.PausedShare, "Shares paused", "Each returns 503 until its owner confirms it in the web portal."),
+            Describe(AccessEffectKind.EndedSecretLink, "Secret calendar URLs revoked", "Their owners must create new ones."),
+            Describe(AccessEffectKind.EndedOneTimeLink, "One-time links revoked", "They return 410."),
             Describe(
-                AccessEffectKind.LockedOut, "Accounts locked out", "They have no device. Once the node runs, make new links: pim subscriber reissue-links "
+                AccessEffectKind.LockedOut, "Accounts locked out", "They have no device. Once the node is running, create new links: "
+                    + "pim subscriber reissue-links "
                 + $"--from {RestoreAllCommandLine.Quote(NodeFiles.LockedOut(node))} --links links.csv --pages-url URL"),
-            "Devices that were signed out, and recovery codes that were used, after the vault's last run work again. The portal tells each subscriber so.",
+            "Devices signed out and recovery codes used since the last backup are valid again. The web portal notifies each subscriber of this.",
         ];
         if (subscribers.Contains(nameof(AccessEffectKind.LockedOut)))
             File.WriteAllLines(NodeFiles.LockedOut(node), subscribers[nameof(AccessEffectKind.LockedOut)]);

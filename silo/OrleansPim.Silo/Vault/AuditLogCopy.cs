@@ -39,7 +39,8 @@ internal sealed class AuditLogCopy(IVaultStore store)
         _known ??= MarkOf(await ReadAsync(cancellationToken));
         var newest = await AuditLog.ReadNewestAsync(documents, cancellationToken);
         if (newest.Last < _known.Number)
-            return $"Orders {newest.Last + 1} to {_known.Number} were cut off in the regions; the vault {store.Place} has them in {LockedVault.Orders}.";
+            return $"Audit log entries {newest.Last + 1} to {_known.Number} are missing from the regions; the vault {store.Place} has them in "
+                + $"{LockedVault.Orders}.";
         var isOutdated = LockedVault.IsOutdated(store, LockedVault.Orders);
         if (newest.LastHash == _known.Hash && !isOutdated)
             return null;
@@ -47,7 +48,8 @@ internal sealed class AuditLogCopy(IVaultStore store)
         for (var page = newest; page.Pages > 0 && (page.First > _known.Number || isOutdated); entries.InsertRange(0, page.Entries))
             page = await AuditLog.ReadPageAsync(documents, page.Pages, cancellationToken);
         if (_known.Number > 0 && entries.Find(entry => entry.Number == _known.Number)?.Hash != _known.Hash)
-            return $"Order {_known.Number}, or one before it, is another in the regions than in the vault {store.Place}, which has it in {LockedVault.Orders}.";
+            return $"Audit log entry {_known.Number}, or an earlier one, differs between the regions and the vault {store.Place}, which has it in "
+                + $"{LockedVault.Orders}.";
         await WriteAsync([.. entries.Where(entry => isOutdated || entry.Number > _known.Number)], cancellationToken);
         _known = new AuditCheckpoint(newest.Last, newest.LastHash);
         return null;

@@ -30,7 +30,8 @@ internal sealed class DirectRestoreRun(
     {
         await supervisor.InspectAsync(cancellationToken);
         if (!supervisor.HasQuorum)
-            throw new StartRefusedException(NodeExitCode.Failed, $"Too few regions vote, so nobody can be brought back: {string.Join(' ', supervisor.Statuses.Select(status => status.Reason))}");
+            throw new StartRefusedException(NodeExitCode.Failed, "Too few regions vote, so no subscriber can be restored: "
+                + $"{string.Join(' ', supervisor.Statuses.Select(status => status.Reason))}");
 
         // A ledger is used as a grain uses it: one continuation after the other.
         var scheduler = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
@@ -60,8 +61,9 @@ internal sealed class DirectRestoreRun(
     {
         var (back, gone) = (result.Restored.ToString("N0", CultureInfo.InvariantCulture), result.Removed.ToString("N0", CultureInfo.InvariantCulture));
         return options.DryRun
-            ? $"As it was after entry {to}: {back} items would come back, and {gone} would go."
-            : $"As it was after entry {to}: {back} items came back, and {gone} went. To undo it: pim subscriber restore {options.Subscriber} --to {result.Before} --only-restores";
+            ? $"Dry run for the state after entry {to}. Items to restore: {back}. Items to remove: {gone}."
+            : $"Restored the state after entry {to}. Items restored: {back}. Items removed: {gone}. To undo it: "
+                + $"pim subscriber restore {options.Subscriber} --to {result.Before} --only-restores";
     }
 }
 

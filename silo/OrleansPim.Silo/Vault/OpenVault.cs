@@ -25,7 +25,8 @@ internal sealed class OpenVault : IDisposable
         if ((store is LockedVault locked ? locked.Storage : store) is not VaultFolder folder)
             return new OpenVault(null, await VaultWriter.OpenAsync(settings, store, deployment, cancellationToken));
         var @lock = folder.TryLock()
-            ?? throw new VaultRefusedException($"Another process writes into the vault {folder.Place}. Each node needs one of its own: name another folder in Pim:Vault:Path.");
+            ?? throw new VaultRefusedException($"Another process is writing to the vault {folder.Place}. Each node needs its own vault: "
+                + "set another folder in Pim:Vault:Path.");
         try
         {
             folder.RemoveDrafts();

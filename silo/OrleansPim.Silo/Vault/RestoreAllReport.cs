@@ -10,8 +10,9 @@ namespace OrleansPim.Silo.Vault;
 internal sealed class RestoreAllReport(TextWriter console)
 {
     /// <summary>Why regions that hold something are refused.</summary>
-    public const string Inhabited = "The regions hold a deployment, and a restore of everybody writes into no region that holds something. Nothing was changed in them. "
-        + "One person comes back into a running service with `pim vault restore ID`. Only if nobody needs what the regions hold: delete them, and run this again.";
+    public const string Inhabited = "The regions already contain a deployment, and a full restore requires empty regions. The regions were not changed. "
+        + "To restore one subscriber into a running service, use `pim vault restore ID`. Only if the regions' data is no longer needed: "
+        + "delete them and run this command again.";
 
     private const int MaximumNamed = 20;
 
@@ -21,7 +22,7 @@ internal sealed class RestoreAllReport(TextWriter console)
         foreach (var lost in losses)
         {
             var named = $"{string.Join(", ", lost.Subscribers.Take(MaximumNamed))}{(lost.Subscribers.Count > MaximumNamed ? ", ..." : "")}";
-            await console.WriteLineAsync($"{lost.Message} What it holds of them cannot come back: {named}");
+            await console.WriteLineAsync($"{lost.Message} Its data cannot be restored for these subscribers: {named}");
         }
     }
 
@@ -36,42 +37,47 @@ internal sealed class RestoreAllReport(TextWriter console)
     public async Task TellSecretsAsync(ServiceSecrets? secrets)
     {
         if (secrets?.Files.Keys.Any(name => name != OperatorCopy.FileName) != true)
-            await console.WriteLineAsync("The vault has no keys of the service. Give the gateways of a cluster those that they had: with others, phones synchronise anew, and keep what they have.");
+            await console.WriteLineAsync("The vault has no service keys. Give a cluster's gateways their previous keys. "
+                + "With different keys, phones resynchronize and keep their data.");
     }
 
     /// <summary>Counts those whose fork was accepted, if there are any.</summary>
     public async Task TellForksAsync(VaultIndex index)
     {
         if (index.Subscribers.Values.Count(history => history.Acceptance is not null) is > 0 and var accepted)
-            await console.WriteLineAsync($"{Count(accepted)} subscribers come back with a history that an operator accepted although it contradicted the vault; pim vault forks names them.");
+            await console.WriteLineAsync("Subscribers restored with a history that an operator accepted although it contradicted the vault: "
+                + $"{Count(accepted)}. pim vault forks lists them.");
     }
 
     /// <summary>Says how far it is.</summary>
     public Task TellProgressAsync(int done, int total, TimeSpan elapsed) =>
-        console.WriteLineAsync($"{Count(done)} of {Count(total)} subscribers are back, {Count((int)(done / elapsed.TotalSeconds))} a second.");
+        console.WriteLineAsync($"{Count(done)} of {Count(total)} subscribers restored, {Count((int)(done / elapsed.TotalSeconds))} per second.");
 
     /// <summary>Says that it has ended, and what became of shares, links, operators and their orders.</summary>
     public async Task TellEndAsync(int done, IReadOnlyList<string> details)
     {
-        await console.WriteLineAsync($"{Count(done)} {(done == 1 ? "subscriber is" : "subscribers are")} back. Start the node as ever: phones go on with the passwords that they have.");
+        await console.WriteLineAsync($"{Count(done)} {(done == 1 ? "subscriber" : "subscribers")} restored. Start the node as usual. "
+            + "Devices keep their existing passwords.");
         foreach (var line in details)
             await console.WriteLineAsync(line);
     }
 
     /// <summary>Why nobody would come back.</summary>
     public static string DescribeEmpty(VaultIndex index) => UnsealedFiles.Describe([.. index.Unsealed.Select(pack => $"{PackName.Folder}/{pack}")])
-        ?? (index.Subscribers.Count == 0 ? "Nobody was ever in it: name another one, or start the node as a new one, without a restore."
-            : "All accounts in it have ended, as its packs say. If that is not true, somebody has added the newest of them: move those away that the vault's own process did not write, and run this again.");
+        ?? (index.Subscribers.Count == 0 ? "It has never contained a subscriber. Specify another vault, or start a new node without a restore."
+            : "According to its packs, all accounts were deleted. If that is wrong, the newest packs were added by another writer: "
+                + "move away the packs that the vault process did not write, and run this command again.");
 
     /// <summary>All that did not come back; empty if everything did.</summary>
     public static string DescribeLacks(VaultIndex index, IReadOnlyList<string> lacks, NodeOptions node)
     {
         var lines = index.Damaged.Select(damage => damage.Message)
             .Concat(index.Missing.Select(name => $"Pack {name} is missing."))
-            .Concat(index.Newer.Take(MaximumNamed).Select(name => $"Pack {name} has no seal and was left out, and claims to have newer changes than those that are back."))
+            .Concat(index.Newer.Take(MaximumNamed).Select(name => $"Pack {name} was skipped because it is not authenticated (no seal). "
+                + "It claims to have newer changes than those restored."))
             .Concat(lacks.Take(MaximumNamed));
         if (lacks.Count > MaximumNamed)
-            lines = lines.Append($"{Count(lacks.Count)} subscribers lack something; {NodeFiles.Incomplete(node)} names them all.");
+            lines = lines.Append($"{Count(lacks.Count)} subscribers were not fully restored; {NodeFiles.Incomplete(node)} lists them all.");
         return string.Join(Environment.NewLine, lines);
     }
 

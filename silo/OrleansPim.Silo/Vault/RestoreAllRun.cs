@@ -57,7 +57,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         catch (Exception exception) when (exception is VaultUnavailableException or ReplicationException or RegionUnavailableException or IOException)
         {
             throw new StartRefusedException(
-                NodeExitCode.Failed, $"The restore broke off: {exception.Message} Once that is resolved, run the same command again: it goes on where it was.", exception);
+                NodeExitCode.Failed, $"The restore was interrupted: {exception.Message} Fix the cause, then run the same command again to resume.", exception);
         }
     }
 
@@ -65,10 +65,11 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
     {
         // Without a pack, nobody would be back, and a node would start on regions in which nobody is known.
         if (await LostPacks.FindAsync(vault, cancellationToken) is { } gone)
-            throw new VaultRefusedException($"{gone} Then run this again; nothing was changed.");
+            throw new VaultRefusedException($"{gone} Then run this command again. Nothing was changed.");
         var index = await VaultIndex.ReadAsync(vault, cancellationToken);
         if (index.Subscribers.Values.All(history => history.Pieces.Count + history.Detached.Count == 0))
-            throw new VaultRefusedException($"Nobody would come back from the vault {vault.Place}, and nothing was changed. {RestoreAllReport.DescribeEmpty(index)}");
+            throw new VaultRefusedException($"No subscriber can be restored from the vault {vault.Place}, and nothing was changed. "
+                + $"{RestoreAllReport.DescribeEmpty(index)}");
         var secrets = await ServiceSecrets.ReadAsync(vault, cancellationToken);
         await report.TellLostKeysAsync(await LostKeys.FindAsync(index, new KeyRing(vault), cancellationToken));
         await report.TellUnsealedAsync((await VaultInventory.ReadAsync(vault, index, cancellationToken)).Unsealed);

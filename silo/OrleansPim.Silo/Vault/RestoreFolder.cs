@@ -28,7 +28,8 @@ internal sealed class RestoreFolder(NodeOptions options)
         {
             return note.Release == release && note.Vault == vault ? note : throw new StartRefusedException(
                 NodeExitCode.DataMissing,
-                $"Release {note.Release} has begun a restore from {note.Vault} into {path}, and goes on with nothing else; this is {release} with {vault}. Move the folder away to begin anew: mv {path} {path}.old");
+                $"Version {note.Release} started a restore from {note.Vault} into {path}. Only the same version and vault can resume it, but this is {release} "
+                + $"with {vault}. To start over, move the folder away: mv {path} {path}.old");
         }
 
         if (FindContent().ToList() is [var first, ..] content)
@@ -37,7 +38,8 @@ internal sealed class RestoreFolder(NodeOptions options)
                 .Select(folder => $"mv {RestoreAllCommandLine.Quote(folder)} {RestoreAllCommandLine.Quote($"{folder}.old")}");
             throw new StartRefusedException(
                 NodeExitCode.DataMissing,
-                $"{first.Path} is there, and a restore writes into no folder that holds something. Nothing was changed. Name another folder, or move away what is in the way: {string.Join(" && ", away)}");
+                $"{first.Path} already exists, and a restore requires an empty folder. Nothing was changed. "
+                + $"Specify another folder, or move the existing data away: {string.Join(" && ", away)}");
         }
 
         var begun = new RestoreNote(RestoreNote.CurrentFormat, ids.NextId(), time.GetUtcNow(), release, vault);
@@ -115,7 +117,8 @@ internal sealed record RestoreNote(int Format, Guid Id, DateTimeOffset StartedAt
         }
 
         throw new StartRefusedException(
-            NodeExitCode.DataMissing, $"{path} is damaged or from a newer release: a restore into this data folder has not ended. Remove the folder, and restore into a new one.");
+            NodeExitCode.DataMissing, $"{path} is damaged or from a newer version: a restore into this data folder is unfinished. "
+                + "Remove the folder and restore into a new one.");
     }
 
     /// <summary>Writes it, durably.</summary>

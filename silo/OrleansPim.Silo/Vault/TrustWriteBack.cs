@@ -13,8 +13,8 @@ namespace OrleansPim.Silo.Vault;
 /// <remarks>Begun again after it broke off, it leaves what is there.</remarks>
 internal sealed class TrustWriteBack(IVaultStore vault, DocumentPool documents, TimeProvider time)
 {
-    private const string Rule = "Orders that hurt many need two owners, as before.";
-    private const string NoRule = "Fewer than two owners have a token that works, so one person can do everything.";
+    private const string Rule = "High-impact admin actions still require approval by two owners.";
+    private const string NoRule = "Fewer than two owners have a valid token, so two-person approval is off.";
 
     /// <summary>Does it.</summary>
     /// <param name="secrets">The newest in the vault; <see langword="null"/> if it has none.</param>
@@ -29,39 +29,42 @@ internal sealed class TrustWriteBack(IVaultStore vault, DocumentPool documents, 
         var orders = entries.Select(entry => entry.Read()).OfType<AuditRecord>().ToList();
         var told = await new AccountAuditLog(documents).BringBackAsync(orders, cancellationToken);
         var record = string.Create(
-            CultureInfo.InvariantCulture, $"The record of {entries.Count:N0} orders is back, and {told:N0} subscribers see what was done to their accounts. Orders that waited for a second owner have to be given again.");
+            CultureInfo.InvariantCulture, $"Audit log entries restored: {entries.Count:N0}. Subscribers who can see the admin actions on their accounts: "
+                + $"{told:N0}. Admin actions that were awaiting approval must be requested again.");
         return entries.Count > 0 ? [record, await BringBackOperatorsAsync(secrets, orders, cancellationToken)] : [await BringBackOperatorsAsync(secrets, orders, cancellationToken)];
     }
 
     private async Task<string> BringBackOperatorsAsync(ServiceSecrets? secrets, List<AuditRecord> orders, CancellationToken cancellationToken)
     {
         if (secrets?.Files.GetValueOrDefault(OperatorCopy.FileName) is not { } copy)
-            return DescribeLack("the vault has no list of them: an earlier release wrote it last, or nobody ever had a name", orders);
+            return DescribeLack("the vault has no operator list: an earlier version wrote it last, or no operator was ever added", orders);
         try
         {
             return Describe(await OperatorStore.ListIn(documents).BringBackAsync(copy, cancellationToken));
         }
         catch (CorruptReplicasException exception)
         {
-            return DescribeLack($"the vault's list of them cannot be used: {exception.Message.TrimEnd('.')}", orders);
+            return DescribeLack($"the vault's operator list cannot be used: {exception.Message.TrimEnd('.')}", orders);
         }
     }
 
     private string Describe(OperatorList list)
     {
         var now = time.GetUtcNow();
-        var names = list.Entries.Where(one => one.IsValid(now)).Select(one => $"{one.Name} ({(one.IsSpare ? "spare token" : NeededRole.NameOf(one.Role))})").Order(StringComparer.Ordinal).ToList();
+        var names = list.Entries.Where(one => one.IsValid(now))
+            .Select(one => $"{one.Name} ({(one.IsSpare ? "break-glass token" : NeededRole.NameOf(one.Role))})").Order(StringComparer.Ordinal).ToList();
         var rule = list.AsksForTwo(now) ? Rule : NoRule;
         return names.Count == 0
-            ? $"No operator has a token that works any more; the node's own does. {rule}"
-            : $"{names.Count} {(names.Count == 1 ? "operator is" : "operators are")} back, and their tokens go on working: {string.Join(", ", names)}. {rule}";
+            ? $"No operator has a valid token. The node's own token still works. {rule}"
+            : $"{names.Count} {(names.Count == 1 ? "operator" : "operators")} restored with valid tokens: {string.Join(", ", names)}. {rule}";
     }
 
     private static string DescribeLack(string reason, List<AuditRecord> orders)
     {
         var former = FormerOperators.Find(orders);
-        var who = former.Count == 0 ? "" : $" By the record of orders there were {string.Join(", ", former)}.";
-        return $"So far no operator is back, since {reason}.{who} One person can do everything until two owners have tokens again: with the node's own token, pim operator add NAME --role ROLE makes one.";
+        var who = former.Count == 0 ? "" : $" The audit log shows these operators: {string.Join(", ", former)}.";
+        return $"No operators were restored, because {reason}.{who} Two-person approval is off until two owners have tokens again. "
+            + "To create a token, use the node's own token to run: pim operator add NAME --role ROLE";
     }
 }
 

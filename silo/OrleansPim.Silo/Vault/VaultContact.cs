@@ -25,11 +25,11 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
     // The gravest first.
     private static readonly (string Figure, string Alert, string Trouble)[] Troubles =
     [
-        ("pim_vault_forks", "PimVaultForked", "Some ledgers do not continue what it has."),
-        ("pim_vault_differing", "PimVaultDiffers", "Some subscribers would not come back from it as they are in the regions."),
-        ("pim_vault_gone", "PimVaultGone", "Nothing is left where it was: its disk may not be mounted."),
-        ("pim_vault_failing", "PimVaultFailing", "Its last run failed."),
-        ("pim_room_short", "PimRoomShort", "It is short of room."),
+        ("pim_vault_forks", "PimVaultForked", "Some ledgers have diverged from the backup."),
+        ("pim_vault_differing", "PimVaultDiffers", "For some subscribers, a restore would not match the regions."),
+        ("pim_vault_gone", "PimVaultGone", "Its storage location is empty or missing: its disk may not be mounted."),
+        ("pim_vault_failing", "PimVaultFailing", "Its last backup run failed."),
+        ("pim_room_short", "PimRoomShort", "It is running out of space."),
     ];
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
@@ -66,7 +66,7 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
             // Whatever it answers: what escapes from here ends the silo.
-            var silence = exception is OperationCanceledException ? $"No answer within {Patience.TotalSeconds:0} s." : exception.Message;
+            var silence = exception is OperationCanceledException ? $"No response within {Patience.TotalSeconds:0} s." : exception.Message;
             _last = new Answer(_last.CompleteAt, _last.Interval, silence);
         }
     }
@@ -113,9 +113,10 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
             ? new Answer(time.GetUtcNow() - TimeSpan.FromSeconds(behind), TimeSpan.FromSeconds(interval), Silence: null)
             : null;
         if (Find(figures, Ready) == 0)
-            return (known ?? _last) with { Silence = null, Alert = "PimNotReady", Trouble = "Its process runs, but cannot read the regions or has not started." };
+            return (known ?? _last) with { Silence = null, Alert = "PimNotReady", Trouble = "Its process is up but cannot read the regions or is starting." };
         if (known is null)
-            return _last with { Silence = "It answers, but does not say how the vault is: it waits for its regions, or keeps no vault.", Alert = null, Trouble = null };
+            return _last with { Silence = "It responds but reports no vault status: "
+                + "it is waiting for its regions or has no vault.", Alert = null, Trouble = null };
         var (_, alert, trouble) = Array.Find(Troubles, one => Find(figures, one.Figure) > 0);
         return known with { Alert = alert, Trouble = trouble };
     }
@@ -135,7 +136,7 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
         return null;
     }
 
-    [LoggerMessage(5321, LogLevel.Warning, "The vault's process at {Vault} does not say how the vault is. {Reason}")]
+    [LoggerMessage(5321, LogLevel.Warning, "The vault process at {Vault} does not report the vault's status. {Reason}")]
     private partial void LogSilent(Uri vault, string reason);
 
     private sealed record Answer(DateTimeOffset? CompleteAt, TimeSpan Interval, string? Silence, string? Alert = null, string? Trouble = null);

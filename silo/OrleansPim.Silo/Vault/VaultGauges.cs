@@ -10,21 +10,23 @@ internal sealed class VaultGauges
     {
         var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge(
-            "pim.vault.behind", () => keeper.Behind.TotalSeconds, "s", "How old the oldest change may be that is not in the vault.");
-        meter.CreateObservableGauge("pim.vault.interval", () => keeper.Interval.TotalSeconds, "s", "The time between two runs.");
-        meter.CreateObservableGauge("pim.vault.gone", () => keeper.State.IsGone ? 1 : 0, description: "Whether nothing is left where the vault was.");
-        meter.CreateObservableGauge("pim.vault.failing", () => keeper.State.Error is null ? 0 : 1, description: "Whether its last run failed.");
-        meter.CreateObservableGauge("pim.vault.packs", () => keeper.State.Packs, description: "Packs of the vault that can be used.");
-        meter.CreateObservableGauge("pim.vault.size", () => keeper.State.Bytes, "By", "The bytes of those packs.");
-        meter.CreateObservableGauge("pim.vault.forks", () => keeper.State.Forked.Count, description: "Ledgers that do not continue what the vault has.");
+            "pim.vault.behind", () => keeper.Behind.TotalSeconds, "s", "The maximum age of a change that is not backed up.");
+        meter.CreateObservableGauge("pim.vault.interval", () => keeper.Interval.TotalSeconds, "s", "The time between backup runs.");
+        meter.CreateObservableGauge(
+            "pim.vault.gone", () => keeper.State.IsGone ? 1 : 0, description: "Whether the vault's storage location is empty or missing.");
+        meter.CreateObservableGauge("pim.vault.failing", () => keeper.State.Error is null ? 0 : 1, description: "Whether the last backup run failed.");
+        meter.CreateObservableGauge("pim.vault.packs", () => keeper.State.Packs, description: "Usable packs in the vault.");
+        meter.CreateObservableGauge("pim.vault.size", () => keeper.State.Bytes, "By", "The total size of the usable packs.");
+        meter.CreateObservableGauge("pim.vault.forks", () => keeper.State.Forked.Count, description: "Ledgers that have diverged from the backup.");
         meter.CreateObservableGauge("pim.vault.damaged", () => keeper.State.Damaged.Count, description: "Packs of the vault that are damaged or missing.");
-        meter.CreateObservableGauge("pim.vault.unsealed", () => keeper.State.Unsealed.Count, description: "Files that somebody else than the vault's own process has added to it.");
         meter.CreateObservableGauge(
-            "pim.vault.rehearsal.age", () => keeper.SinceRehearsal.TotalSeconds, "s", "How long ago a restore from the vault was rehearsed with success.");
+            "pim.vault.unsealed", () => keeper.State.Unsealed.Count, description: "Files in the vault that the vault process did not write.");
         meter.CreateObservableGauge(
-            "pim.vault.rehearsal.round", () => keeper.RehearsedWithin.TotalSeconds, "s", "Within how long the restore of everybody was rehearsed.");
+            "pim.vault.rehearsal.age", () => keeper.SinceRehearsal.TotalSeconds, "s", "The time since the last successful restore test.");
         meter.CreateObservableGauge(
-            "pim.vault.differing", () => keeper.State.Rehearsals?.Differing.Count ?? 0, description: "Subscribers who would not come back from the vault as they are in the regions.");
-        meter.CreateObservableCounter("pim.vault.failures", () => keeper.State.Failures, description: "Runs that did not bring the vault up to date.");
+            "pim.vault.rehearsal.round", () => keeper.RehearsedThe time taken to test the restore of all subscribers.");
+        meter.CreateObservableGauge(
+            "pim.vault.differing", () => keeper.State.Rehearsals?.Differing.Count ?? 0, description: "Subscribers whose restore would not match the regions.");
+        meter.CreateObservableCounter("pim.vault.failures", () => keeper.State.Failures, description: "Backup runs that did not bring the vault up to date.");
     }
 }

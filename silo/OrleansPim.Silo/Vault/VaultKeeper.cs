@@ -199,7 +199,8 @@ internal sealed partial class VaultKeeper(
         await _turn.TakeAsync(cancellationToken);
         try
         {
-            return await ask(_vault?.Writer ?? throw new UnavailableException($"The vault {Place} is not open: 'pim vault run' opens it, or says why it cannot."));
+            return await ask(_vault?.Writer ?? throw new UnavailableException($"The vault {Place} is not open: "
+                + "'pim vault run' opens it or reports why it cannot."));
         }
         catch (ReplicationException exception)
         {
@@ -310,42 +311,47 @@ internal sealed partial class VaultKeeper(
     private Task<IReadOnlyDictionary<string, byte[]>> ReadSecretsAsync(CancellationToken cancellationToken) =>
         _operators.AddToAsync(KeptSecrets.Read(node, isLocked: RecoveryKey is not null), settings, cancellationToken);
 
-    [LoggerMessage(5300, LogLevel.Warning, "The vault is {Behind} behind and waits for the regions. {Reason}")]
+    [LoggerMessage(5300, LogLevel.Warning, "The vault is {Behind} behind and is waiting for the regions. {Reason}")]
     private partial void LogWaits(string reason, TimeSpan behind);
 
-    [LoggerMessage(5301, LogLevel.Error, "The vault is {Behind} behind, and could not be brought up to date; it is tried again. {Reason}")]
+    [LoggerMessage(5301, LogLevel.Error, "The vault is {Behind} behind and could not be updated. The backup will be retried. {Reason}")]
     private partial void LogFailed(string reason, TimeSpan behind, Exception? exception);
 
-    [LoggerMessage(5302, LogLevel.Error, "The vault {Place} is gone, or another one lies there; it is looked for again.")]
+    [LoggerMessage(5302, LogLevel.Error, "The vault {Place} is gone, or a different vault is in its location. It will be checked again.")]
     private partial void LogGone(string place);
 
-    [LoggerMessage(5303, LogLevel.Warning, "{Count} ledgers could not be read for the vault, and are tried again. The first: {Reason}")]
+    [LoggerMessage(5303, LogLevel.Warning, "{Count} ledgers could not be read for the backup and will be retried. First error: {Reason}")]
     private partial void LogPostponed(int count, string reason);
 
-    [LoggerMessage(5304, LogLevel.Error, "{Count} ledgers do not continue what the vault has: the regions went back in time, or somebody rewrote them. 'pim vault status' names them; what the vault had first stays there.")]
+    [LoggerMessage(5304, LogLevel.Error, "{Count} ledgers have diverged from the backup: the regions were rolled back or tampered with. "
+        + "'pim vault status' lists them. The vault keeps its earlier history.")]
     private partial void LogForked(int count);
 
-    [LoggerMessage(5305, LogLevel.Error, "{Count} packs of the vault are damaged or missing. What the regions still hold of them is written anew. The first: {Reason}")]
+    [LoggerMessage(5305, LogLevel.Error, "{Count} packs of the vault are damaged or missing. Their data is backed up again if the regions still have it. "
+        + "First error: {Reason}")]
     private partial void LogDamaged(int count, string reason);
 
-    [LoggerMessage(5320, LogLevel.Error, "{Count} files were added to the vault by somebody else than its own process, and do not count. Find out who can write to it; 'pim vault status' names them all. The first: {File}")]
+    [LoggerMessage(5320, LogLevel.Error, "{Count} files in the vault were not written by the vault process and are ignored. "
+        + "Find out who can write to the vault. 'pim vault status' lists them all. First file: {File}")]
     private partial void LogUnsealed(int count, string file);
 
-    [LoggerMessage(5306, LogLevel.Error, "{Count} subscribers would not come back from the vault as they are in the regions. 'pim vault status' names them and says what is wrong.")]
+    [LoggerMessage(5306, LogLevel.Error, "For {Count} subscribers, a restore would not match the regions. 'pim vault status' lists them and the differences.")]
     private partial void LogDiffers(int count);
 
-    [LoggerMessage(5307, LogLevel.Error, "No restore from the vault could be rehearsed; the last one succeeded {Since} ago. {Reason}")]
+    [LoggerMessage(5307, LogLevel.Error, "The restore test could not be completed; the last one succeeded {Since} ago. {Reason}")]
     private partial void LogNotRehearsed(string reason, TimeSpan since, Exception? exception);
 
-    [LoggerMessage(5309, LogLevel.Error, "The trail of orders in the regions does not continue what the vault has. {Reason} Find out who could write to the regions.")]
+    [LoggerMessage(5309, LogLevel.Error, "The audit log in the regions has diverged from its backup. {Reason} Find out who could write to the regions.")]
     private partial void LogOrders(string reason);
 
-    [LoggerMessage(5312, LogLevel.Warning, "The trail of orders could not be copied into the vault, and is tried again. {Reason}")]
+    [LoggerMessage(5312, LogLevel.Warning, "The audit log could not be copied to the vault. The copy will be retried. {Reason}")]
     private partial void LogOrdersWait(string reason);
 
-    [LoggerMessage(5313, LogLevel.Warning, "The data folder does not take down where the vault lies, so the next start would not miss it. {Reason}")]
+    [LoggerMessage(5313, LogLevel.Warning, "The vault's location could not be recorded in the data folder, so the next start cannot detect a missing vault. "
+        + "{Reason}")]
     private partial void LogForgets(string reason);
 
-    [LoggerMessage(5308, LogLevel.Warning, "An operator accepted the history that the regions have of subscriber {Subscriber}, although it contradicts the vault. The vault keeps both. Reason: {Reason}")]
+    [LoggerMessage(5308, LogLevel.Warning, "An operator accepted the regions' history of subscriber {Subscriber}, although it contradicts the vault. "
+        + "The vault keeps both. Reason: {Reason}")]
     private partial void LogAccepted(SubscriberId subscriber, string reason);
 }

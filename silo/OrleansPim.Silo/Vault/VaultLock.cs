@@ -19,7 +19,8 @@ internal sealed class VaultLock(LockedVault vault, VaultKeeper keeper, NodeSetti
         {
             throw new InvalidException(
                 InvalidReason.Limit,
-                "Nothing was changed: the settings of this process say which recovery key it is. Set the new one as Pim:Vault:RecoveryKeys:0 and the former one, if any, as Pim:Vault:RecoveryKeys:1, and start it again.");
+                "Nothing was changed: the settings of this process determine the recovery key. "
+                + "Set the new one as Pim:Vault:RecoveryKeys:0 and the previous one, if any, as Pim:Vault:RecoveryKeys:1, and restart the process.");
         }
     }
 

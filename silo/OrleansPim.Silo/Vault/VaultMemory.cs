@@ -17,7 +17,8 @@ internal sealed class VaultMemory(NodeSettings settings, TimeProvider time)
     /// <summary>Whether a restore into this data folder broke off, and what to do.</summary>
     /// <returns><see langword="null"/> if none did.</returns>
     public string? FindBrokenRestore() => RestoreNote.Read(settings.Node) is { } note
-        ? $"A restore from {note.Vault} into this data folder has begun and not ended, so some subscribers are not back yet. Go on with it, then start again:{Lines(CommandOf(note.Vault))}"
+        ? $"A restore from {note.Vault} into this data folder is unfinished, so some subscribers are not restored yet. "
+            + $"Resume it, then start again:{Lines(CommandOf(note.Vault))}"
         : null;
 
     /// <summary>How to bring back everybody whom the vault knows.</summary>
@@ -29,15 +30,15 @@ internal sealed class VaultMemory(NodeSettings settings, TimeProvider time)
         try
         {
             if (await LostPacks.FindAsync(vault, cancellationToken) is { } lost)
-                return $"{lost} Then start again. Only if there is no copy any more, {WayAround(vault)}";
+                return $"{lost} Then start again. Only if no copy exists, {WayAround(vault)}";
             var packs = await vault.ListAsync(PackName.Folder, cancellationToken);
             return packs.Count == 0 ? null
-                : $"The vault {vault.Place} knows subscribers{TimeOf(packs[^1])}. Bring them back, then start again:{Lines(CommandOf(vault.Place))}"
-                    + $"Only if nobody needs them any more, {WayAround(vault)}";
+                : $"The vault {vault.Place} contains subscribers{TimeOf(packs[^1])}. Restore them, then start again:{Lines(CommandOf(vault.Place))}"
+                    + $"Only if they are no longer needed, {WayAround(vault)}";
         }
         catch (VaultUnavailableException exception)
         {
-            return $"{exception.Message} It may know subscribers: make it readable, then start again.";
+            return $"{exception.Message} It may contain subscribers: make it readable, then start again.";
         }
     }
 
@@ -48,7 +49,7 @@ internal sealed class VaultMemory(NodeSettings settings, TimeProvider time)
     /// <returns>What was done, and what to do next.</returns>
     public async Task<string> BringBackAsync(RecordKeyId key, RecordKeyFile file, CancellationToken cancellationToken)
     {
-        var missing = $"{file.Path} is missing: record key {key}, which has sealed what is in the regions. No new one was made.";
+        var missing = $"{file.Path} is missing. It contained integrity key (record key) {key}, which authenticates the regions' data. No new key was created.";
         var vault = VaultPlace.Open(settings, time);
         using var connection = vault;
         try
@@ -57,16 +58,17 @@ internal sealed class VaultMemory(NodeSettings settings, TimeProvider time)
                 && secrets.Files.TryGetValue(Path.GetFileName(file.Path), out var content) && IsKey(content, key))
             {
                 SecretFile.TryCreate(file.Path, content);
-                return $"{missing} The vault {vault.Place} had it, and it is back. Start again, with the same command.";
+                return $"{missing} The key was restored from the vault {vault.Place}. Start again with the same command.";
             }
         }
         catch (Exception exception) when (exception is VaultUnavailableException or VaultRefusedException)
         {
-            missing = $"{missing} The vault may have it, and cannot be read: {exception.Message}";
+            missing = $"{missing} The vault may have the key, but cannot be read: {exception.Message}";
         }
 
-        return $"{missing} Put a copy of it there, for its owner only, and start again:{Lines($"install -m 600 COPY {RestoreAllCommandLine.Quote(file.Path)}")}"
-            + $"Only if there is none any more: set Pim:Replication:LostRecordKeys:0 to {key} (docs/disaster-recovery.md, \"Lost integrity key\").";
+        return $"{missing} Put a copy of the key there, readable by its owner only, and start "
+            + $"again:{Lines($"install -m 600 COPY {RestoreAllCommandLine.Quote(file.Path)}")}"
+            + $"Only if no copy exists: set Pim:Replication:LostRecordKeys:0 to {key} (docs/disaster-recovery.md, \"Lost integrity key\").";
     }
 
     private static bool IsKey(byte[] content, RecordKeyId key)
@@ -76,11 +78,11 @@ internal sealed class VaultMemory(NodeSettings settings, TimeProvider time)
     }
 
     private static string TimeOf(VaultFile pack) =>
-        PackName.TryParse(pack.Name[(PackName.Folder.Length + 1)..], out var name) ? $" as they were at {name.Time:u}" : string.Empty;
+        PackName.TryParse(pack.Name[(PackName.Folder.Length + 1)..], out var name) ? $" as of {name.Time:u}" : string.Empty;
 
     private static string WayAround(LockedVault vault) => vault.Storage is VaultFolder
         ? $"move the vault away:{Lines($"mv {RestoreAllCommandLine.Quote(vault.Place)} {RestoreAllCommandLine.Quote(vault.Place + ".old")}")}"
-        : $"name another place in {VaultOptions.Section}.";
+        : $"set another storage location in {VaultOptions.Section}.";
 
     private static string Lines(string command) => $"{Environment.NewLine}  {command}{Environment.NewLine}";
 

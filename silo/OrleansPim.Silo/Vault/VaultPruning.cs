@@ -30,8 +30,16 @@ internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
 
     private string Describe(PruningResult result) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{result.Packs:N0} packs of {result.Bytes:N0} bytes {(settings.Vault.DryRun ? "would go. " : string.Create(CultureInfo.InvariantCulture, $"are gone, and {result.Written:N0} bytes were written in their place. "))}"
-        + $"{(result.Sheets > 0 ? string.Create(CultureInfo.InvariantCulture, $"{result.Sheets:N0} key sheets {(settings.Vault.DryRun ? "would go" : "are gone")}, with the keys of accounts that had been deleted for good. ") : "")}"
-        + $"Everybody can go back to every moment since {result.Horizon.UtcDateTime:yyyy-MM-dd HH:mm} UTC."
+        $"{result.Packs:N0} packs of {result.Bytes:N0} bytes "
+        + $"{(settings.Vault.DryRun
+            ? "would be deleted. "
+            : string.Create(CultureInfo.InvariantCulture, $"were deleted, and {result.Written:N0} bytes were written in their place. "))}"
+        + $"{(result.Sheets > 0
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"{result.Sheets:N0} key sheets {(settings.Vault.DryRun ? "would be deleted" : "were deleted")}, "
+                + $"with the keys of permanently deleted accounts. ")
+            : "")}"
+        + $"Every subscriber can be restored to any point in time since {result.Horizon.UtcDateTime:yyyy-MM-dd HH:mm} UTC."
         + $"{(result.Protected > 0 ? string.Create(CultureInfo.InvariantCulture, $" The storage still protects {result.Protected:N0} packs; a later pruning deletes them.") : "")}");
 }

@@ -31,11 +31,11 @@ internal sealed record Welcome(
             WriteCredential(console, Credential);
         else if (DemoSubscriber.Length > 0)
             WriteHint(console);
-        console.WriteLine($"  Administration  {Administration}   (status page, metrics, health)");
-        console.WriteLine($"  Its token       {TokenFile ?? "as set by Pim:Admin:Token"}");
+        console.WriteLine($"  Admin API       {Administration}   (status page, metrics, health)");
+        console.WriteLine($"  Admin token     {TokenFile ?? "as set by Pim:Admin:Token"}");
         console.WriteLine($"  Data            {Path.GetFullPath(DataPath)}");
         if (Vault is not null)
-            console.WriteLine($"  Vault           {Vault}   (a copy of everything, best on another disk)");
+            console.WriteLine($"  Vault           {Vault}   (backup of all data, preferably on another disk)");
         console.WriteLine(Rule);
     }
 
@@ -47,8 +47,8 @@ internal sealed record Welcome(
         console.WriteLine($"  User      {DemoSubscriber}");
         console.WriteLine($"  Password  {credential.Password}");
         console.WriteLine();
-        console.WriteLine("The password is shown this once; only its hash is stored.");
-        console.WriteLine("A browser shows the account's own page at the same URL.");
+        console.WriteLine("The password is shown only once; only its hash is stored.");
+        console.WriteLine("Open the same URL in a browser to use the web portal.");
         console.WriteLine();
     }
 
@@ -56,7 +56,7 @@ internal sealed record Welcome(
     {
         console.WriteLine($"  URL             {PhoneAddress}");
         console.WriteLine($"  User            {DemoSubscriber}");
-        console.WriteLine("  Password        shown on the first start only; for a further device:");
+        console.WriteLine("  Password        shown on the first start only; to add another device:");
         console.WriteLine($"                  pim device add {DemoSubscriber} NAME");
         console.WriteLine();
     }

@@ -88,10 +88,11 @@ internal sealed partial class AheadDevices(NodeOptions options, TimeProvider tim
         }
     }
 
-    [LoggerMessage(5310, LogLevel.Warning, "A device that had seen more than was brought back could not be written down in {Path}; 'pim impact' forgets it when the node stops.")]
+    [LoggerMessage(5310, LogLevel.Warning, "A device that is ahead of the restored data could not be recorded in {Path}; 'pim impact' forgets it when the node "
+        + "stops.")]
     private partial void LogNotWritten(string path, Exception exception);
 
-    [LoggerMessage(5311, LogLevel.Warning, "{Path} cannot be read: 'pim impact' does not know which devices had seen more than was brought back.")]
+    [LoggerMessage(5311, LogLevel.Warning, "{Path} cannot be read: 'pim impact' does not know which devices are ahead of the restored data.")]
     private partial void LogNotRead(string path, Exception exception);
 }
 

@@ -60,6 +60,7 @@ internal sealed class NodeMemoryFile(string dataPath)
 
     private StartRefusedException Unusable(Exception? cause) => new(
         NodeExitCode.DataMissing,
-        $"{Path} is damaged or from a newer release, so this node cannot tell what it served before. Restore the file from a backup, or from another node with the same regions.",
+        $"{Path} is damaged or from a newer version, so this node cannot tell what it served before. "
+        + "Restore the file from a backup, or from another node with the same regions.",
         cause);
 }

@@ -105,16 +105,18 @@ internal sealed partial class RegionNotes(
     }
 
     [LoggerMessage(5040, LogLevel.Error,
-        "All regions went back in time: {Path} knows version {Noted} of their configuration or higher counters, and they show version {Found}. A recovery begins: everybody is held until released, see `pim recover`.")]
+        "All regions were rolled back: {Path} records version {Noted} of their configuration or higher counters, but the regions have version {Found}. "
+        + "A recovery begins: all subscribers are on hold until an operator lifts the hold. See `pim recover`.")]
     private partial void LogWentBack(string path, long noted, long found);
 
-    [LoggerMessage(5041, LogLevel.Error, "Nobody is served: the recovery could not begin, and is tried again. {Reason}")]
+    [LoggerMessage(5041, LogLevel.Error, "No subscriber is served: the recovery could not start and will be retried. {Reason}")]
     private partial void LogNotBegun(string reason);
 
-    [LoggerMessage(5042, LogLevel.Warning, "{Path} cannot be read, so older copies of all regions would not be noticed at this start: {Reason}")]
+    [LoggerMessage(5042, LogLevel.Warning, "{Path} cannot be read, so a rollback of all regions cannot be detected at this start: {Reason}")]
     private partial void LogUnreadable(string path, string reason);
 
-    [LoggerMessage(5043, LogLevel.Warning, "How far the regions have come cannot be noted down in {Path}; older copies of all regions may not be noticed at the next start: {Reason}")]
+    [LoggerMessage(5043, LogLevel.Warning, "The regions' high-water mark cannot be saved to {Path}; a rollback of all regions may go undetected at the next "
+        + "start: {Reason}")]
     private partial void LogNotNoted(string path, string reason);
 }
 

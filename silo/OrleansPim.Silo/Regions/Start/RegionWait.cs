@@ -46,21 +46,23 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
         .Select(status => $"{status.Region.Name}: {(status.Reason.Length > 0 ? status.Reason : status.Region.Standing.Reason)}"));
 
     [LoggerMessage(5020, LogLevel.Error,
-        "Nothing is served: {Needed} of {Regions} regions have to vote, and too few do. It is tried again until they do. "
-        + "Bring back what is missing: restore a deleted container, mount a missing disk. Only a region that is gone for good is made anew, with `pim region init --recreate NAME`. {Obstacles}")]
+        "Not serving: {Needed} of {Regions} regions must vote, and too few do. Retrying until they do. "
+        + "Restore any deleted container and mount any missing disk. Only if a region is permanently lost, recreate it with `pim region init --recreate NAME`. "
+        + "{Obstacles}")]
     private partial void LogWaiting(int needed, int regions, string obstacles);
 
     [LoggerMessage(5022, LogLevel.Error,
-        "Nothing is served: no region that answers knows a deployment. It is tried again until one does. "
-        + "If regions were deleted, restore them first: a deleted container cannot be restored any more once another one has its name. "
-        + "Only if this deployment is new, and never held anything, make its regions with `pim region init`. {Obstacles}")]
+        "Not serving: no reachable region contains a deployment. Retrying until one does. "
+        + "If regions were deleted, restore them first: a deleted container cannot be restored after another one is created with its name. "
+        + "Only if this deployment is new and has never stored data, create its regions with `pim region init`. {Obstacles}")]
     private partial void LogNothing(string obstacles);
 
-    [LoggerMessage(5023, LogLevel.Error, "Nothing is served: the settings are wrong. {Fault}")]
+    [LoggerMessage(5023, LogLevel.Error, "Not serving: the settings are invalid. {Fault}")]
     private partial void LogWrongSettings(string fault);
 
     [LoggerMessage(5024, LogLevel.Warning,
-        "Nothing is served yet: a restore from the vault has begun at {Since}, and the regions do not know everybody yet. If `pim vault restore --all` broke off, run it again: it goes on where it was.")]
+        "Not serving yet: a full restore started at {Since}, and not all subscribers are registered in the regions yet. "
+        + "If `pim vault restore --all` was interrupted, run it again to resume.")]
     private partial void LogRestored(DateTimeOffset since);
 
     [LoggerMessage(5021, LogLevel.Information, "{Voting} of {Regions} regions vote.")]

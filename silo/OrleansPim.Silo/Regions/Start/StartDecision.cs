@@ -18,7 +18,7 @@ internal sealed record StartDecision(StartAction Action, string Reason)
         if (memory is not null)
             return DecideLaterStart(memory, regions, findings);
         if (findings.Contains(StoreFinding.Inhabited))
-            return new(StartAction.Resume, "The node has no memory of a first start, but its stores hold subscribers.");
+            return new(StartAction.Resume, "The node has no record of a first start, but its stores hold subscribers.");
         if (findings.Contains(StoreFinding.Unreadable))
         {
             return Refuse(
@@ -26,7 +26,7 @@ internal sealed record StartDecision(StartAction Action, string Reason)
                 + "Make every region readable, then start again.");
         }
 
-        return new(StartAction.Form, "No region holds a subscriber, and no earlier start is remembered.");
+        return new(StartAction.Form, "No region holds a subscriber, and no earlier start is recorded.");
     }
 
     /// <summary>Tells whether every store is gone, so that there is nothing left to serve or to rebuild from.</summary>
@@ -39,21 +39,21 @@ internal sealed record StartDecision(StartAction Action, string Reason)
         {
             return Refuse(
                 $"Pim:Regions names {string.Join(", ", regions)}, but this node was formed with {string.Join(", ", memory.Regions)}. "
-                + "Regions cannot be renamed, reordered, added or removed by editing the configuration; `pim region replace` puts one in the place of another, "
-                + "and the settings follow when it is done.");
+                + "Regions cannot be renamed, reordered, added or removed by editing the configuration. "
+                + "Use `pim region replace` to replace a region, and update the settings when it has finished.");
         }
 
         if (IsEverythingLost(findings))
         {
             var refusal = Refuse(
-                $"All region stores ({string.Join(", ", regions)}) are missing or empty, but this node served from them since {memory.FormedAt:u}. "
-                + "It does not start as new, because phones would then delete what they still hold. Bring back the regions' folders or containers "
-                + "(at least a quorum of them) from where they went or from a backup. Only if all data is meant to be gone: "
+                $"All region stores ({string.Join(", ", regions)}) are missing or empty, but this node has served from them since {memory.FormedAt:u}. "
+                + "It does not start empty, because phones would then delete their own copies. Restore the regions' folders or containers "
+                + "(at least a quorum of them) from their current location or from a backup. Only if you intend to discard all data: "
                 + "remove node.json, witness and sync-token.key from the data folder, then start again.");
             return refusal with { IsAllLost = true };
         }
 
-        return new(StartAction.Resume, "An earlier start has formed the regions.");
+        return new(StartAction.Resume, "An earlier start initialized the regions.");
     }
 
     private static StartDecision Refuse(string reason) => new(StartAction.Refuse, reason);

@@ -57,7 +57,7 @@ internal sealed class CertificateFiles
         {
             using var file = File.OpenRead(path);
             if (file.Length > MaximumLength)
-                throw new CertificateException($"{path} is longer than {MaximumLength} bytes, and so no certificate.");
+                throw new CertificateException($"{path} is longer than {MaximumLength} bytes, so it is not a certificate.");
             var bytes = new byte[file.Length];
             file.ReadExactly(bytes);
             return bytes;
@@ -93,7 +93,7 @@ internal sealed class CertificateFiles
         if (_authorities is null)
             return authorities;
         authorities.ImportFromPem(Encoding.UTF8.GetString(_authorities));
-        return authorities.Count > 0 ? authorities : throw new CertificateException($"{_options.AuthorityPath} has no certificate in it.");
+        return authorities.Count > 0 ? authorities : throw new CertificateException($"{_options.AuthorityPath} contains no certificate.");
     }
 }
 

@@ -18,7 +18,7 @@ internal sealed class CertificateWatch : BackgroundService
         meters.Create(SiloMeter.Name).CreateObservableGauge(
             "pim.certificate.expiring",
             () => _certificates.Select(one => new Measurement<int>(one.Trouble is null ? 0 : 1, new KeyValuePair<string, object?>("certificate", one.Purpose))),
-            description: "1 while a certificate ends soon, or a newer one cannot be used.");
+            description: "1 while a certificate expires soon, or a newer one cannot be used.");
     }
 
     /// <summary>The certificate for one purpose.</summary>

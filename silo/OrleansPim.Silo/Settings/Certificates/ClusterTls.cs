@@ -70,7 +70,7 @@ internal sealed partial class ClusterTls(CertificateWatch certificates, TimeProv
     {
         if (certificate is not X509Certificate2 leaf)
         {
-            Tell(context, "It shows no certificate.");
+            Tell(context, "The peer presented no certificate.");
             return false;
         }
 
@@ -80,7 +80,8 @@ internal sealed partial class ClusterTls(CertificateWatch certificates, TimeProv
             chain.ChainPolicy.ExtraStore.AddRange(sent.ChainPolicy.ExtraStore);
         if (chain.Build(leaf))
             return true;
-        Tell(context, $"Its certificate {leaf.Subject} does not count: {string.Join(' ', chain.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct())}");
+        Tell(context, $"Its certificate {leaf.Subject} is not trusted: "
+            + $"{string.Join(' ', chain.ChainStatus.Select(status => status.StatusInformation.Trim()).Distinct())}");
         return false;
     }
 
@@ -89,7 +90,7 @@ internal sealed partial class ClusterTls(CertificateWatch certificates, TimeProv
     {
         await next(context);
         if (context.Features.Get<ITlsApplicationProtocolFeature>() is null)
-            Tell(context, "No TLS connection came about: it uses none, or one side refused the other's certificate.");
+            Tell(context, "The TLS handshake failed: the peer does not use TLS, or one side rejected the other's certificate.");
     };
 
     private void Tell(ConnectionContext context, string reason)
@@ -104,7 +105,7 @@ internal sealed partial class ClusterTls(CertificateWatch certificates, TimeProv
     }
 
     [LoggerMessage(5053, LogLevel.Warning,
-        "There is no connection with {Remote}. {Reason} Silos and gateways need certificates from the authority in Pim:Cluster:Certificate:AuthorityPath, all of them.")]
+        "The connection with {Remote} failed. {Reason} All silos and gateways need certificates from the CA in Pim:Cluster:Certificate:AuthorityPath.")]
     private partial void LogRefused(EndPoint? remote, string reason);
 }
 

@@ -45,7 +45,9 @@ internal sealed partial class LiveCertificate
             if (!current.EndsSoon(now))
                 return null;
             var when = current.EndsAt.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture);
-            return current.EndsAt > now ? $"The certificate of {_use.Setting} ends on {when} UTC." : $"The certificate of {_use.Setting} ended on {when} UTC: whoever checks it refuses the connection.";
+            return current.EndsAt > now
+                ? $"The certificate of {_use.Setting} expires on {when} UTC."
+                : $"The certificate of {_use.Setting} expired on {when} UTC: peers that validate it refuse the connection.";
         }
     }
 
@@ -74,7 +76,7 @@ internal sealed partial class LiveCertificate
     {
         var next = files.Load();
         if (next.EndsAt <= _time.GetUtcNow() && _current.EndsAt > next.EndsAt)
-            throw new CertificateException($"{_use.Files.Path} ended already.");
+            throw new CertificateException($"{_use.Files.Path} has already expired.");
         (_current, _used, _failure, _refused) = (next, files.Fingerprint, null, null);
         LogRenewed(_use.Setting, next.EndsAt);
     }
@@ -95,12 +97,13 @@ internal sealed partial class LiveCertificate
         _isWarned = endsSoon;
     }
 
-    [LoggerMessage(5050, LogLevel.Information, "The new certificate of {Setting} is used. It ends on {EndsAt:u}.")]
+    [LoggerMessage(5050, LogLevel.Information, "The new certificate of {Setting} is in use. It expires on {EndsAt:u}.")]
     private partial void LogRenewed(string setting, DateTimeOffset endsAt);
 
-    [LoggerMessage(5051, LogLevel.Error, "The new certificate of {Setting} is not used. {Reason} The old one is used until its end on {EndsAt:u}.")]
+    [LoggerMessage(5051, LogLevel.Error, "The new certificate of {Setting} is not used. {Reason} The old one is used until it expires on {EndsAt:u}.")]
     private partial void LogRefused(string setting, string reason, DateTimeOffset endsAt);
 
-    [LoggerMessage(5052, LogLevel.Error, "The certificate of {Setting} ends on {EndsAt:u}. Put a new one into its file: it is used without a restart.")]
+    [LoggerMessage(5052, LogLevel.Error, "The certificate of {Setting} expires on {EndsAt:u}. Replace its file: "
+        + "the new certificate is loaded without a restart.")]
     private partial void LogEnds(string setting, DateTimeOffset endsAt);
 }

@@ -26,7 +26,8 @@ internal sealed class RecordKeyFile(NodeOptions options)
         return text.Length >= RecordKey.MinimumLength
             ? new RecordKey(text)
             : throw new StartRefusedException(
-                NodeExitCode.WrongSetting, $"{Path} holds no record key: one has at least {RecordKey.MinimumLength} characters. Bring the right file back; no other key opens what is in the regions.");
+                NodeExitCode.WrongSetting, $"{Path} contains no integrity key (record key): a key has at least {RecordKey.MinimumLength} characters. "
+                    + "Restore the correct file. No other key can authenticate the regions' data.");
     }
 
     /// <summary>Writes a new key down: nothing lies in the regions that needs another one.</summary>
@@ -37,7 +38,7 @@ internal sealed class RecordKeyFile(NodeOptions options)
             return;
         SecretFile.TryCreate(Path, Encoding.ASCII.GetBytes($"{secret}\n"));
         if (SecretFile.ReadOrCreate(Path) != secret)
-            throw new StartRefusedException(NodeExitCode.Failed, $"Another process has made {Path} at the same time. Start again.");
+            throw new StartRefusedException(NodeExitCode.Failed, $"Another process created {Path} at the same time. Start again.");
         _unwritten = null;
     }
 }

@@ -15,7 +15,8 @@ internal static class RecoveryKeyFile
         var path = NodeFiles.RecoveryKeys(settings.Node);
         var lines = settings.Vault.RecoveryKeys.Concat(File.Exists(path) ? File.ReadAllLines(path) : []);
         return [.. lines.Where(line => line.Length > 0).Select(line => RecoveryKey.TryParse(line) ?? throw new StartRefusedException(
-            NodeExitCode.WrongSetting, $"{path} holds something else than recovery keys. Write the key that was noted down into it, or move it away: 'pim vault key' makes a new one.")).Distinct()];
+            NodeExitCode.WrongSetting, $"{path} contains something other than recovery keys. Write your saved key into it, or move the file away: "
+                + "'pim vault key' creates a new one.")).Distinct()];
     }
 
     /// <summary>Writes them into the data folder, in place of those that are there.</summary>

@@ -27,7 +27,7 @@ internal static class SecretFile
         var secret = File.ReadAllText(path).Trim();
         return secret.Length >= SecretLength / 2
             ? secret
-            : throw new StartRefusedException(NodeExitCode.WrongSetting, $"{path} holds no secret. Delete the file to have a new one made.");
+            : throw new StartRefusedException(NodeExitCode.WrongSetting, $"{path} contains no secret. Delete the file to generate a new one.");
     }
 
     /// <summary>A secret that nobody has.</summary>
@@ -82,7 +82,7 @@ internal static class SecretFile
         }
         catch (RegionUnavailableException exception)
         {
-            throw new IOException($"{path} is not stored. {exception.Message}", exception);
+            throw new IOException($"{path} could not be saved. {exception.Message}", exception);
         }
     }
 }

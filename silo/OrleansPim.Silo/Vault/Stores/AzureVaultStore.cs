@@ -125,10 +125,10 @@ internal sealed class AzureVaultStore : IPrunableVault, IDisposable
 
     private string AdviceFor(RegionFailure reason) => reason switch
     {
-        RegionFailure.Missing => "Make it, best with an immutability policy, or restore it if it was deleted.",
+        RegionFailure.Missing => "Create it, preferably with an immutability policy, or restore it if it was deleted.",
         RegionFailure.Denied when _container.State.EndsAt is { } end && end <= _time.GetUtcNow() =>
-            $"Its signature ended at {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC: put a new one into its place. {_container.State.Failure}",
-        RegionFailure.Denied => "Look at the credential in Pim:Vault:Azure, and at what it may do.",
+            $"Its SAS token expired at {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC: replace it. {_container.State.Failure}",
+        RegionFailure.Denied => "Check the credential in Pim:Vault:Azure and its permissions.",
         _ => string.Empty,
     };
 }

@@ -47,7 +47,7 @@ internal sealed class WholeAnswerHandler(TimeSpan limit, TimeProvider time) : De
         {
             answer?.Dispose();
             if (timer.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
-                throw new IOException($"The whole answer was not there within {limit.TotalMinutes:0} minutes.", failure);
+                throw new IOException($"The response did not complete within {limit.TotalMinutes:0} minutes.", failure);
             throw;
         }
     }

@@ -14,5 +14,5 @@ internal sealed class S3CredentialFile(string path, TimeProvider time) : Refresh
     protected override CredentialsRefreshState GenerateNewCredentials() =>
         new SharedCredentialsFile(path).TryGetProfile(Profile, out var profile) && profile.Options is { AccessKey: { Length: > 0 } id, SecretKey: { Length: > 0 } key }
             ? new CredentialsRefreshState(new ImmutableCredentials(id, key, profile.Options.Token), (time.GetUtcNow() + Look).UtcDateTime)
-            : throw new AmazonClientException($"{path} holds no key: it needs [default], aws_access_key_id and aws_secret_access_key.");
+            : throw new AmazonClientException($"{path} contains no key: it needs [default], aws_access_key_id and aws_secret_access_key.");
 }

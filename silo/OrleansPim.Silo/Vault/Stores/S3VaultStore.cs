@@ -72,7 +72,7 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
             if (page.IsTruncated != true)
                 return [.. files.OrderBy(file => file.Name, StringComparer.Ordinal)];
             if (string.IsNullOrEmpty(page.NextContinuationToken) || page.NextContinuationToken == request.ContinuationToken)
-                throw new AmazonClientException("It says that there are more files, and not which.");
+                throw new AmazonClientException("The listing is truncated but has no continuation token.");
             request.ContinuationToken = page.NextContinuationToken;
         }
     }, cancellationToken);
@@ -161,11 +161,11 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         }
         catch (AmazonServiceException failure) when (failure.StatusCode != 0)
         {
-            throw Unavailable(what, $"it answered {(int)failure.StatusCode} {failure.ErrorCode}.{AdviceFor(failure)}", failure);
+            throw Unavailable(what, $"the server returned {(int)failure.StatusCode} {failure.ErrorCode}.{AdviceFor(failure)}", failure);
         }
         catch (OperationCanceledException failure) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Unavailable(what, "it did not answer in time.", failure);
+            throw Unavailable(what, "the request timed out.", failure);
         }
         catch (Exception failure) when (failure is AmazonClientException or AmazonServiceException or HttpRequestException or IOException)
         {
@@ -177,8 +177,8 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
 
     private static string AdviceFor(AmazonServiceException failure) => failure.StatusCode switch
     {
-        HttpStatusCode.NotFound => " Make the bucket, with Object Lock turned on.",
-        HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => " Look at the credential in Pim:Vault:S3, which may have ended, and at what it may do.",
+        HttpStatusCode.NotFound => " Create the bucket with Object Lock enabled.",
+        HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => " Check the expiry and permissions of the credential in Pim:Vault:S3.",
         _ => string.Empty,
     };
 }
