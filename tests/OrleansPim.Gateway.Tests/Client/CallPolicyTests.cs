@@ -70,7 +70,7 @@ public sealed class CallPolicyTests
     {
         var unknown = await Assert.ThrowsAsync<UnknownOutcomeException>(() => RunAsync(_ => throw new TypeLoadException("Unable to resolve type alias")));
 
-        Assert.Contains("another release", unknown.Message, StringComparison.Ordinal);
+        Assert.Contains("run different versions", unknown.Message, StringComparison.Ordinal);
         Assert.True(_calls > 1, "During an upgrade the next silo may know it.");
     }
 

@@ -129,7 +129,7 @@ public sealed partial class SettingsTests(AccountHost host)
         var refused = await (await host.AddAsync(first, "Lost")).SendAsync("DELETE", address);
 
         Assert.Equal(403, refused.Code);
-        Assert.Contains("kept on a phone", refused.Text, StringComparison.Ordinal);
+        Assert.Contains("stored on a phone", refused.Text, StringComparison.Ordinal);
         Assert.Equal(200, (await first.SendAsync("DELETE", address)).Code);
     }
 

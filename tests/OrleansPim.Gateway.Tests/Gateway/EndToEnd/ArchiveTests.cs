@@ -103,7 +103,9 @@ public sealed class ArchiveTests(GatewayHost host)
 
         var tally = await ImportAsync(other, bytes.ToArray(), query);
 
-        Assert.Equal("The archive lists files that are not in it: 2, such as contacts/contacts/b.vcf.", (string)Assert.Single(tally["notes"]!.AsArray())!);
+        Assert.Equal(
+            "Files listed in the archive but missing from it: 2, such as contacts/contacts/b.vcf.",
+            (string)Assert.Single(tally["notes"]!.AsArray())!);
     }
 
     /// <summary>Goal: rot in one file of a copy costs that file only. Method: the first bytes of what is packed make no sense to who unpacks it.</summary>

@@ -170,7 +170,7 @@ public sealed class BadInputTests(GatewayHost host)
 
         Assert.Equal((409, 409, 409), (name.Code, folder.Code, photo.Code));
         Assert.Contains("256 bytes", name.Text, StringComparison.Ordinal);
-        Assert.Contains("17 deep", folder.Text, StringComparison.Ordinal);
-        Assert.Contains("17 deep", photo.Text, StringComparison.Ordinal);
+        Assert.Contains("17 levels deep", folder.Text, StringComparison.Ordinal);
+        Assert.Contains("17 levels deep", photo.Text, StringComparison.Ordinal);
     }
 }

@@ -39,7 +39,7 @@ public sealed class DenialTests(GatewayHost host)
 
         Assert.Equal(429, paused.Code);
         var lines = Denials().Skip(before).ToList();
-        Assert.Contains("too many denials", lines[^1], StringComparison.Ordinal);
+        Assert.Contains("too many failed attempts", lines[^1], StringComparison.Ordinal);
         Assert.All(lines, line => Assert.StartsWith("Denied a device from 127.0.0.1", line, StringComparison.Ordinal));
         Assert.All(lines, line => Assert.DoesNotContain("guessed-secret", line, StringComparison.Ordinal));
         Assert.All(lines, line => Assert.False(

@@ -92,7 +92,9 @@ public sealed class ForeignImportTests(GatewayHost host)
         var answer = await ImportAsync(phone, Calendar, "text/calendar");
 
         Assert.Equal((2, 0, 1), Tally(answer));
-        Assert.Equal("the file, number 3, \"No start\": An event has exactly one DTSTART.", $"{answer["refusals"]![0]!["path"]}: {answer["refusals"]![0]!["reason"]}");
+        Assert.Equal(
+            "the file, number 3, \"No start\": An event must have exactly one DTSTART.",
+            $"{answer["refusals"]![0]!["path"]}: {answer["refusals"]![0]!["reason"]}");
         Assert.Contains("SUMMARY:One", (await phone.GetAsync(phone.Calendar + "e1.ics")).Text, StringComparison.Ordinal);
         Assert.Contains("SUMMARY:Do", (await phone.GetAsync(phone.Tasks + "t1.ics")).Text, StringComparison.Ordinal);
     }

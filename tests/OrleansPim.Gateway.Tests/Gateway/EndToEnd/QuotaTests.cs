@@ -73,7 +73,7 @@ public sealed class QuotaTests(GatewayHost host)
         var imported = await phone.SendAsync("POST", $"/api/v1/subscribers/{phone.Segment}/import", new ByteArrayContent(ArchiveOf("photos/new.jpg", 9)), ("Content-Type", "application/zip"));
         var contact = await phone.PutCardAsync("a.vcf", Samples.Card("a", $"A\r\nNOTE:{new string('x', GatewayHost.MaximumItemLength - 1_000)}"));
         Assert.Equal((507, 507), (refused.Code, contact.Code));
-        Assert.Contains("more than the subscriber may store", imported.Text, StringComparison.Ordinal);
+        Assert.Contains("exceed the storage quota", imported.Text, StringComparison.Ordinal);
         Assert.Equal(before, CountContent(phone));
 
         // What takes the place of something as long needs no room.

@@ -84,7 +84,7 @@ public sealed class AppleSharingTests(GatewayHost host)
         var foreign = await PostAsync(owner, owner.Calendar, $"<C:share {Spaces}>{Set("mailto:p0@example.com")}</C:share>", ("Sec-Fetch-Site", "cross-site"));
 
         Assert.Equal((507, 400, 403), (thousand.Code, withSelf.Code, foreign.Code));
-        Assert.Contains("at most 64 shares", thousand.Text, StringComparison.Ordinal);
+        Assert.Contains("limited to 64 shares", thousand.Text, StringComparison.Ordinal);
         Assert.Empty(await Family.SharesAsync(owner, "given"));
         Assert.Equal(200, (await ShareAsync(owner, Set("mailto:Nobody@example.com"))).Code);
         Assert.Single((await PropertyAsync(owner, owner.Calendar, Server + "invite")).Descendants(Server + "invite-noresponse"));

@@ -233,7 +233,7 @@ public sealed class LinkTests(GatewayHost host)
     {
         var family = await Family.NewAsync(host);
 
-        Assert.Contains("your own name", (await family.GiveAsync("read", family.Owner.Subscriber.Value)).Text, StringComparison.Ordinal);
+        Assert.Contains("with yourself", (await family.GiveAsync("read", family.Owner.Subscriber.Value)).Text, StringComparison.Ordinal);
         Assert.Contains("user name", (await family.GiveAsync("read", "Ann Example")).Text, StringComparison.Ordinal);
         Assert.Equal(400, (await family.GiveAsync("all")).Code);
         Assert.Equal(404, (await (family with { Collection = family.Collection with { Name = "none" } }).GiveAsync("read")).Code);

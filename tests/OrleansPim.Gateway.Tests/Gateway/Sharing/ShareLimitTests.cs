@@ -31,7 +31,7 @@ public sealed class ShareLimitTests(GatewayHost host)
             answers.AddRange(await family.AnswerAsync(one), await family.AnswerAsync(other));
 
         Assert.Equal(ShareRateLimit.Entries.Burst - 1, await family.SequenceAsync() - before);
-        Assert.Equal((429, true), (answers[^1].Code, answers[^1].Text.Contains("40 changes", StringComparison.Ordinal)));
+        Assert.Equal((429, true), (answers[^1].Code, answers[^1].Text.Contains("40 share changes", StringComparison.Ordinal)));
         Assert.Equal((200, false), ((await family.AnswerAsync("""{"state":"left"}""")).Code, await family.IsListedAsync()));
     }
 
