@@ -54,7 +54,7 @@ public sealed class ApproveCommandTests
         var done = await CommandLine.RunAsync(node, "subscriber", "accept-loss", "eve", "dan", "--token", ann);
 
         Assert.Equal((1, 0, 1, 0), (asked.ExitCode, approved.ExitCode, more.ExitCode, done.ExitCode));
-        Assert.Contains($"Order {order} was not approved for exactly these subscribers", more.Output, StringComparison.Ordinal);
+        Assert.Contains($"Admin action {order} was not approved for exactly these subscribers", more.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class ApproveCommandTests
         Assert.Contains($"pim approve {id} --list", waiting.Error, StringComparison.Ordinal);
         Assert.Equal(ids, list.Output.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries));
         Assert.Contains("NOT DONE: lost-0501: No such subscriber", done.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("second person", done.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("needs approval", done.Output, StringComparison.Ordinal);
     }
 
     /// <summary>A list of which only the harmless part was shown could be approved unseen.</summary>
@@ -101,7 +101,7 @@ public sealed class ApproveCommandTests
 
         Assert.Equal(AdministrationError.Invalid, other.Error);
         Assert.Equal((1, 0), (early.ExitCode, approved.ExitCode));
-        Assert.Contains("Not everybody on its list was named yet (1 of 3)", early.Error, StringComparison.Ordinal);
+        Assert.Contains("subscriber list is incomplete (1 of 3)", early.Error, StringComparison.Ordinal);
     }
 
     /// <summary>One owner may revert a release for a few alone, and does it with one order for many.</summary>
@@ -121,9 +121,9 @@ public sealed class ApproveCommandTests
         var sooner = await CommandLine.RunAsync(node, [.. order, "--since", "2026-01-02", .. many]);
         var done = await CommandLine.RunAsync(node, [.. order, .. many]);
 
-        Assert.Contains("user-10 and 20 more: This needs a second person", asked.Output, StringComparison.Ordinal);
-        Assert.Contains($"Order {id} was not approved for exactly these subscribers", other.Output, StringComparison.Ordinal);
-        Assert.Contains("second person", sooner.Output, StringComparison.Ordinal);
+        Assert.Contains("user-10 and 20 more: This action needs approval from an owner", asked.Output, StringComparison.Ordinal);
+        Assert.Contains($"Admin action {id} was not approved for exactly these subscribers", other.Output, StringComparison.Ordinal);
+        Assert.Contains("needs approval from an owner", sooner.Output, StringComparison.Ordinal);
         Assert.Contains("user-30: No such subscriber", done.Output, StringComparison.Ordinal);
     }
 

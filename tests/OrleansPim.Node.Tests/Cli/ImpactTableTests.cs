@@ -19,6 +19,6 @@ public sealed class ImpactTableTests
 
         Assert.False(report.IsClear);
         Assert.Contains(state, output.ToString(), StringComparison.Ordinal);
-        Assert.Equal(lacksEverybody, output.ToString().Contains("every subscriber", StringComparison.Ordinal));
+        Assert.Equal(lacksEverybody, output.ToString().Contains("Every subscriber", StringComparison.Ordinal));
     }
 }

@@ -28,11 +28,11 @@ public sealed class ImpactTests
         var (table, json) = (await CommandLine.RunAsync(node, "impact"), await CommandLine.RunAsync(node, "impact", "--json"));
 
         Assert.Equal(0, clear.ExitCode);
-        Assert.Contains("3 subscribers in", clear.Output, StringComparison.Ordinal);
-        Assert.Contains("0 held, 0 under-replicated, 0 could not be told", clear.Output, StringComparison.Ordinal);
+        Assert.Contains("Subscribers checked: 3 in", clear.Output, StringComparison.Ordinal);
+        Assert.Contains("0 on hold, 0 under-replicated, 0 unknown", clear.Output, StringComparison.Ordinal);
         Assert.Equal((1, 1), (table.ExitCode, json.ExitCode));
         Assert.Contains("held: lost", table.Output, StringComparison.Ordinal);
-        Assert.Contains("At most 2 acknowledged changes are missing", table.Output, StringComparison.Ordinal);
+        Assert.Contains("Acknowledged changes missing: at most 2,", table.Output, StringComparison.Ordinal);
         using var report = JsonDocument.Parse(json.Output);
         var affected = Assert.Single(report.RootElement.GetProperty("subscribers").EnumerateArray());
         Assert.Equal(("lost", "held", "lost"), (Text(affected, "id"), Text(affected, "state"), Text(affected, "reason")));
@@ -50,7 +50,7 @@ public sealed class ImpactTests
 
         var (text, json) = (await CommandLine.RunAsync(node, "impact"), await CommandLine.RunAsync(node, "impact", "--json"));
 
-        Assert.Contains("Region beta: is in quarantine.", text.Output, StringComparison.Ordinal);
+        Assert.Contains("Region beta: is quarantined.", text.Output, StringComparison.Ordinal);
         Assert.Equal((1, 1), (text.ExitCode, json.ExitCode));
     }
 

@@ -24,7 +24,7 @@ public sealed class LostPhotoTests
         var healed = (await CommandLine.RunAsync(node, "scrub"), await CommandLine.RunAsync(node, "impact"));
 
         Assert.Equal((1, 1, 1), (scrub.ExitCode, impact.ExitCode, status.ExitCode));
-        Assert.Contains("ann: In no region any more: content/ann/", impact.Output, StringComparison.Ordinal);
+        Assert.Contains("ann: Missing from all regions: content/ann/", impact.Output, StringComparison.Ordinal);
         Assert.Contains("pim impact", scrub.Output, StringComparison.Ordinal);
         Assert.Contains("pim impact", status.Output, StringComparison.Ordinal);
         Assert.Contains("pim_incomplete_ledgers", metrics, StringComparison.Ordinal);

@@ -24,11 +24,11 @@ public sealed class OperatorCommandTests(RunningNode node)
 
         Assert.Equal((0, 0, 6, 0, 0), (added.ExitCode, helped.ExitCode, twice.ExitCode, listed.ExitCode, revoked.ExitCode));
         Assert.Equal(5, refused.ExitCode);
-        Assert.Contains("This needs the role operator, and mia has the role support.", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("This request needs the role operator, but mia has the role support.", refused.Error, StringComparison.Ordinal);
         Assert.Contains("mia", listed.Output, StringComparison.Ordinal);
         Assert.DoesNotContain(token, listed.Output, StringComparison.Ordinal);
         Assert.Equal(5, late.ExitCode);
-        Assert.Contains("needs a token with the role support", late.Error, StringComparison.Ordinal);
+        Assert.Contains("needs a bearer token with the role support", late.Error, StringComparison.Ordinal);
     }
 
     /// <summary>Who tries doors is worth a question, and who left the company even more.</summary>

@@ -16,7 +16,7 @@ public sealed class PimProgramTests(RunningNode node)
 
         Assert.True(run.ExitCode == 0, run.Output);
         Assert.All(Regions, region => Assert.Contains(region, run.Output, StringComparison.Ordinal));
-        Assert.Contains("3 of 3 regions have a vote; 2 are needed. All is well.", run.Output, StringComparison.Ordinal);
+        Assert.Contains("3 of 3 regions have a vote; the quorum is 2. Everything is healthy.", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class PimProgramTests(RunningNode node)
 
         Assert.Equal((0, 2, 3), (restored.ExitCode, never.ExitCode, nothing.ExitCode));
         Assert.Contains("Restored 0 items", restored.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("as entries", restored.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("(entr", restored.Output, StringComparison.Ordinal);
         Assert.Contains("--to 1", restored.Error, StringComparison.Ordinal);
     }
 

@@ -47,7 +47,7 @@ public sealed class PimProgramWithoutNodeTests : IDisposable
 
         Assert.DoesNotContain("--token-file", run.Output, StringComparison.Ordinal);
         Assert.Contains("subscriber", run.Error, StringComparison.Ordinal);
-        Assert.Contains("--help says more", run.Error, StringComparison.Ordinal);
+        Assert.Contains("--help' for usage", run.Error, StringComparison.Ordinal);
     }
 
     [Fact]

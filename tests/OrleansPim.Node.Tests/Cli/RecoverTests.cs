@@ -33,7 +33,7 @@ public sealed class RecoverTests
         var list = await ListAsync(node, phone);
 
         Assert.Equal(1, needed.ExitCode);
-        Assert.Contains("Left: gamma. Empty: alpha, beta.", needed.Output, StringComparison.Ordinal);
+        Assert.Contains("Remaining regions: gamma. Empty: alpha, beta.", needed.Output, StringComparison.Ordinal);
         Assert.True(begun.ExitCode == 0, begun.Output + begun.Error);
 
         // The node's own memory proves that nothing of hers is missing.
@@ -97,9 +97,9 @@ public sealed class RecoverTests
         Assert.All(held, answer => Assert.Equal(503, answer.Code));
         Assert.Equal(1, regions.ExitCode);
         Assert.Contains("RECOVERING since", regions.Output, StringComparison.Ordinal);
-        Assert.Contains("3 subscribers in", status.Output, StringComparison.Ordinal);
-        Assert.Contains("0 served, 0 of them released just now; 3 wait", status.Output, StringComparison.Ordinal);
-        Assert.Contains("0 served, 0 of them released just now; 3 wait", dryRun.Output, StringComparison.Ordinal);
+        Assert.Contains("Subscribers checked: 3 in", status.Output, StringComparison.Ordinal);
+        Assert.Contains("0 served (hold just lifted for 0), 3 waiting", status.Output, StringComparison.Ordinal);
+        Assert.Contains("0 served (hold just lifted for 0), 3 waiting", dryRun.Output, StringComparison.Ordinal);
         Assert.True(one.ExitCode == 0, one.Output + one.Error);
         Assert.Equal((207, 503), (served.Code, waiting.Code));
         Assert.Equal((207, 0), (sync.Code, sync.Hrefs.Count));
@@ -107,7 +107,7 @@ public sealed class RecoverTests
         Assert.Equal((3, 3, 2), (Number(report, "checked"), Number(report, "served"), Number(report, "released")));
         Assert.Equal(207, (await ListAsync(node, bob)).Code);
         Assert.Equal(0, after.ExitCode);
-        Assert.Contains("No recovery is under way.", after.Output, StringComparison.Ordinal);
+        Assert.Contains("No recovery is in progress.", after.Output, StringComparison.Ordinal);
     }
 
     [Fact]

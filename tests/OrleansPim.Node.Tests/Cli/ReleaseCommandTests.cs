@@ -42,7 +42,10 @@ public sealed class ReleaseCommandTests(RunningNode node)
         Assert.Equal((1, 1), (bad.GetProperty("subscribers").GetInt64(), bad.GetProperty("entries").GetInt64()));
         Assert.Contains("cli-release", show.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("cli-spared", show.Output, StringComparison.Ordinal);
-        Assert.Contains("cli-release: 1 items. To undo it: pim subscriber restore cli-release --to 3 --only-restores", reverted.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "cli-release: 1 item restored. To undo it: pim subscriber restore cli-release --to 3 --only-restores",
+            reverted.Output,
+            StringComparison.Ordinal);
         using var second = JsonDocument.Parse(again.Output);
         Assert.Equal(0, Assert.Single(second.RootElement.GetProperty("reverted").EnumerateArray()).GetProperty("restored").GetInt32());
     }
@@ -65,7 +68,7 @@ public sealed class ReleaseCommandTests(RunningNode node)
 
         Assert.Equal((0, 0), (show.ExitCode, reverted.ExitCode));
         Assert.Contains("cli-sender", show.Output, StringComparison.Ordinal);
-        Assert.Contains("cli-sender: 1 items.", reverted.Output, StringComparison.Ordinal);
+        Assert.Contains("cli-sender: 1 item restored.", reverted.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -74,7 +77,7 @@ public sealed class ReleaseCommandTests(RunningNode node)
         var (show, revert) = (await CommandLine.RunAsync(node, "release", "show", "9.9.9+garb"), await CommandLine.RunAsync(node, "release", "revert", "9.9.9+garb", "--all"));
 
         Assert.Equal((3, 3), (show.ExitCode, revert.ExitCode));
-        Assert.Contains("`pim release list` has the whole names", show.Error, StringComparison.Ordinal);
+        Assert.Contains("`pim release list` for the full version names", show.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -111,7 +114,7 @@ public sealed class ReleaseCommandTests(RunningNode node)
 
         var nothing = await CommandLine.RunAsync(node, "release", "revert", "9.9.9+garb", "cli-short");
 
-        Assert.Contains("Nothing was found to bring back.", nothing.Output, StringComparison.Ordinal);
+        Assert.Contains("Nothing to revert for version 9.9.9+garb.", nothing.Output, StringComparison.Ordinal);
         Assert.Contains("`pim release list`", nothing.Output, StringComparison.Ordinal);
     }
 

@@ -16,8 +16,8 @@ public sealed class RepairCommandTests(RunningNode node)
 
         using var report = JsonDocument.Parse(json.Output);
         Assert.Equal((0, 0), (table.ExitCode, json.ExitCode));
-        Assert.Contains("Subscriber verified is whole: 1 entries", table.Output, StringComparison.Ordinal);
-        Assert.Contains("intact", table.Output, StringComparison.Ordinal);
+        Assert.Contains("Subscriber verified is intact in every region. Consecutive history entries verified: 1.", table.Output, StringComparison.Ordinal);
+        Assert.Contains("│ intact", table.Output, StringComparison.Ordinal);
         Assert.True(report.RootElement.GetProperty("sound").GetBoolean());
     }
 
@@ -31,7 +31,7 @@ public sealed class RepairCommandTests(RunningNode node)
 
         Assert.Equal((0, 0), (counted.ExitCode, collected.ExitCode));
         Assert.Contains("Nothing was deleted.", counted.Output, StringComparison.Ordinal);
-        Assert.Contains("0 copies of 0 bytes were deleted", collected.Output, StringComparison.Ordinal);
+        Assert.Contains("copies deleted: 0 (0 bytes)", collected.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class RepairCommandTests(RunningNode node)
         var run = await CommandLine.RunAsync(node, "scrub");
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Contains("Every region has everything, intact.", run.Output, StringComparison.Ordinal);
+        Assert.Contains("All regions are complete and intact.", run.Output, StringComparison.Ordinal);
         await node.AwaitAsync("/metrics", static (_, body) => body.Contains("pim_scrub_deep_last_complete_timestamp_seconds{region=\"alpha\"}", StringComparison.Ordinal));
     }
 

@@ -32,7 +32,7 @@ public sealed class RestoreAllCommandLineTests(RunningNode node)
         Assert.Contains("make one item as it was at", told, StringComparison.Ordinal);
     }
 
-    /// <summary>Found by use: a time of the clock on the wall was taken for UTC, and one that has not come yet changed nothing, without a word.</summary>
+    /// <summary>Found by use: a time of the clock on the wall was taken for UTC, and one that is in the future changed nothing, without a word.</summary>
     [Fact]
     public async Task The_time_that_was_used_is_said_and_one_that_has_not_come_is_refused()
     {
@@ -44,7 +44,7 @@ public sealed class RestoreAllCommandLineTests(RunningNode node)
 
         Assert.Contains($"--to {now:yyyy-MM-dd HH:mm:ss zzz} is {now.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.", restored.Error, StringComparison.Ordinal);
         Assert.Equal(2, future.ExitCode);
-        Assert.Contains("has not come yet", future.Error, StringComparison.Ordinal);
+        Assert.Contains("is in the future", future.Error, StringComparison.Ordinal);
     }
 
     [Theory]

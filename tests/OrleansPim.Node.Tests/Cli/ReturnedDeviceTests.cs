@@ -20,6 +20,6 @@ public sealed class ReturnedDeviceTests(RunningNode node)
 
         Assert.Equal((401, 404), (locked.Code, open.Code));
         Assert.Equal((0, 6, 3), (returned.ExitCode, twice.ExitCode, never.ExitCode));
-        Assert.Contains("is let in already", twice.Error, StringComparison.Ordinal);
+        Assert.Contains("already has access", twice.Error, StringComparison.Ordinal);
     }
 }

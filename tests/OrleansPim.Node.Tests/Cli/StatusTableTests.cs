@@ -7,8 +7,8 @@ public sealed class StatusTableTests
 {
     /// <summary>Found with regions that were read-only, and with a full disk: every change got 503, and all was said to be well.</summary>
     [Theory]
-    [InlineData(true, true, false, "All is well")]
-    [InlineData(true, false, false, "not every region has everything")]
+    [InlineData(true, true, false, "Everything is healthy")]
+    [InlineData(true, false, false, "not all regions are complete")]
     [InlineData(true, true, true, "NOTHING IS COMMITTED")]
     [InlineData(true, false, true, "NOTHING IS COMMITTED")]
     [InlineData(false, false, true, "NO QUORUM")]
@@ -30,7 +30,7 @@ public sealed class StatusTableTests
         StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { OrdersUnapproved = 2, Processes = [process] });
 
         Assert.Contains("SILENT for 40 s", output.ToString(), StringComparison.Ordinal);
-        Assert.Contains("2 orders wait for a second owner", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("2 admin actions are waiting for a second owner", output.ToString(), StringComparison.Ordinal);
     }
 
     /// <summary>Found with one of two silos killed: all was said to be well, and the dead one to answer.</summary>
@@ -43,9 +43,12 @@ public sealed class StatusTableTests
 
         StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { Silos = silos, Processes = [process] });
 
-        Assert.Contains("1 of 2 silos serve. pod-2 (10.0.0.2:11111) is missing since 1970-01-01 00:00:00 UTC. Start it again.", output.ToString(), StringComparison.Ordinal);
-        Assert.Contains("ENDED", output.ToString(), StringComparison.Ordinal);
-        Assert.DoesNotContain("All is well", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            "1 of 2 silos are serving. pod-2 (10.0.0.2:11111) has been missing since 1970-01-01 00:00:00 UTC. Restart the silo.",
+            output.ToString(),
+            StringComparison.Ordinal);
+        Assert.Contains("EXITED", output.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("Everything is healthy", output.ToString(), StringComparison.Ordinal);
     }
 
     /// <summary>Found with a wrong record key: it proposed to seal, and to recover.</summary>
@@ -54,7 +57,7 @@ public sealed class StatusTableTests
     {
         var report = new RegionsReport(3, 2, 0, false, false, []) { SettingsFault = "Bring that key back.", Seals = new SealReport(SealReport.Unsealed, false, 0) };
 
-        Assert.EndsWith($"KEEP IT FROM THE REGIONS. Bring that key back.{Environment.NewLine}", Print(report), StringComparison.Ordinal);
+        Assert.EndsWith($"CANNOT USE THE REGIONS. Bring that key back.{Environment.NewLine}", Print(report), StringComparison.Ordinal);
         Assert.DoesNotContain("pim re", Print(report), StringComparison.Ordinal);
     }
 
@@ -69,7 +72,7 @@ public sealed class StatusTableTests
     }
 
     /// <summary>Found when a phone wiped twice: "deleted 125 of 70".</summary>
-    [Theory, InlineData(50, 70, "50 of 70"), InlineData(125, 70, "125; there were 70 when it began")]
+    [Theory, InlineData(50, 70, "50 of 70"), InlineData(125, 70, "125 (70 existed at the start)")]
     public void A_mass_deletion_is_told_in_a_true_sentence(int items, int outOf, string sentence)
     {
         using var output = new StringWriter();

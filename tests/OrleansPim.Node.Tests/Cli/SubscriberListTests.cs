@@ -31,7 +31,10 @@ public sealed class SubscriberListTests(RunningNode node)
 
         Assert.Equal((1, 1, 1, 404), (preview.ExitCode, restored.ExitCode, again.ExitCode, missing.Code));
         Assert.Equal((2, 0, 2), Counts(preview.Output));
-        Assert.Contains("cli-many-2: to entry 2, 1 items restored, 0 removed. To undo it: pim subscriber restore cli-many-2 --to 3 --only-restores", restored.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "cli-many-2: to entry 2, 1 item restored, 0 removed. To undo it: pim subscriber restore cli-many-2 --to 3 --only-restores",
+            restored.Output,
+            StringComparison.Ordinal);
         Assert.Contains("NOT DONE: Nobody Here: A subscriber id has", restored.Output, StringComparison.Ordinal);
         Assert.Contains("NOT DONE: cli-nobody: No such subscriber", restored.Output, StringComparison.Ordinal);
         Assert.Equal((0, 2, 2), Counts(again.Output));

@@ -8,12 +8,12 @@ public sealed class DrillRulesTests
 {
     [Theory]
     [InlineData("\"disk-full\"", "\"../disk\"", "name")]
-    [InlineData("\"fault\": \"full\"", "\"fault\": \"flood\"", "no fault 'flood'")]
+    [InlineData("\"fault\": \"full\"", "\"fault\": \"flood\"", "Unknown fault 'flood'")]
     [InlineData("\"seconds\": 75", "\"seconds\": 0", "1 to 1800 s")]
-    [InlineData("\"seconds\": 75", "\"seconds\": 75, \"pulses\": 21", "1 to 20 times")]
-    [InlineData("\"seconds\": 75", "\"seconds\": 75, \"regions\": 3", "One or two regions")]
-    [InlineData("\"fault\": \"full\"", "\"fault\": \"clock\"", "as many offsets")]
-    [InlineData("\"equalWithinSeconds\": 60", "\"equalWithinSeconds\": 0", "times above 0")]
+    [InlineData("\"seconds\": 75", "\"seconds\": 75, \"pulses\": 21", "1 to 20 pulses")]
+    [InlineData("\"seconds\": 75", "\"seconds\": 75, \"regions\": 3", "one or two regions")]
+    [InlineData("\"fault\": \"full\"", "\"fault\": \"clock\"", "one offset for each pulse")]
+    [InlineData("\"equalWithinSeconds\": 60", "\"equalWithinSeconds\": 0", "time limits in the criteria must be greater than 0")]
     public void Wrong_drill_is_refused_with_its_fault(string right, string wrong, string message)
     {
         var text = DrillCatalog.Text("disk-full");

@@ -47,7 +47,7 @@ public sealed class WorkloadHistoryTests : IDisposable
 
         var (faults, _) = history.BeginAnew(TimeSpan.FromSeconds(5));
 
-        Assert.Contains("An older value after a newer one", Assert.Single(faults), StringComparison.Ordinal);
+        Assert.Contains("An older value was observed after a newer one", Assert.Single(faults), StringComparison.Ordinal);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

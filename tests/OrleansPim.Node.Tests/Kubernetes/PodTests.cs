@@ -63,7 +63,7 @@ public sealed class PodTests : IAsyncLifetime
         await StartAsync("orleanspim-collector", Collector);
         var (collected, report) = await PimAsync("orleanspim-collector", Collector, "gc");
         Assert.True(collected == 0, report);
-        Assert.Contains("1 subscribers", report, StringComparison.Ordinal);
+        Assert.Contains("Subscribers: 1;", report, StringComparison.Ordinal);
     }
 
     private Dictionary<string, string> EnvironmentOf(string pod, string address)

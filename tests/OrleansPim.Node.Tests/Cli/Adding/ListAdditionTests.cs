@@ -26,7 +26,7 @@ public sealed class ListAdditionTests(RunningNode node) : IClassFixture<RunningN
         var again = await AddAsync("all.csv", "--passwords", "all.out");
 
         Assert.Equal((6, 2), (added.ExitCode, again.ExitCode));
-        Assert.Contains("left as they are: all-7 (line 9).", added.Output, StringComparison.Ordinal);
+        Assert.Contains("left unchanged: all-7 (line 9).", added.Output, StringComparison.Ordinal);
         Assert.Equal(Count - 1, (await ExpectWorkingAsync("all.out")).Count);
         Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(PathOf("all.out")) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
         Assert.Equal(("Nora 8", null), ((await Subscriber("all-8").GetProfileAsync(Stop)).Name, (await Subscriber("all-7").GetProfileAsync(Stop)).Name));
@@ -53,8 +53,8 @@ public sealed class ListAdditionTests(RunningNode node) : IClassFixture<RunningN
         var added = await AddAsync("half.csv", "--passwords", "half.out");
 
         Assert.Equal((1, 0), (unreachable.ExitCode, added.ExitCode));
-        Assert.Contains("added before: 1; existed: 0; not done: 3;", unreachable.Output, StringComparison.Ordinal);
-        Assert.Contains("Added: 3; added before: 1; existed: 0; not done: 0;", added.Output, StringComparison.Ordinal);
+        Assert.Contains("added earlier: 1; already existed: 0; not done: 3;", unreachable.Output, StringComparison.Ordinal);
+        Assert.Contains("Added: 3; added earlier: 1; already existed: 0; not done: 0;", added.Output, StringComparison.Ordinal);
         Assert.StartsWith(written, await File.ReadAllTextAsync(PathOf("half.out"), Stop), StringComparison.Ordinal);
         Assert.Equal(["half-1", "half-2", "half-3", "half-4"], await ExpectWorkingAsync("half.out"));
         Assert.False(File.Exists(PathOf("half.out.unfinished")));

@@ -43,9 +43,9 @@ public sealed class ListTableTests
     [InlineData("no id!,Bob,\n", "Line 5: \"no id!\": A subscriber id has")]
     [InlineData(",Bob,\n", "Line 5: \"\": A subscriber id has")]
     [InlineData("bob,Bob,call me\n", "Line 5: \"call me\": A phone number has")]
-    [InlineData("4.91711E+11,Bob,\n", "Line 5: \"4.91711E+11\" lacks digits")]
-    [InlineData("bob,Lee, Bob,0171 123\n", "Line 5: It has more cells")]
-    [InlineData("bob,Bo", "Line 5: It ends before the last column")]
+    [InlineData("4.91711E+11,Bob,\n", "Line 5: \"4.91711E+11\" is missing digits")]
+    [InlineData("bob,Lee, Bob,0171 123\n", "Line 5: The line has more cells")]
+    [InlineData("bob,Bo", "Line 5: The line ends before the last column")]
     public void Wrong_line_is_named_and_the_others_stay(string last, string expected)
     {
         var list = Check($"id,name,phone\n\nann,\"Ann\nLee\",\n{last}");
@@ -59,15 +59,15 @@ public sealed class ListTableTests
     {
         var list = Check("id,name\nann,Ann Lee\nbob,Bob\nANN,Ann Smith\nbob,Bob\n");
 
-        Assert.Equal("Line 4: ann is in line 2 as well, with another name, address or number.", Assert.Single(list.Mistakes));
+        Assert.Equal("Line 4: ann is also on line 2, with a different name, address or number.", Assert.Single(list.Mistakes));
         Assert.Equal((1, "bob"), (list.Count, Assert.Single(list.Subscribers).Id));
     }
 
     [Theory]
-    [InlineData("id,notes\nann,\"open\nbob,\neve,\n", "In line 2 a quotation begins")]
-    [InlineData("id,notes\nann,\"open\nbob,\neve,\"shut\"\n", "In line 2 a quotation begins")]
-    [InlineData("id,login,name\n1,ann,Ann\n", "--id-column and one of: id, login.")]
-    [InlineData("name,email\nAnn,ann@example.org\n", "--id-column and one of: name, email.")]
+    [InlineData("id,notes\nann,\"open\nbob,\neve,\n", "Line 2 has an opening quote")]
+    [InlineData("id,notes\nann,\"open\nbob,\neve,\"shut\"\n", "Line 2 has an opening quote")]
+    [InlineData("id,login,name\n1,ann,Ann\n", "--id-column. Columns: id, login.")]
+    [InlineData("name,email\nAnn,ann@example.org\n", "--id-column. Columns: name, email.")]
     public void What_cannot_be_told_is_not_guessed(string text, string expected) =>
         Assert.Contains(expected, Assert.Throws<CliException>(() => Check(text)).Message, StringComparison.Ordinal);
 

@@ -18,7 +18,10 @@ public sealed class AzureVaultStoreTests(ProtectedAccountFixture azure) : VaultS
 
         var failure = await Assert.ThrowsAsync<VaultUnavailableException>(() => store.TryCreateAsync("packs/one.pack", [Bytes("first")], Stop));
 
-        Assert.Contains($"/{options.Container} cannot be written: The account answered 404 ContainerNotFound. Make it", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"/{options.Container} cannot be written: The account returned 404 ContainerNotFound. Create it",
+            failure.Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract, IClass
         var failure = await Assert.ThrowsAsync<VaultUnavailableException>(() => store.ListAsync("packs", Stop));
 
         Assert.Equal(
-            "The vault s3://vault cannot be read: it answered 403 ExpiredToken. Look at the credential in Pim:Vault:S3, which may have ended, and at what it may do.",
+            "The vault s3://vault cannot be read: the server returned 403 ExpiredToken. Check the expiry and permissions of the credential in Pim:Vault:S3.",
             failure.Message);
     }
 
