@@ -29,7 +29,7 @@ public sealed class ClusterStartTests
         Assert.Contains("OrleansPim gateway", await gateway.ReadAsync("/"), StringComparison.Ordinal);
         var refusal = await Assert.ThrowsAsync<AdministrationException>(() => gateway.Administration.QuarantineAsync("alpha", Stop));
         Assert.Equal(AdministrationError.Refused, refusal.Error);
-        Assert.Contains("ask a silo", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Use a silo's admin API", refusal.Message, StringComparison.Ordinal);
 
         var account = await gateway.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
         using var client = new DavClient(gateway.Gateway, account);
@@ -56,7 +56,7 @@ public sealed class ClusterStartTests
         silo.Launch();
         gateway.Launch();
         await Eventually.HoldsAsync("both say that too few regions answer", () => Task.FromResult(
-            silo.Log.Contains("Nothing is served") && gateway.Log.Contains("Nothing is served")), cluster.ToString);
+            silo.Log.Contains("Not serving:") && gateway.Log.Contains("Not serving:")), cluster.ToString);
         Assert.False(await silo.IsReadyAsync());
 
         await EachAsync(cluster, account => account.ThawAsync(Stop));

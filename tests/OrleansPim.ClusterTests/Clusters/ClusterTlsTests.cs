@@ -27,8 +27,11 @@ public sealed class ClusterTlsTests
         foreign.Launch();
         late.Launch();
         await Eventually.HoldsAsync("the silos say why nobody else comes in", () => Task.FromResult(
-            Says("CN=foreign does not count") && Says("CN=late does not count") && Says("No TLS connection came about")), cluster.ToString);
-        await Eventually.HoldsAsync("the gateway without a certificate says that it finds no silo", () => Task.FromResult(plain.Log.Contains("No silo can be reached yet")), plain.Log.ToString);
+            Says("CN=foreign is not trusted") && Says("CN=late is not trusted") && Says("The TLS handshake failed")), cluster.ToString);
+        await Eventually.HoldsAsync(
+            "the gateway without a certificate says that it finds no silo",
+            () => Task.FromResult(plain.Log.Contains("No silo is reachable yet")),
+            plain.Log.ToString);
         Assert.False(await plain.IsReadyAsync());
         Assert.False(await foreign.IsReadyAsync());
         Assert.False(await late.IsReadyAsync());

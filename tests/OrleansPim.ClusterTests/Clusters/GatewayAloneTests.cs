@@ -23,7 +23,7 @@ public sealed class GatewayAloneTests
         gateway.Launch();
         await Eventually.HoldsAsync("it answers phones before there is a silo", async () => await AskAsync(gateway) == HttpStatusCode.ServiceUnavailable, gateway.Log.ToString);
         Assert.False(await gateway.IsReadyAsync());
-        Assert.True(gateway.Log.Contains("No silo can be reached yet"), gateway.Log.ToString());
+        Assert.True(gateway.Log.Contains("No silo is reachable yet"), gateway.Log.ToString());
 
         await first.StartAsync();
         await Eventually.HoldsAsync("the gateway is ready", gateway.IsReadyAsync, gateway.Log.ToString);
@@ -33,17 +33,24 @@ public sealed class GatewayAloneTests
 
         // Nobody told it of the second one but the first.
         await second.StartAsync();
-        await Eventually.HoldsAsync("both silos are connected", async () => (await gateway.ReadAsync("/")).Contains("2 of them are connected", StringComparison.Ordinal), gateway.Log.ToString);
+        await Eventually.HoldsAsync(
+            "both silos are connected",
+            async () => (await gateway.ReadAsync("/")).Contains("is connected to 2 silos.", StringComparison.Ordinal),
+            gateway.Log.ToString);
 
         // It still answers whoever only connects; that it is gone, the gateway hears from the other one.
         await first.SignalAsync("STOP");
         await StoreAsync(phone, contacts[1], cluster);
-        await Eventually.HoldsAsync("the silo that hangs is left out", async () => (await gateway.ReadAsync("/")).Contains("1 of them is connected", StringComparison.Ordinal), gateway.Log.ToString);
+        await Eventually.HoldsAsync(
+            "the silo that hangs is left out",
+            async () => (await gateway.ReadAsync("/")).Contains("is connected to 1 silo.", StringComparison.Ordinal),
+            gateway.Log.ToString);
         await first.KillAsync();
 
         await second.KillAsync();
         await Eventually.HoldsAsync("without a silo phones get 503", async () => await AskAsync(gateway) == HttpStatusCode.ServiceUnavailable, gateway.Log.ToString);
-        await Eventually.HoldsAsync("it says so", () => Task.FromResult(gateway.Log.Contains("No silo is connected any more")), gateway.Log.ToString);
+        await Eventually.HoldsAsync(
+            "it says so", () => Task.FromResult(gateway.Log.Contains("No silo is connected, so devices get 503")), gateway.Log.ToString);
 
         await first.StartAsync();
         await StoreAsync(phone, contacts[2], cluster);

@@ -37,7 +37,7 @@ public sealed class PimClusterTests
 
         var last = cluster.Processes();
         Assert.Equal(0, await cluster.InterruptAsync());
-        Assert.All(last, process => Assert.True(cluster.Log.Contains($"{process.Name} ended with 0."), $"{process.Name}\n{cluster.Log}"));
+        Assert.All(last, process => Assert.True(cluster.Log.Contains($"{process.Name} exited with code 0."), $"{process.Name}\n{cluster.Log}"));
         Assert.All(last, process => Assert.False(Directory.Exists($"/proc/{process.Id}"), $"{process.Name} still runs."));
         Assert.False(File.Exists(cluster.StateFile));
     }

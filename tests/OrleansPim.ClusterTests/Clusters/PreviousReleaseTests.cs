@@ -53,13 +53,13 @@ public sealed class PreviousReleaseTests : IAsyncLifetime
         var newer = _cluster.NewSilo("east", ("Pim__Vault__Url", vault.AdministrationAddress.ToString()));
         await Task.WhenAll(silo.StartAsync(), gateway.StartAsync(), vault.StartAsync(), newer.StartAsync());
 
-        await RefusesAsync(newer, "These silos run an older release");
+        await RefusesAsync(newer, "These silos run an older version");
         await silo.StopAsync();
-        await RefusesAsync(newer, "These gateways run an older release");
+        await RefusesAsync(newer, "These gateways run an older version");
         await gateway.StopAsync();
-        await RefusesAsync(newer, "runs an older release");
+        await RefusesAsync(newer, "runs an older version");
         await vault.StopAsync();
-        await RefusesAsync(newer, "does not answer");
+        await RefusesAsync(newer, "does not respond");
         _cluster.NewVault(("Pim__Admin__Url", vault.AdministrationAddress.GetLeftPart(UriPartial.Authority))).Launch();
         await Eventually.HoldsAsync("the upgrade is finalized", async () => await TryFinalizeAsync(newer) is null, _cluster.ToString);
 

@@ -32,7 +32,7 @@ public sealed class ClusterDrillTests
             var refused = await RunAsync(folder, "silo-hang");
             Assert.True(refused.ExitCode == Unavailable && refused.Output.Contains("--start --azurite", StringComparison.Ordinal), refused.Output);
             var unknown = await RunAsync(folder, "silo-kill", "--silo", "silo-9");
-            Assert.Contains("There is no silo 'silo-9'; there are silo-0, silo-1.", unknown.Output, StringComparison.Ordinal);
+            Assert.Contains("Unknown silo 'silo-9'. Available silos: silo-0, silo-1.", unknown.Output, StringComparison.Ordinal);
             await InterruptAsync(folder, log);
 
             var killed = await RunAsync(folder, "--file", ShortDrill.Write(folder, "silo-kill", 10), "--json");
@@ -41,9 +41,9 @@ public sealed class ClusterDrillTests
             // How fast is measured where nothing else runs; here a whole machine may stand still. What must hold, holds everywhere.
             Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0, RepairSeconds: not null, Replayed: > 0 }, killed.Output);
             Assert.Equal(["dav", "grain", "json"], report.Figures!.AcknowledgedByDoor.Keys);
-            Assert.Contains(report.Checks, check => check is { Criterion: "the silo is killed and comes back", Passed: true });
+            Assert.Contains(report.Checks, check => check is { Criterion: "the silo is killed and restarts", Passed: true });
             Assert.Contains(File.ReadLines(report.History), line => line.Contains("\"door\":\"grain\"", StringComparison.Ordinal));
-            Assert.True(log.Contains("silo-1 ended with 137"), log.ToString());
+            Assert.True(log.Contains("silo-1 exited with code 137"), log.ToString());
         }
         finally
         {
@@ -61,19 +61,19 @@ public sealed class ClusterDrillTests
         };
         using var drill = Process.Start(start)!;
         drill.BeginOutputReadLine();
-        await Eventually.HoldsAsync("the silo is killed", () => Task.FromResult(log.Contains("silo-0 ended with 137")), log.ToString);
+        await Eventually.HoldsAsync("the silo is killed", () => Task.FromResult(log.Contains("silo-0 exited with code 137")), log.ToString);
         await ShortProgram.RunAsync("kill", ["-INT", $"{drill.Id}"], Stop);
         await drill.WaitForExitAsync(Stop);
 
         Assert.Equal(Inconclusive, drill.ExitCode);
         var path = Assert.Single(Directory.EnumerateFiles(folder.Path, "silo-kill-*.json"));
         var report = Assert.Single(ReportFile.Read(path));
-        Assert.Equal((DrillOutcome.Inconclusive, "It was interrupted; everything was healed."), (report.Outcome, report.Reason));
+        Assert.Equal((DrillOutcome.Inconclusive, "The drill was interrupted; all faults were removed."), (report.Outcome, report.Reason));
         File.Delete(path);
 
         // Healed: whoever asks next finds a whole cluster, and no drill under way.
         var next = await RunAsync(folder, "silo-kill", "--silo", "silo-9");
-        Assert.Contains("There is no silo 'silo-9'", next.Output, StringComparison.Ordinal);
+        Assert.Contains("Unknown silo 'silo-9'", next.Output, StringComparison.Ordinal);
     }
 
     private static Process Up(TemporaryFolder folder)

@@ -55,7 +55,7 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         Assert.Single(Directory.EnumerateFiles(folder.Path, "region-rollback-*.html"));
         Assert.Empty((await _node.Administration.GetFaultsAsync(Stop)).Faults);
         Assert.Equal(0, (await _node.Administration.GetReplicasAsync(Stop)).Different);
-        Assert.True(_node.Log.Contains("Fault injected on purpose"), _node.Log.ToString());
+        Assert.True(_node.Log.Contains("Fault injected:"), _node.Log.ToString());
     }
 
     [Fact]
@@ -120,8 +120,9 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
 
         var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "bad-upgrade-*.json"))));
         Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
-        Assert.Contains(report.Checks, check => check is { Passed: true } && check.Criterion.StartsWith("whom the release damaged", StringComparison.Ordinal));
-        Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "every damaged contact is as it was before the release" });
+        Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "exactly the subscribers that the version damaged are listed" });
+        Assert.Contains(
+            report.Checks, check => check is { Passed: true, Criterion: "every damaged contact is restored to its state before the bad version" });
 
         // Whose contacts are no drill's is safe.
         var refused = await Assert.ThrowsAsync<AdministrationException>(() => _node.Administration.DamageAsync("demo", "any", Stop));
@@ -167,7 +168,7 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     {
         await _node.Administration.ShiftClockAsync(new ClockRequest(-172_800, 1), Stop);
         Assert.Equal(-172_800, (await _node.Administration.GetFaultsAsync(Stop)).ClockOffsetSeconds);
-        Assert.True(_node.Log.Contains("the clock is wrong by"), _node.Log.ToString());
+        Assert.True(_node.Log.Contains("the clock is offset by"), _node.Log.ToString());
 
         await Eventually.HoldsAsync(
             "the clock is right again", async () => (await _node.Administration.GetFaultsAsync(Stop)).ClockOffsetSeconds == 0, _node.Log.ToString);
@@ -183,7 +184,7 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         await Eventually.HoldsAsync("the metric tells of the drill", async () =>
             (await _node.ReadAsync("metrics")).Contains("pim_drill_running{drill=\"silo-kill\"} 1", StringComparison.Ordinal));
 
-        Assert.Contains("Another drill runs: silo-kill", await TellAsync(folder, Unavailable, "run", "disk-full"), StringComparison.Ordinal);
+        Assert.Contains("Another drill is running: silo-kill", await TellAsync(folder, Unavailable, "run", "disk-full"), StringComparison.Ordinal);
         await Assert.ThrowsAsync<AdministrationException>(() => _node.Administration.BeginDrillAsync(new DrillAnnouncement("disk-full", 60), Stop));
 
         await _node.Administration.EndDrillAsync("disk-full", Stop);
@@ -193,12 +194,12 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     }
 
     [Theory]
-    [InlineData("clock-jump", "There is no silo 'silo-7'; there are node.", "--silo", "silo-7")]
-    [InlineData("silo-kill", "needs the processes of a cluster")]
-    [InlineData("silo-hang", "needs the processes of a cluster")]
-    [InlineData("rolling-upgrade", "needs the processes of a cluster")]
-    [InlineData("silo-kill", "No cluster runs there", "--cluster", "nowhere")]
-    [InlineData("disk-full", "No node answers at", "--silo-url", "http://127.0.0.1:1/")]
+    [InlineData("clock-jump", "Unknown silo 'silo-7'. Available silos: node.", "--silo", "silo-7")]
+    [InlineData("silo-kill", "needs a cluster that runs on this machine")]
+    [InlineData("silo-hang", "needs a cluster that runs on this machine")]
+    [InlineData("rolling-upgrade", "needs a cluster that runs on this machine")]
+    [InlineData("silo-kill", "No cluster is running in that folder", "--cluster", "nowhere")]
+    [InlineData("disk-full", "No node responds at", "--silo-url", "http://127.0.0.1:1/")]
     public async Task What_is_not_there_cannot_be_broken(string drill, string message, params string[] options)
     {
         using var folder = new TemporaryFolder();
@@ -217,7 +218,7 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
 
         var refusal = await TellAsync(folder, Unavailable, "run", "region-latency");
 
-        Assert.Contains("The cluster is not healthy", refusal, StringComparison.Ordinal);
+        Assert.Contains("The cluster is unhealthy", refusal, StringComparison.Ordinal);
         Assert.Contains("alpha", refusal, StringComparison.Ordinal);
         await _node.Administration.RebuildAsync("alpha", admits: true, Stop);
         await _node.AllRegionsVoteAsync();

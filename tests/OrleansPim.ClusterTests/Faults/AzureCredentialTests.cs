@@ -107,7 +107,7 @@ public sealed class AzureCredentialTests : IAsyncLifetime
         var incarnation = (await _node.RegionAsync(WithTokens)).Incarnation;
         var given = _identity.Given;
         await _identity.SetAsync(trouble);
-        var reason = trouble == IdentityTrouble.OthersTokens ? "403 AuthenticationFailed" : "No token";
+        var reason = trouble == IdentityTrouble.OthersTokens ? "403 AuthenticationFailed" : "No Entra ID token";
         RegionReport? seen = null;
         await Eventually.HoldsAsync(
             $"{trouble}: the region is unavailable, and it says why",

@@ -24,7 +24,7 @@ public sealed class RegionReplacementTests
 
         var replaced = await ReplacementLoad.ReplaceAsync(node, "alpha", "delta");
         Assert.True(replaced.ExitCode == 0, $"{replaced.Output}\n{node.Log}");
-        Assert.Contains("Pim:Regions:0 becomes delta", replaced.Output, StringComparison.Ordinal);
+        Assert.Contains("set Pim:Regions:0 to delta", replaced.Output, StringComparison.Ordinal);
         await ReplacementLoad.AcknowledgesAsync(node, writers, 100);
 
         // With the old settings it goes on, also after a restart, and without the folder that left.

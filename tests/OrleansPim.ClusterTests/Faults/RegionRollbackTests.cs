@@ -41,7 +41,7 @@ public sealed class RegionRollbackTests
         await node.StartAsync();
         await Eventually.HoldsAsync("beta votes again, in another incarnation",
             async () => await node.RegionAsync("beta") is { HasVote: true, Available: true } now && now.Incarnation != incarnation, node.Log.ToString);
-        Assert.True(node.Log.Contains("went back in time"), node.Log.ToString());
+        Assert.True(node.Log.Contains("was rolled back"), node.Log.ToString());
         await node.AllRegionsVoteAsync();
         foreach (var contact in contacts)
             Assert.Equal(contact.Text, await client.GetAsync("contacts", contact.Uid + ".vcf"));

@@ -41,7 +41,7 @@ public sealed class IncidentTests : IAsyncLifetime
         await HoldsAsync(silo, "it is missed", report => report.Gateways is { Serving: 0, IsComplete: false });
         var status = await PimAsync(silo, "", "status");
         Assert.Equal(1, status.ExitCode);
-        Assert.All([status.Output, await silo.ReadAsync("")], text => Assert.Contains("0 of 1 gateways serve.", text, StringComparison.Ordinal));
+        Assert.All([status.Output, await silo.ReadAsync("")], text => Assert.Contains("0 of 1 gateways are serving.", text, StringComparison.Ordinal));
 
         await gateway.StartAsync();
         await HoldsAsync(silo, "it is back", report => report.Gateways is { Serving: 1, IsComplete: true });
@@ -55,10 +55,10 @@ public sealed class IncidentTests : IAsyncLifetime
         var silo = await StartAsync(_cluster.NewSilo("east", (RecordKey, Former)));
 
         foreach (var answer in (string[])["no\n", "\n"])
-            Assert.Contains("closes the way back", (await PimAsync(silo, answer, "region", "seal")).Output, StringComparison.Ordinal);
+            Assert.Contains("rules out a rollback", (await PimAsync(silo, answer, "region", "seal")).Output, StringComparison.Ordinal);
         Assert.Equal(SealReport.Unsealed, (await silo.Administration.GetRegionsAsync(Stop)).Seals?.Stage);
         (await PimAsync(silo, "yes\n", "region", "seal")).Succeeded();
-        Assert.DoesNotContain("way back", (await PimAsync(silo, "", "region", "seal")).Succeeded().Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("rollback", (await PimAsync(silo, "", "region", "seal")).Succeeded().Output, StringComparison.Ordinal);
 
         var key = (await PimAsync(silo, "", "vault", "key")).Succeeded().Output;
         Assert.Matches(@"(?s)(\w{5}-){7}\w{5}.*Next step: set it as Pim:Vault:RecoveryKeys:0", key);
@@ -70,13 +70,16 @@ public sealed class IncidentTests : IAsyncLifetime
         var (silo, gateway) = (await StartAsync(_cluster.NewSilo("east", (RecordKey, Former))), await StartAsync(_cluster.NewGateway("east", (RecordKey, Former))));
 
         // As a script does it, which has nothing to answer with.
-        Assert.Contains("closes the way back", (await PimAsync(silo, "", "region", "seal")).Succeeded().Output, StringComparison.Ordinal);
+        Assert.Contains("rules out a rollback", (await PimAsync(silo, "", "region", "seal")).Succeeded().Output, StringComparison.Ordinal);
         using var phone = await StoreAsync(silo, gateway);
 
         await silo.StopAsync();
         silo.Set(RecordKey, Present);
         silo.Launch();
-        await Eventually.HoldsAsync("it names the key", async () => (await PimAsync(silo, "", "status")).Output.Contains("Bring that key back", StringComparison.Ordinal), silo.Log.ToString);
+        await Eventually.HoldsAsync(
+            "it names the key",
+            async () => (await PimAsync(silo, "", "status")).Output.Contains("Restore that key", StringComparison.Ordinal),
+            silo.Log.ToString);
         Assert.DoesNotContain("pim re", (await PimAsync(silo, "", "status")).Output, StringComparison.Ordinal);
         await silo.StopAsync();
 

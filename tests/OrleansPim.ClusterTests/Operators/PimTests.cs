@@ -101,7 +101,7 @@ public sealed partial class PimTests
         await using var node = await NodeProcess.StartNewAsync();
         await node.AllRegionsVoteAsync();
 
-        Assert.Matches("done, [0-9]+ a second ━+ 100%", await RunOnTerminalAsync(node, "scrub"));
+        Assert.Matches("done, [0-9]+ per second ━+ 100%", await RunOnTerminalAsync(node, "scrub"));
 
         await RunAsync(node, Ok, "region", "quarantine", "beta");
         Task<string> rebuilding;
@@ -110,12 +110,12 @@ public sealed partial class PimTests
             rebuilding = RunOnTerminalAsync(node, "region", "rebuild", "beta");
             await Eventually.HoldsAsync(
                 "the rebuild breaks off",
-                async () => (await node.RegionAsync("beta")).Reason.Contains("broke off and will be resumed", StringComparison.Ordinal),
+                async () => (await node.RegionAsync("beta")).Reason.Contains("was interrupted and will resume", StringComparison.Ordinal),
                 node.Log.ToString);
         }
 
         var drawn = await rebuilding;
-        Assert.Matches("[0-9]+ blobs, [0-9]+ a second ━+ +[0-9]+%", drawn);
+        Assert.Matches("[0-9]+ blobs, [0-9]+ per second ━+ +[0-9]+%", drawn);
         Assert.Matches("votes ━+ 100%", drawn);
         Assert.True((await node.RegionAsync("beta")).HasVote);
     }

@@ -28,7 +28,7 @@ public sealed class PrunedBucketTests
         clock.Set("+0");
 
         var told = (await PimAsync(node, "vault", "prune", "--dry-run")).Output;
-        Assert.Contains("would go.", told, StringComparison.Ordinal);
+        Assert.Contains("would be deleted.", told, StringComparison.Ordinal);
         Assert.DoesNotContain("0 packs of 0 bytes", told, StringComparison.Ordinal);
         Assert.DoesNotContain("0 packs of 0 bytes", (await PimAsync(node, "vault", "prune")).Output, StringComparison.Ordinal);
         Assert.Contains("0 packs of 0 bytes", (await PimAsync(node, "vault", "prune")).Output, StringComparison.Ordinal);

@@ -132,7 +132,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         var client = new AdministrationClient(http, owner.Token);
         Assert.Equal(["tom", "mia"], (await client.Trust.ListOperatorsAsync(Stop)).Select(one => one.Name));
         var refused = await Assert.ThrowsAsync<AdministrationException>(() => client.QuarantineAsync("alpha", Stop));
-        Assert.Contains("second person", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("needs approval from an owner other than", refused.Message, StringComparison.Ordinal);
         Assert.Contains((await client.Trust.ListOrdersAsync(page: null, Stop)).Orders, order => order.What == "make a password for the device tablet");
     }
 
@@ -150,7 +150,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         var then = TimeProvider.System.GetUtcNow().ToString("O", System.Globalization.CultureInfo.InvariantCulture);
         Assert.Equal(HttpStatusCode.NoContent, (await phone.DeleteAsync("contacts", Card))?.StatusCode);
         var told = await PimAsync("vault", "restore", "ann", "--to", then, "--direct", "--dry-run");
-        Assert.Contains("1 items would come back, and 0 would go", told.Succeeded().Output, StringComparison.Ordinal);
+        Assert.Contains("Items to restore: 1. Items to remove: 0.", told.Succeeded().Output, StringComparison.Ordinal);
         Assert.Null(await phone.GetAsync("contacts", Card));
         Assert.Contains("--only-restores", (await PimAsync("vault", "restore", "ann", "--to", then, "--direct")).Succeeded().Output, StringComparison.Ordinal);
         await Eventually.HoldsAsync("the contact is back", async () => await phone.GetAsync("contacts", Card) == contact, _cluster.ToString);
@@ -158,7 +158,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         // A restore of everybody asks first.
         var refused = await PimAsync("vault", "restore", "--all");
         Assert.Equal(1, refused.ExitCode);
-        Assert.Contains("The regions hold a deployment", refused.Output, StringComparison.Ordinal);
+        Assert.Contains("The regions already contain a deployment", refused.Output, StringComparison.Ordinal);
     }
 
     private async Task BreakOffAsync()
