@@ -24,7 +24,7 @@ internal sealed class VaultGauges
         meter.CreateObservableGauge(
             "pim.vault.rehearsal.age", () => keeper.SinceRehearsal.TotalSeconds, "s", "The time since the last successful restore test.");
         meter.CreateObservableGauge(
-            "pim.vault.rehearsal.round", () => keeper.RehearsedThe time taken to test the restore of all subscribers.");
+            "pim.vault.rehearsal.round", () => keeper.RehearsedWithin.TotalSeconds, "s", "The time taken to test the restore of all subscribers.");
         meter.CreateObservableGauge(
             "pim.vault.differing", () => keeper.State.Rehearsals?.Differing.Count ?? 0, description: "Subscribers whose restore would not match the regions.");
         meter.CreateObservableCounter("pim.vault.failures", () => keeper.State.Failures, description: "Backup runs that did not bring the vault up to date.");
