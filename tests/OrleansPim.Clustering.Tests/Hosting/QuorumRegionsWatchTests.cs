@@ -61,7 +61,7 @@ public sealed class QuorumRegionsWatchTests
         using var host = NewHost(cluster, mayForm: false, mayRepair: true, log);
 
         var start = host.StartAsync(stop.Token);
-        await PassUntilAsync(cluster, () => log.Lines.Any(line => line.Contains("set MayForm for it", StringComparison.Ordinal)));
+        await PassUntilAsync(cluster, () => log.Lines.Any(line => line.Contains("set MayForm for this start only", StringComparison.Ordinal)));
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => DriveAsync(cluster, start));
     }

@@ -99,7 +99,7 @@ public sealed class QuorumGrainStorageTests
         var refused = await Assert.ThrowsAsync<InconsistentStateException>(() => _silo.WriteAsync(state, [9]));
         Assert.Null(refused.StoredEtag);
         Assert.Equal("0x8D1", refused.CurrentEtag);
-        Assert.Contains("another storage", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("another provider", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -241,7 +241,7 @@ public sealed class QuorumGrainStorageTests
 
         var refusal = await Assert.ThrowsAsync<CorruptReplicasException>(() => _other.ReadAsync());
         Assert.True(refusal.IsTooNew);
-        Assert.Contains("newer release", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("newer version", refusal.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<InconsistentStateException>(() => _silo.WriteAsync(state, [2]));
         Assert.Equal(2, (await newer.ReadAsync(CancellationToken.None))!.Version);
     }

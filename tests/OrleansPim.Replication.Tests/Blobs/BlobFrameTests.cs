@@ -50,7 +50,7 @@ public sealed class BlobFrameTests
     {
         _blob[4] = (byte)BlobKind.Head;
 
-        Assert.Contains("at most", Assert.Throws<CorruptReplicasException>(() => BlobFrame.Open(BlobKind.Head, _blob)).Message, StringComparison.Ordinal);
+        Assert.Contains("the limit is", Assert.Throws<CorruptReplicasException>(() => BlobFrame.Open(BlobKind.Head, _blob)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -209,7 +209,7 @@ public sealed class RegionRecoveryTests
 
         var refusal = await trial.BeginAsync(after);
 
-        Assert.Contains("Region r1 does not answer", refusal, StringComparison.Ordinal);
+        Assert.Contains("Region r1 is not responding", refusal, StringComparison.Ordinal);
         Assert.Equal(marker!.Value.Version, trial.Cluster.Stores[2].Peek(StoreMarker.Key)!.Value.Version);
         trial.Cluster.Heal(1);
         await trial.InspectAsync(after);
@@ -253,7 +253,7 @@ public sealed class RegionRecoveryTests
         await trial.InspectAsync(other);
         var id = other.Regions.Recovery!.Id;
         Assert.Equal(id, one.Regions.Recovery!.Id);
-        Assert.Contains("under way", await trial.BeginAsync(other), StringComparison.Ordinal);
+        Assert.Contains("in progress", await trial.BeginAsync(other), StringComparison.Ordinal);
         Assert.True(other.Supervisor.Configuration!.Version > ClusterRecovery.VersionMargin);
         Assert.Equal("v1", await trial.ReadAsync(other, "heads/ann"));
 

@@ -55,7 +55,8 @@ public sealed class UnprovenRecordTests
         var after = await RecoverAsync(trial);
 
         Assert.False(after.Supervisor.HasQuorum);
-        Assert.Contains("Most records (2 of 3) are not sealed with the record key of this process", after.Recoverer.Work!.Failure, StringComparison.Ordinal);
+        Assert.Contains(
+            "Most records (2 of 3) are not authenticated with this process's integrity key", after.Recoverer.Work!.Failure, StringComparison.Ordinal);
         Assert.Equal(before, trial.Cluster.Stores[0].Peek(new BlobKey("heads/ann"))!.Value.Version);
     }
 
@@ -76,7 +77,7 @@ public sealed class UnprovenRecordTests
         var after = await RecoverAsync(trial);
 
         Assert.False(after.Supervisor.HasQuorum);
-        Assert.Contains("in 2 regions, and this process does not have it", after.Recoverer.Work!.Failure, StringComparison.Ordinal);
+        Assert.Contains("in 2 regions, and this process does not have that key", after.Recoverer.Work!.Failure, StringComparison.Ordinal);
         Assert.Equal(kept, trial.Cluster.Stores[0].Peek(new BlobKey("heads/ann"))!.Value.Version);
     }
 

@@ -89,7 +89,7 @@ public sealed class SimulatedFindingsTests
 
         // An attempt takes one round. Here the wait after the first is longer than the replica timeout, so the second is the last.
         Assert.Equal(before + 2, cluster.RecordAt(0, Head)!.Promised.Round);
-        Assert.DoesNotContain("faster", failure.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("won the race", failure.Message, StringComparison.Ordinal);
         Assert.Contains("r2", failure.Message, StringComparison.Ordinal);
     }
 

@@ -64,7 +64,7 @@ public sealed class RegionSealerTests
     {
         await FormAsync(_cluster.Regions);
         var (keyless, first) = await StartAsync(new RecordSeals([]));
-        Assert.Contains("no record key", NewSealer(keyless, first).Order([]), StringComparison.Ordinal);
+        Assert.Contains("no integrity key", NewSealer(keyless, first).Order([]), StringComparison.Ordinal);
         var (regions, second) = await StartAsync(new RecordSeals([Key]));
         Assert.Contains("10.0.0.1", NewSealer(regions, second).Order(["10.0.0.1"]), StringComparison.Ordinal);
         Assert.Equal(SealStage.Unsealed, second.Configuration!.SealStage);

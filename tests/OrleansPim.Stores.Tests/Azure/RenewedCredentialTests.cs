@@ -38,7 +38,7 @@ public sealed class RenewedCredentialTests(AzuriteFixture azurite) : IClassFixtu
         using var store = New(new AzureRegionStoreOptions { ContainerUri = isAddress ? null : _container.Uri.AbsoluteUri, CredentialFile = _file });
         var failure = await Assert.ThrowsAsync<RegionUnavailableException>(() => store.ReadAsync(Key, Stop).AsTask());
         Assert.Equal(RegionFailure.Denied, failure.Reason);
-        Assert.Contains("signature ended at", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("SAS token expired at", failure.Message, StringComparison.Ordinal);
 
         await File.WriteAllTextAsync(_file, Sign(TimeSpan.FromDays(30), isAddress) + "\n", Stop);
         _time.Advance(TimeSpan.FromSeconds(5));
@@ -89,7 +89,7 @@ public sealed class RenewedCredentialTests(AzuriteFixture azurite) : IClassFixtu
 
     [Theory]
     [InlineData(null, null, "/nowhere/credential", "CredentialFile cannot be read")]
-    [InlineData(null, "AccountName=a", "/nowhere/credential", "CredentialFile takes the place of ConnectionString")]
+    [InlineData(null, "AccountName=a", "/nowhere/credential", "CredentialFile replaces ConnectionString")]
     public void A_file_that_cannot_be_used_is_refused_at_the_start(string? address, string? account, string file, string expected)
     {
         var options = new AzureRegionStoreOptions { ContainerUri = address, ConnectionString = account, CredentialFile = file };

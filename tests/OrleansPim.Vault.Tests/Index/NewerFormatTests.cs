@@ -61,7 +61,7 @@ public sealed class NewerFormatTests : IDisposable
         var refusal = await Assert.ThrowsAsync<VaultRefusedException>(regions.RunAsync);
 
         Assert.Contains(name, refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("install the newer release", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Install the newer version", refusal.Message, StringComparison.Ordinal);
         Assert.Null(regions.Cluster.RecordAt(0, "heads/ann"));
     }
 

@@ -30,7 +30,7 @@ public sealed class LockedVaultTests : IDisposable
         {
             var refusal = await Assert.ThrowsAsync<VaultRefusedException>(() => KeepAsync(keys));
             Assert.Contains(mine.Id, refusal.Message, StringComparison.Ordinal);
-            Assert.Contains(keys is [var given] ? given.Id : "none was given", refusal.Message, StringComparison.Ordinal);
+            Assert.Contains(keys is [var given] ? given.Id : "no key was provided", refusal.Message, StringComparison.Ordinal);
         }
 
         Assert.Equal(before, Directory.GetFiles(_vault.Root, "*", SearchOption.AllDirectories).Order());

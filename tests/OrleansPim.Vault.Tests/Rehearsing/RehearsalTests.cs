@@ -67,7 +67,7 @@ public sealed class RehearsalTests : IDisposable
         await _kept.RunAsync();
         var again = await RehearseAsync();
 
-        Assert.Contains("other contents", note.Differing["ann"], StringComparison.Ordinal);
+        Assert.Contains("differs from the regions when restored", note.Differing["ann"], StringComparison.Ordinal);
         Assert.Equal(note.Differing, again.Differing);
         Assert.Null(again.Last);
     });
@@ -89,7 +89,7 @@ public sealed class RehearsalTests : IDisposable
         await _kept.RunAsync();
         var mended = await RehearseAsync();
 
-        Assert.Contains("lacks the changes 1 to 2", rotten.Differing["ann"], StringComparison.Ordinal);
+        Assert.Contains("is missing the changes 1 to 2", rotten.Differing["ann"], StringComparison.Ordinal);
         Assert.True(mended.Differing.Count == 0, string.Concat(mended.Differing.Values));
         Assert.Equal("ann", mended.Last);
     });
@@ -127,7 +127,7 @@ public sealed class RehearsalTests : IDisposable
 
         var note = await RehearseAsync();
 
-        Assert.Contains("another history", note.Differing["ann"], StringComparison.Ordinal);
+        Assert.Contains("a different history", note.Differing["ann"], StringComparison.Ordinal);
     });
 
     [Fact]

@@ -165,7 +165,7 @@ public sealed class DeploymentWriteBackTests : IDisposable
 
         var after = await restored.ReadAsync();
         Assert.Equal(["eve"], after.FindCollection(CollectionId.Contacts)!.Items.Items.Select(item => item.Name));
-        Assert.Equal(["ann lacks changes 2."], _regions.Lacks);
+        Assert.Equal(["ann is missing changes 2."], _regions.Lacks);
         Assert.Equal(1, FormerEpochs.LastCommon(after, (await _ann.ReadAsync()).Epoch));
         await restored.AssertWholeAsync();
         Assert.Empty(await restored.KeepAsync());
@@ -182,7 +182,7 @@ public sealed class DeploymentWriteBackTests : IDisposable
 
         await _regions.RunAsync();
 
-        Assert.StartsWith("ann lacks everything", Assert.Single(_regions.Lacks), StringComparison.Ordinal);
+        Assert.StartsWith("ann is missing all data", Assert.Single(_regions.Lacks), StringComparison.Ordinal);
     });
 
     /// <summary>The pack with the second change and a photo rots while the regions are whole, and lies there for ever.</summary>
@@ -226,7 +226,7 @@ public sealed class DeploymentWriteBackTests : IDisposable
         var failure = await Assert.ThrowsAsync<VaultUnavailableException>(regions.RunAsync);
         var restored = await regions.RunAsync();
 
-        Assert.Contains("is gone", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("is no longer in the vault", failure.Message, StringComparison.Ordinal);
         Assert.Empty(regions.Lacks);
         Assert.Equal(await _ann.ReadContentsAsync(), await restored.ReadContentsAsync());
         await restored.AssertWholeAsync();
@@ -244,7 +244,7 @@ public sealed class DeploymentWriteBackTests : IDisposable
 
         var restored = await _regions.RunAsync();
 
-        Assert.Equal(["ann lacks changes 3."], _regions.Lacks);
+        Assert.Equal(["ann is missing changes 3."], _regions.Lacks);
         Assert.Equal(await _ann.ReadContentsAsync(), await restored.ReadContentsAsync());
         await restored.AssertWholeAsync();
     });

@@ -39,7 +39,9 @@ public sealed class MoveRoundTests
         var result = round.Result;
         Assert.Equal((1, 1, 1, 1), (result.Moved, result.Settled, result.Unclear, result.Failed));
         Assert.Contains(result.Problems, problem => problem.StartsWith("letter.txt: no grain class", StringComparison.Ordinal));
-        Assert.Contains(result.Problems, problem => problem.StartsWith("long.json: ", StringComparison.Ordinal) && problem.Contains("at most", StringComparison.Ordinal));
+        Assert.Contains(
+            result.Problems,
+            problem => problem.StartsWith("long.json: ", StringComparison.Ordinal) && problem.Contains("the limit is", StringComparison.Ordinal));
         Assert.Equal([1], (await _silo.ReadAsync(Grain("small"))).State);
         Assert.NotNull(_former.Find(State, Grain("long")));
     }

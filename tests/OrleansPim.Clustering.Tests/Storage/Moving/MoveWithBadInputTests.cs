@@ -56,7 +56,7 @@ public sealed class MoveWithBadInputTests : IAsyncLifetime
 
         using var host = await StartAsync(mayForm: false, Both);
         var refusal = await Assert.ThrowsAnyAsync<Exception>(() => Counter(host, "ann").GetAsync());
-        Assert.Contains("State count of counter cannot be read in the former storage", refusal.ToString(), StringComparison.Ordinal);
+        Assert.Contains("State count of counter cannot be read from the former provider", refusal.ToString(), StringComparison.Ordinal);
         Assert.Equal(2, await Counter(host, "bob").AddAsync());
         var move = await MoveAsync(host);
         Assert.Equal((false, 1), (move.IsFinished, move.Failed));
@@ -101,10 +101,10 @@ public sealed class MoveWithBadInputTests : IAsyncLifetime
             {
                 var count = 0;
                 var refusal = await Record.ExceptionAsync(async () => count = await Counter(early, grain).GetAsync());
-                Assert.True(count == 1 || refusal!.ToString().Contains("still being moved in", StringComparison.Ordinal), $"{count}, {refusal}");
+                Assert.True(count == 1 || refusal!.ToString().Contains("still being migrated", StringComparison.Ordinal), $"{count}, {refusal}");
             }
 
-            Assert.Contains("still being moved in", $"{await Record.ExceptionAsync(() => Counter(early, "never").GetAsync())}", StringComparison.Ordinal);
+            Assert.Contains("still being migrated", $"{await Record.ExceptionAsync(() => Counter(early, "never").GetAsync())}", StringComparison.Ordinal);
             await early.StopAsync(Stop);
         }
 
@@ -144,7 +144,7 @@ public sealed class MoveWithBadInputTests : IAsyncLifetime
         using var after = await StartAsync(mayForm: false, silo => silo.AddQuorumGrainStorage(Storage));
         var refusal = await Assert.ThrowsAsync<InconsistentStateException>(
             () => after.Services.GetRequiredKeyedService<IGrainStorage>(Storage).WriteStateAsync("count", grain, stale, Stop));
-        Assert.Contains("another storage", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("another provider", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(2, await Counter(after, "ann").GetAsync());
         await after.StopAsync(Stop);
     }
@@ -198,7 +198,7 @@ public sealed class MoveWithBadInputTests : IAsyncLifetime
         var move = await MoveAsync(host);
 
         Assert.Equal((false, GrainStateMover.MaximumRounds), (move.IsFinished, move.Moved));
-        Assert.Contains("another silo", Assert.Single(move.Problems), StringComparison.Ordinal);
+        Assert.Contains("the silo that runs with a different Home", Assert.Single(move.Problems), StringComparison.Ordinal);
         Assert.Equal(GrainStateMover.MaximumRounds, await Counter(host, "ann").GetAsync());
         await host.StopAsync(Stop);
         await forgotten.StopAsync(Stop);

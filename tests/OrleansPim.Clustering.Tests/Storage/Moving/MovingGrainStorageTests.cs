@@ -308,8 +308,8 @@ public sealed class MovingGrainStorageTests
         _world.Former.Store(State, MoveWorld.Grain, new BinaryData("{\"Total\":\"many\"}"));
         var storage = _world.NewSilo(GrainStateHome.Quorum);
 
-        Demand(await Record.ExceptionAsync(() => MoveWorld.ReadAsync(storage)), "former storage");
-        Demand(await Record.ExceptionAsync(() => storage.Sender.SendHomeAsync<List<int>>(State, MoveWorld.Grain, CancellationToken.None)), "former storage");
+        Demand(await Record.ExceptionAsync(() => MoveWorld.ReadAsync(storage)), "former provider");
+        Demand(await Record.ExceptionAsync(() => storage.Sender.SendHomeAsync<List<int>>(State, MoveWorld.Grain, CancellationToken.None)), "former provider");
         _world.Former.Store(State, MoveWorld.Grain, new BinaryData("[1]"));
         Assert.Equal([1], (await MoveWorld.ReadAsync(storage)).State);
 

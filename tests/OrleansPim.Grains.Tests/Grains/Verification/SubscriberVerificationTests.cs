@@ -80,7 +80,7 @@ public sealed class SubscriberVerificationTests
         for (var region = 0; region < 3; region++)
             world.Cluster.Stores[region].Damage(key, bytes => [.. bytes[..^1], (byte)(bytes[^1] + 1)]);
 
-        Assert.Contains($"{key} is intact nowhere.", (await VerifyAsync(world)).Problems);
+        Assert.Contains($"No region has an intact copy of {key}.", (await VerifyAsync(world)).Problems);
     });
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class RegionReplacerTests
         await _cluster.DriveAsync(process.Supervisor.InspectAsync(Stop));
 
         process.Regions.Regions[2].MissWrite(new BlobKey("heads/s1"), _cluster.Time.GetTimestamp());
-        Assert.Contains("Region r2 lacks 1 blobs", await OrderAsync(process, Change), StringComparison.Ordinal);
+        Assert.Contains("Region r2 is missing 1 blobs", await OrderAsync(process, Change), StringComparison.Ordinal);
         Assert.Null(process.Supervisor.Configuration!.Change);
         Assert.Null(process.Replacer.Status);
     }
@@ -143,9 +143,10 @@ public sealed class RegionReplacerTests
         await _newcomer.CreateAsync(Stop);
         await _newcomer.TryWriteAsync(new BlobKey("heads/other"), new byte[] { 1 }, null, Stop);
 
-        Assert.Contains("has to be empty", await OrderAsync(process, Change), StringComparison.Ordinal);
-        Assert.Contains("does not stand by", await OrderAsync(process, Change with { New = new RegionName("r9") }), StringComparison.Ordinal);
-        Assert.Contains("No region is called r8", await OrderAsync(process, Change with { Old = new RegionName("r8") }), StringComparison.Ordinal);
+        Assert.Contains("must be empty", await OrderAsync(process, Change), StringComparison.Ordinal);
+        Assert.Contains(
+            "is not configured as the standby region", await OrderAsync(process, Change with { New = new RegionName("r9") }), StringComparison.Ordinal);
+        Assert.Contains("There is no region named r8", await OrderAsync(process, Change with { Old = new RegionName("r8") }), StringComparison.Ordinal);
     }
 
     [Theory, InlineData(1), InlineData(4), InlineData(15), InlineData(40), InlineData(70), InlineData(90)]

@@ -94,8 +94,8 @@ public sealed class ReplacementBesideLossTests
 
         var early = await trial.StartEarlyAsync();
         Assert.False(early.HasQuorum);
-        Assert.Contains("name the region that it is to replace, and restart", early.Statuses[0].Reason, StringComparison.Ordinal);
-        Assert.Contains("was wiped or made anew", early.Statuses[1].Reason, StringComparison.Ordinal);
+        Assert.Contains("list the region that it is to replace instead, and restart", early.Statuses[0].Reason, StringComparison.Ordinal);
+        Assert.Contains("was wiped or recreated", early.Statuses[1].Reason, StringComparison.Ordinal);
 
         var later = await trial.StartAsync(Stop);
         await trial.RebuildAsync(later);

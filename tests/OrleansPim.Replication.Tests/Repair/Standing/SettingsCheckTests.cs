@@ -31,7 +31,7 @@ public sealed class SettingsCheckTests
         var later = await InspectAsync(cluster, new RegionSet([.. Of(cluster, 0, 1, 2)]));
 
         Assert.False(later.HasQuorum);
-        Assert.Contains("has the regions r0, r1, r2, r3, r4, but the settings name r0, r1, r2.", later.SettingsFault, StringComparison.Ordinal);
+        Assert.Contains("has the regions r0, r1, r2, r3, r4, but the settings list r0, r1, r2.", later.SettingsFault, StringComparison.Ordinal);
         Assert.Contains("\"Change the number of regions\"", later.SettingsFault, StringComparison.Ordinal);
         Assert.Equal("v2", await ReadAsync(cluster, cluster.Regions));
     }
@@ -84,7 +84,7 @@ public sealed class SettingsCheckTests
         var later = await InspectAsync(cluster, other);
 
         Assert.False(later.HasQuorum);
-        Assert.Contains("but the settings name r0, r1, typo", later.SettingsFault, StringComparison.Ordinal);
+        Assert.Contains("but the settings list r0, r1, typo", later.SettingsFault, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class SettingsCheckTests
         var later = await InspectAsync(cluster, twice);
 
         Assert.False(later.HasQuorum);
-        Assert.Contains("regions r2 and r0 to one store", later.SettingsFault, StringComparison.Ordinal);
+        Assert.Contains("regions r2 and r0 to the same store", later.SettingsFault, StringComparison.Ordinal);
         Assert.Equal("v1", await ReadAsync(cluster, cluster.Regions));
     }
 

@@ -67,7 +67,7 @@ public sealed class PulseTests
         newcomer = _cluster.NewProcess();
         await _cluster.DriveAsync(NewSupervisor(newcomer).InspectAsync(Stop));
         Assert.True(newcomer.Regions[1].Standing.IsQuarantined);
-        Assert.Contains("back in time", newcomer.Regions[1].Standing.Reason, StringComparison.Ordinal);
+        Assert.Contains("rolled back", newcomer.Regions[1].Standing.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

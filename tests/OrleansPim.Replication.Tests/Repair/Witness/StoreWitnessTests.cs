@@ -34,7 +34,7 @@ public sealed class StoreWitnessTests
         cluster.Heal(0);
         var (another, _) = await StartAsync(cluster);
         Assert.True(another.Regions[1].Standing.IsQuarantined);
-        Assert.Contains("back in time", another.Regions[1].Standing.Reason, StringComparison.Ordinal);
+        Assert.Contains("rolled back", another.Regions[1].Standing.Reason, StringComparison.Ordinal);
         Assert.Equal("v1", await ReadAsync(cluster, another));
     }
 
@@ -88,7 +88,7 @@ public sealed class StoreWitnessTests
         var (newcomer, _) = await StartAsync(cluster);
 
         Assert.True(newcomer.Regions[1].Standing.IsQuarantined);
-        Assert.Contains("back in time", newcomer.Regions[1].Standing.Reason, StringComparison.Ordinal);
+        Assert.Contains("rolled back", newcomer.Regions[1].Standing.Reason, StringComparison.Ordinal);
         Assert.Equal("v1", await ReadAsync(cluster, newcomer));
         cluster.Lose(0);
         Assert.False((await StartAsync(cluster)).Regions.Regions[1].Standing.HasVote);
