@@ -19,23 +19,23 @@ public sealed class PhysicianTests
 
     public static TheoryData<string, string> Ailments => new()
     {
-        { "full", "Make room on the disk of region beta's folder" },
+        { "full", "Free up disk space for region beta's folder" },
         { "malformed", "Move region beta's folder away (mv /data/regions/beta /data/regions/beta.damaged)" },
         { "read-only", "Make region beta's folder /data/regions/beta writable again" },
-        { "denied", "Let the node's user read and write region beta's folder" },
-        { "missing", "made anew and refilled" },
-        { "slow", "restart nothing" },
+        { "denied", "Give the node's user read and write access to region beta's folder" },
+        { "missing", "recreated and rebuilt" },
+        { "slow", "do not restart anything" },
         { "behind", "Wait: region beta" },
-        { "behind with a complaint", "complains of" },
-        { "unreachable", "Bring back" },
+        { "behind with a complaint", "Fix the error reported by the store" },
+        { "unreachable", "Bring the machine, disk or network of region beta" },
         { "quarantined", "pim region rebuild beta" },
         { "quarantined until it is admitted", "pim region admit beta" },
         { "rebuilding", "Wait: region beta" },
         { "without-vote", "Leave region beta's folder" },
         { "undecided", "pim subscriber accept-loss" },
-        { "strays", "who else writes into region beta" },
-        { "filling-up", "Give the disk of region beta" },
-        { "expiring", "Put a new signature for region beta" },
+        { "strays", "what else writes to region beta" },
+        { "filling-up", "Add disk space for region beta" },
+        { "expiring", "Replace the SAS token for region beta" },
     };
 
     [Theory, MemberData(nameof(Ailments))]
@@ -57,7 +57,7 @@ public sealed class PhysicianTests
 
         var step = Physician.Judge([alpha, Sick("malformed"), Gamma], quorum: 2, Now)[1].Step;
 
-        Assert.Equal($"Leave region beta's folder {Folder} as it is until region alpha has everything and votes: only then can it be refilled.", step);
+        Assert.Equal($"Leave region beta's folder {Folder} as it is until region alpha is complete and voting: only then can it be rebuilt.", step);
     }
 
     [Theory, InlineData("quarantined"), InlineData("malformed"), InlineData("missing")]
@@ -67,7 +67,7 @@ public sealed class PhysicianTests
 
         var step = Physician.Judge([alpha, Sick("malformed"), Gamma], quorum: 2, Now)[1].Step;
 
-        Assert.Equal($"Leave region beta's folder {Folder} as it is: too few others are left to refill it from, and `pim recover` says how to go on.", step);
+        Assert.Equal($"Leave region beta's folder {Folder} as it is: too few other regions remain to rebuild it; run `pim recover` for the next steps.", step);
     }
 
     [Fact]
@@ -90,7 +90,8 @@ public sealed class PhysicianTests
 
         Assert.Equal(["expiring", "expiring", "healthy"], diagnoses.Select(diagnosis => diagnosis.Kind.Name()));
         Assert.Equal(
-            "Its signature ends on 2026-05-06 12:30 UTC, in 2 days. They end in this order: beta (2026-05-06), alpha (2026-05-24), gamma (2026-05-26).",
+            "Its SAS token expires on 2026-05-06 12:30 UTC, in 2 days. "
+            + "The tokens expire in this order: beta (2026-05-06), alpha (2026-05-24), gamma (2026-05-26).",
             diagnoses[1].Reason);
     }
 
@@ -102,7 +103,7 @@ public sealed class PhysicianTests
         var diagnoses = Physician.Judge([Alpha with { Credential = policy }, Beta with { Credential = policy with { Failure = "CredentialFile cannot be read." } }, Gamma], quorum: 2, Now);
 
         Assert.Equal(["healthy", "expiring", "healthy"], diagnoses.Select(diagnosis => diagnosis.Kind.Name()));
-        Assert.Equal("Its new credential is not used. CredentialFile cannot be read.", diagnoses[1].Reason);
+        Assert.Equal("Its new credential is not in use. CredentialFile cannot be read.", diagnoses[1].Reason);
     }
 
     [Fact]

@@ -43,6 +43,6 @@ public sealed class RegionRecordTests
 
         var signs = _record.Read(new RegionStatus(_region, true, string.Empty, null));
 
-        Assert.Equal((true, "An operator took its vote away."), (signs.IsQuarantined, signs.Reason));
+        Assert.Equal((true, "An operator suspended its vote."), (signs.IsQuarantined, signs.Reason));
     }
 }

@@ -62,7 +62,7 @@ public sealed class SickRegionTests : IAsyncLifetime
         await AreAllHealthyAsync();
 
         Assert.Equal(1, scrub.ExitCode);
-        Assert.Contains($"Region {Sick} is full since", scrub.Output, StringComparison.Ordinal);
+        Assert.Contains($"Region {Sick} has been full since", scrub.Output, StringComparison.Ordinal);
         Assert.Contains($"Next step: {named.Step}", scrub.Output, StringComparison.Ordinal);
         Assert.Contains($"<strong>Next step:</strong> {named.Step}", page, StringComparison.Ordinal);
         Assert.Equal($"Region {Sick} is full: {named.Reason} Next step: {named.Step}", Assert.Single(log.Lines, line => line.Contains("is full", StringComparison.Ordinal)));
@@ -114,7 +114,7 @@ public sealed class SickRegionTests : IAsyncLifetime
         await IsNamedAsync("full");
 
         // The write that failed tells of it first, and the room is looked at a moment later.
-        await NamesAsync(diagnosis => diagnosis.Reason.Contains("0 of 16 MiB of its disk are free", StringComparison.Ordinal));
+        await NamesAsync(diagnosis => diagnosis.Reason.Contains("0 of 16 MiB on its disk are free", StringComparison.Ordinal));
         File.Delete(ballast);
         await AreAllHealthyAsync();
         await _node.StopAsync();
@@ -181,8 +181,8 @@ public sealed class SickRegionTests : IAsyncLifetime
         foreach (var command in (string[])["status", "impact"])
         {
             var told = await CommandLine.RunAsync(_node, command);
-            Assert.Contains($"Region {Sick} is {kind} since", told.Output, StringComparison.Ordinal);
-            Assert.DoesNotContain("Region alpha is", told.Output, StringComparison.Ordinal);
+            Assert.Contains($"Region {Sick} has been {kind} since", told.Output, StringComparison.Ordinal);
+            Assert.DoesNotContain("Region alpha has been", told.Output, StringComparison.Ordinal);
         }
 
         return diagnosis;

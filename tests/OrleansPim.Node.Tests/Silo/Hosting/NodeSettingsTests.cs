@@ -83,7 +83,8 @@ public sealed class NodeSettingsTests
     [InlineData("Pim:Regions:0:Azure:ContainerUri or ConnectionString", "Pim:Regions:0:Azure:MayCreateContainer=true")]
     [InlineData("Pim:Regions:0:Azure:ContainerUri or ConnectionString",
         "Pim:Regions:0:Azure:ContainerUri=https://a.blob.core.windows.net/pim", "Pim:Regions:0:Azure:ConnectionString=UseDevelopmentStorage=true")]
-    [InlineData("Pim:Regions:0:Azure:Container is only", "Pim:Regions:0:Azure:ContainerUri=https://a.blob.core.windows.net/pim", "Pim:Regions:0:Azure:Container=pim")]
+    [InlineData("Pim:Regions:0:Azure:Container applies only",
+        "Pim:Regions:0:Azure:ContainerUri=https://a.blob.core.windows.net/pim", "Pim:Regions:0:Azure:Container=pim")]
     [InlineData("Pim:Regions:0:Azure:ContainerUri", "Pim:Regions:0:Azure:ContainerUri=pim")]
     [InlineData("Pim:Regions:0:Azure:ContainerUri", "Pim:Regions:0:Azure:ContainerUri=https://a.blob.core.windows.net")]
     [InlineData("Pim:Regions:0:Azure:ContainerUri", "Pim:Regions:0:Azure:ContainerUri=https://a.blob.core.windows.net/pim/heads/x")]
@@ -98,7 +99,7 @@ public sealed class NodeSettingsTests
     [InlineData("Pim:Regions:1:Azure is in the account",
         "Pim:Regions:0:Azure:ContainerUri=https://a.blob.core.windows.net/pim", "Pim:Regions:1:Azure:ContainerUri=https://A.blob.core.windows.net/other?sv=2024-11-04&sr=c&sp=rwl&sig=c2VjcmV0")]
     [InlineData("Pim:Regions ", "Pim:Regions:3:Name=delta")]
-    [InlineData("Pim:Role is one of all, silo, gateway", "Pim:Role=king")]
+    [InlineData("Pim:Role must be one of all, silo, gateway", "Pim:Role=king")]
     [InlineData("Pim:Gateway:Url and Pim:Admin:Url", "Pim:Gateway:Url=http://127.0.0.1:8081")]
     public void Wrong_value_is_refused_by_the_name_of_its_setting(string named, params string[] arguments)
     {

@@ -11,7 +11,7 @@ namespace OrleansPim.Tests.Silo.Hosting;
 /// <summary>Goal: a setting that nobody reads is refused, and nothing else is. Method: settings as people and machines write them.</summary>
 public sealed partial class SettingNamesTests
 {
-    private const string Refused = "is no setting";
+    private const string Refused = "is not a setting";
 
     [Theory]
     [InlineData("Pim:Administration:Url=http://127.0.0.1:9000", "Pim:Admin:Url")]

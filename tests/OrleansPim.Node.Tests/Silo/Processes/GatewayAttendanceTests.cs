@@ -20,7 +20,7 @@ public sealed class GatewayAttendanceTests
         Assert.True(Hear(24, Heard(One), Heard(Two, silence: 14)).IsComplete);
         Assert.False(Hear(26, Heard(One), Heard(Two, silence: 16)).IsComplete);
 
-        Assert.Equal("1 of 2 gateways serve. two (http://two) is missing since 2026-05-04 00:00:10 UTC.", Hear(3_600, Heard(One)).Describe());
+        Assert.Equal("1 of 2 gateways are serving. two (http://two) has been missing since 2026-05-04 00:00:10 UTC.", Hear(3_600, Heard(One)).Describe());
         Assert.True(Hear(3_602, Heard(One), Heard(Two)).IsComplete);
     }
 

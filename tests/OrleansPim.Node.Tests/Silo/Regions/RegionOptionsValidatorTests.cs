@@ -22,6 +22,6 @@ public sealed class RegionOptionsValidatorTests
         if (named is null)
             Assert.Empty(failures);
         else
-            Assert.StartsWith("Pim:Regions:1:Path lies on a network file system (nfs4)", Assert.Single(failures), StringComparison.Ordinal);
+            Assert.StartsWith("Pim:Regions:1:Path is on a network file system (nfs4)", Assert.Single(failures), StringComparison.Ordinal);
     }
 }

@@ -89,12 +89,12 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
     }
 
     [Theory]
-    [InlineData("healthy", "gamma healthy", "Lag none", "Last whole comparison 7 h ago", "Ledgers not in every region 0", "Subscribers held 0",
-        "passed region-blackhole, 2 h ago", "inconclusive silo-hang", "Nothing: every region answers")]
+    [InlineData("healthy", "gamma healthy", "Lag none", "Last full scrub 7 h ago", "Ledgers not in every region 0", "Subscribers on hold 0",
+        "passed region-blackhole, 2 h ago", "inconclusive silo-hang", "No action needed: all regions are available")]
     [InlineData("region-lost", "beta does not answer", "Lag 1 min", "Known to be missing 137", "Ledgers not in every region 137", "137 ledgers have not been in every region")]
-    [InlineData("quarantined", "gamma being rebuilt", "420 of 1700 blobs rebuilt", "Never give the vote back by hand")]
-    [InlineData("held", "Subscribers held 2", "Never provision the subscriber again")]
-    [InlineData("below-quorum", "gamma quarantined", "1 of 3 regions answer and have a vote; 2 are needed", "Bring back any one region that is whole")]
+    [InlineData("quarantined", "gamma being rebuilt", "420 of 1700 blobs rebuilt", "Do not give the vote back by hand")]
+    [InlineData("held", "Subscribers on hold 2", "Do not provision the subscriber again")]
+    [InlineData("below-quorum", "gamma quarantined", "1 of 3 regions are available and voting; 2 are needed", "Bring back any one intact region")]
     [InlineData("starting", "The node is starting or stopping", "No drill was run yet.")]
     public async Task Chromium_shows_every_figure_that_a_person_needs(string state, params string[] words)
     {
@@ -143,7 +143,7 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         var text = await page.Locator("body").InnerTextAsync();
 
         Assert.All(
-            (string[])["The service is mending itself", "gamma", "420 of 1700 blobs rebuilt", "Median", "region-blackhole", "Reload the page"],
+            (string[])["The service is repairing itself", "gamma", "420 of 1700 blobs rebuilt", "Median", "region-blackhole", "Reload the page"],
             words => Assert.Contains(words, text, StringComparison.Ordinal));
         Assert.DoesNotContain("Pause refreshing", text, StringComparison.Ordinal);
     }
@@ -155,12 +155,12 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         await Page.EvaluateAsync<bool>("window.isSame = true");
 
         View = StatusViews.All["held"];
-        await Page.UntilAsync("document.getElementById('headline').innerText === 'A person must act now'");
-        Assert.True(await Page.EvaluateAsync<bool>("window.isSame === true && document.title.startsWith('A person must act now')"));
+        await Page.UntilAsync("document.getElementById('headline').innerText === 'An operator must act now'");
+        Assert.True(await Page.EvaluateAsync<bool>("window.isSame === true && document.title.startsWith('An operator must act now')"));
         Assert.Equal("bad", await Page.EvaluateAsync<string>("document.getElementById('headline').className"));
 
         await _server!.StopAsync(Stop);
-        await Page.UntilAsync("document.getElementById('stale').checkVisibility() && document.body.innerText.includes('what is below is old')");
+        await Page.UntilAsync("document.getElementById('stale').checkVisibility() && document.body.innerText.includes('the data below is out of date')");
     }
 
     [Fact]
@@ -176,7 +176,7 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         }
 
         Assert.Equal(
-            ["Skip to the content", "Pause refreshing", "The whole page: PimRegionQuarantined", "Metrics", "Readiness"], reached);
+            ["Skip to the content", "Pause refreshing", "Full runbook: PimRegionQuarantined", "Metrics", "Readiness"], reached);
         await Page.Locator("#pause").PressAsync("Enter");
         Assert.Equal("true", await Page.EvaluateAsync<string>("document.getElementById('pause').getAttribute('aria-pressed')"));
     }
@@ -190,12 +190,12 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         Assert.Contains("status", heard.Select(node => node.Role));
         Assert.Contains(("heading", "All is well"), heard);
         Assert.Equal(
-            ["What to do next", "Regions", "Room and growth", "Changes", "Subscriber safety", "Drills"],
+            ["What to do next", "Regions", "Storage and growth", "Changes", "Subscriber safety", "Drills"],
             heard.Where(node => node.Role == "region").Select(node => node.Name));
         var pictures = heard.Where(node => node.Role is "image" or "img" or "graphics-document").Select(node => node.Name).ToList();
         Assert.Equal(2, pictures.Count);
-        Assert.Matches(@"^Commits \(per second\) Acknowledged: [\d.]+ last, [\d.]+ at most\. Failed: 0 last, 0 at most\.", pictures[0]);
-        Assert.Matches(@"^Time to acknowledge \(milliseconds\) Median: [\d.]+ last", pictures[1]);
+        Assert.Matches(@"^Commits \(per second\) Acknowledged: latest [\d.]+, peak [\d.]+\. Failed: latest 0, peak 0\.", pictures[0]);
+        Assert.Matches(@"^Time to acknowledge \(milliseconds\) Median: latest [\d.]+", pictures[1]);
     }
 
     // Chromium's own tree, which screen readers get. Playwright's ARIA snapshots are computed by a script instead.

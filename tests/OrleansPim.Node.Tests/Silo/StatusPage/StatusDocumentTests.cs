@@ -10,21 +10,26 @@ namespace OrleansPim.Tests.Silo.StatusPage;
 public sealed partial class StatusDocumentTests
 {
     [Theory]
-    [InlineData("healthy", "All is well", "Nothing: every region answers", "gamma healthy", "Ledgers not in every region 0")]
-    [InlineData("region-lost", "The service goes on, with less in reserve", "beta does not answer", "SQLite error 5: database is locked", "Lag 1 min", "137 ledgers have not been in every region")]
-    [InlineData("quarantined", "The service is mending itself", "gamma being rebuilt", "420 of 1700 blobs rebuilt", "Never give the vote back by hand")]
-    [InlineData("malformed", "The service goes on, with less in reserve", "beta malformed", "alpha nearly full", "gamma healthy", "Next step: Move region beta's folder away (mv /data/beta /data/beta.damaged)")]
-    [InlineData("held", "A person must act now", "2 subscribers are held", "Never provision the subscriber again", "Subscribers held 2")]
-    [InlineData("below-quorum", "A person must act now", "1 of 3 regions answer and have a vote; 2 are needed", "3 ledgers are known to be in fewer regions than a quorum", "Bring back any one region that is whole")]
-    [InlineData("gateway-alone", "All is well", "silos answer this gateway", "2 of them are connected")]
-    [InlineData("gateway-lost", "A person must act now", "No silo is connected, so phones get 503")]
-    [InlineData("vault", "OrleansPim vault", "A vault holds no ledgers", "depends on the retention of its container or bucket")]
-    [InlineData("returning", "The service is mending itself", "Everybody comes back from the vault: 1,200 of 30,000 subscribers are served")]
-    [InlineData("healthy", "10,400 subscribers. The largest uses 97 % of the quota of 10 GiB, and 3 are above 90 %.", "Holds 210 GiB Free 60 GiB Growth a day 1.5 GiB Full in 40 days")]
-    [InlineData("room-short", "with less in reserve", "The room of the vault is full in 12 days: 12 GiB are free. Next step: Give it more room")]
-    [InlineData("gateway-missing", "with less in reserve", "1 of 2 gateways serve. pod-4 (http://10.0.0.4:8080) is missing since", "Next step: Start it again")]
-    [InlineData("wrong-key", "A person must act now", "Next step: It is sealed with record key 01. Bring that key back")]
-    [InlineData("starting", "The node is starting or stopping", "Wait: the node answers requests", "No drill was run yet.", "nothing yet")]
+    [InlineData("healthy", "All is well", "No action needed: all regions are available", "gamma healthy", "Ledgers not in every region 0")]
+    [InlineData("region-lost", "The service is running, but needs attention", "beta does not answer", "SQLite error 5: database is locked",
+        "Lag 1 min", "137 ledgers have not been in every region")]
+    [InlineData("quarantined", "The service is repairing itself", "gamma being rebuilt", "420 of 1700 blobs rebuilt", "Do not give the vote back by hand")]
+    [InlineData("malformed", "The service is running, but needs attention", "beta malformed", "alpha nearly full", "gamma healthy",
+        "Next step: Move region beta's folder away (mv /data/beta /data/beta.damaged)")]
+    [InlineData("held", "An operator must act now", "2 subscribers are on hold", "Do not provision the subscriber again", "Subscribers on hold 2")]
+    [InlineData("below-quorum", "An operator must act now", "1 of 3 regions are available and voting; 2 are needed",
+        "3 ledgers are known to be in fewer regions than a quorum", "Bring back any one intact region")]
+    [InlineData("gateway-alone", "All is well", "this gateway is connected to silos", "connected to 2 silos")]
+    [InlineData("gateway-lost", "An operator must act now", "No silo is connected, so phones get 503")]
+    [InlineData("vault", "OrleansPim vault", "A vault holds no ledgers", "depends on the retention policy of its container or bucket")]
+    [InlineData("returning", "The service is repairing itself", "A full restore is in progress: 1,200 of 30,000 subscribers are served")]
+    [InlineData("healthy", "10,400 subscribers. The largest uses 97 % of the quota of 10 GiB, and 3 are above 90 %.",
+        "Used 210 GiB Free 60 GiB Growth per day 1.5 GiB Full in 40 days")]
+    [InlineData("room-short", "but needs attention", "Storage for the vault will be full in 12 days: 12 GiB free. Next step: Add disk space")]
+    [InlineData("gateway-missing", "but needs attention", "1 of 2 gateways are serving. pod-4 (http://10.0.0.4:8080) has been missing since",
+        "Next step: Restart the gateway")]
+    [InlineData("wrong-key", "An operator must act now", "Next step: It is sealed with record key 01. Bring that key back")]
+    [InlineData("starting", "The node is starting or stopping", "Wait: the node answers requests", "No drill was run yet.", "no data yet")]
     public void State_is_told_in_words(string state, params string[] words)
     {
         var text = TextOf(StatusDocument.Of(StatusViews.All[state]));
@@ -43,8 +48,9 @@ public sealed partial class StatusDocumentTests
         var text = TextOf(StatusDocument.Of(StatusViews.All[state]));
         var step = Adviser.Judge(StatusViews.All[state]) is [var first, ..] ? first.FirstStep : "";
 
-        Assert.Equal(step.StartsWith("Wait", StringComparison.Ordinal), text.Contains("The service is mending itself", StringComparison.Ordinal));
-        Assert.False(text.Contains("A person must act now", StringComparison.Ordinal) && text.Contains("What to do next Wait", StringComparison.OrdinalIgnoreCase));
+        Assert.Equal(step.StartsWith("Wait", StringComparison.Ordinal), text.Contains("The service is repairing itself", StringComparison.Ordinal));
+        Assert.False(text.Contains("An operator must act now", StringComparison.Ordinal)
+            && text.Contains("What to do next Wait", StringComparison.OrdinalIgnoreCase));
     }
 
     [Fact]
@@ -63,8 +69,9 @@ public sealed partial class StatusDocumentTests
 
         var open = TextOf(StatusDocument.Of(StatusViews.Healthy with { Vault = vault with { IsLocked = false, Unsealed = 2 } }));
 
-        Assert.Contains("Whoever can read the vault can also forge what comes back from it: pim vault key ends that.", open, StringComparison.Ordinal);
-        Assert.Contains("has added 2 files to the vault", open, StringComparison.Ordinal);
+        Assert.Contains(
+            "An attacker who can read the vault can also forge the data restored from it. Run pim vault key to prevent this.", open, StringComparison.Ordinal);
+        Assert.Contains("Files in the vault without a valid MAC (seal): 2.", open, StringComparison.Ordinal);
         Assert.DoesNotContain("forge", TextOf(StatusDocument.Of(StatusViews.Healthy with { Vault = vault })), StringComparison.Ordinal);
     }
 
@@ -75,7 +82,7 @@ public sealed partial class StatusDocumentTests
 
         var text = TextOf(StatusDocument.Of(StatusViews.Healthy with { Vault = vault }));
 
-        Assert.Equal(packs > 0, text.Contains($"damaged or missing: {packs}.", StringComparison.Ordinal));
+        Assert.Equal(packs > 0, text.Contains($"Damaged or missing packs in the vault: {packs}.", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -83,12 +90,13 @@ public sealed partial class StatusDocumentTests
     {
         var text = TextOf(StatusDocument.Of(StatusViews.All["vault-behind"]));
 
-        Assert.Contains("The vault is at most 16 min behind.", text, StringComparison.Ordinal);
+        Assert.Contains("The backup is at most 16 min behind.", text, StringComparison.Ordinal);
         Assert.Contains("No space left on device.", text, StringComparison.Ordinal);
-        Assert.Contains("No restore from it was rehearsed yet.", text, StringComparison.Ordinal);
-        Assert.Contains("A restore from it was rehearsed 2 d ago.", TextOf(StatusDocument.Of(StatusViews.All["vault-differs"])), StringComparison.Ordinal);
-        Assert.Contains("A folder protects from loss and mistakes only", text, StringComparison.Ordinal);
+        Assert.Contains("No restore test has run yet.", text, StringComparison.Ordinal);
+        Assert.Contains("The last restore test ran 2 d ago.", TextOf(StatusDocument.Of(StatusViews.All["vault-differs"])), StringComparison.Ordinal);
+        Assert.Contains("A folder protects only against loss and mistakes", text, StringComparison.Ordinal);
         Assert.DoesNotContain("folder", TextOf(StatusDocument.Of(StatusViews.All["vault"])), StringComparison.Ordinal);
+        Assert.DoesNotContain("The backup", TextOf(StatusDocument.Of(StatusViews.All["gateway"])), StringComparison.Ordinal);
         Assert.DoesNotContain("The vault", TextOf(StatusDocument.Of(StatusViews.All["gateway"])), StringComparison.Ordinal);
     }
 

@@ -58,9 +58,9 @@ public sealed class AuditLogCopyTests : IDisposable
         Assert.Null(await CopyAsync(_cluster, copy));
 
         await TamperAsync(page => page with { Entries = [page.Entries[0]] });
-        Assert.StartsWith("Orders 2 to 2 were cut off", await CopyAsync(_cluster, copy), StringComparison.Ordinal);
+        Assert.StartsWith("Audit log entries 2 to 2 are missing from the regions", await CopyAsync(_cluster, copy), StringComparison.Ordinal);
         await AddAsync(_cluster, [NewOrder("another"), NewOrder("three")]);
-        Assert.StartsWith("Order 2, or one before it, is another", await CopyAsync(_cluster, new AuditLogCopy(_vault.Store)), StringComparison.Ordinal);
+        Assert.StartsWith("Audit log entry 2, or an earlier one, differs", await CopyAsync(_cluster, new AuditLogCopy(_vault.Store)), StringComparison.Ordinal);
 
         Assert.Equal(["one", "two"], (await copy.ReadAsync(Stop)).Select(entry => entry.Read()!.What));
     }

@@ -34,8 +34,8 @@ public sealed class NobodyBackTests : IDisposable
             ["--Pim:Role=restore", $"--Pim:DataPath={Data}", $"--Pim:Vault:Path={_vault.Root}", "--Logging:LogLevel:Default=None"], TextWriter.Null, error);
 
         Assert.Equal((int)NodeExitCode.DataMissing, exitCode);
-        Assert.Contains("Nobody would come back", error.ToString(), StringComparison.Ordinal);
-        Assert.Contains(hasPacks ? "move those away" : "Nobody was ever in it", error.ToString(), StringComparison.Ordinal);
+        Assert.Contains("No subscriber can be restored", error.ToString(), StringComparison.Ordinal);
+        Assert.Contains(hasPacks ? "move away the packs" : "It has never contained a subscriber", error.ToString(), StringComparison.Ordinal);
         Assert.False(File.Exists(Path.Combine(Data, "restore.json")));
     }
 }

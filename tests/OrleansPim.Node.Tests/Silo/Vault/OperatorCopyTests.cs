@@ -31,7 +31,8 @@ public sealed class OperatorCopyTests : IDisposable
         var secrets = await ServiceSecrets.ReadAsync(_vault.Store, Stop);
         var told = await anew.DriveAsync(new TrustWriteBack(_vault.Store, NewDocuments(anew), anew.Time).RunAsync(secrets, Stop));
 
-        Assert.Equal(["2 operators are back, and their tokens go on working: ann (owner), bob (owner). Orders that hurt many need two owners, as before."], told);
+        Assert.Equal(
+            ["2 operators restored with valid tokens: ann (owner), bob (owner). High-impact admin actions still require approval by two owners."], told);
         Assert.Equal(new Caller("ann", OperatorRole.Owner), await anew.DriveAsync(NewBook(anew).FindAsync(ann, Stop)));
         Assert.True((await anew.DriveAsync(NewBook(anew).GetAsync(Stop))).AsksForTwo(anew.Time.GetUtcNow()));
     }

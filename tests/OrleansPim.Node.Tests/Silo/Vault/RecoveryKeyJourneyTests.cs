@@ -34,10 +34,10 @@ public sealed partial class RecoveryKeyJourneyTests : IAsyncDisposable
         Assert.Contains("Nothing was changed", careless.Error, StringComparison.Ordinal);
         Assert.Contains("pim vault key", open.Output, StringComparison.Ordinal);
         Assert.True(made == 0, output.ToString());
-        Assert.Contains("locked with the recovery key", locked.Output, StringComparison.Ordinal);
+        Assert.Contains("locked with recovery key", locked.Output, StringComparison.Ordinal);
         var (refused, error) = await RestoreAsync();
         Assert.Equal(3, refused);
-        Assert.Contains("none was given", error, StringComparison.Ordinal);
+        Assert.Contains("no key was provided", error, StringComparison.Ordinal);
         Assert.False(File.Exists(Path.Combine(_node.DataPath, "restore.json")));
         (var done, error) = await RestoreAsync($"--Pim:Vault:RecoveryKeys:0={notebook.Key}");
         Assert.True(done == 0, error);
@@ -47,7 +47,7 @@ public sealed partial class RecoveryKeyJourneyTests : IAsyncDisposable
         await _node.InitializeAsync();
         var run = await CommandLine.RunAsync(_node, "vault", "run");
         Assert.True(run.ExitCode == 0, run.Output + run.Error);
-        Assert.Contains("locked with the recovery key", run.Output, StringComparison.Ordinal);
+        Assert.Contains("locked with recovery key", run.Output, StringComparison.Ordinal);
     }
 
     private async Task<(int ExitCode, string Error)> RestoreAsync(params string[] more)

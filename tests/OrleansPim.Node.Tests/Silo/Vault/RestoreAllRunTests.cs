@@ -61,7 +61,7 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
         var (exitCode, error, _) = await RunAsync(role);
 
         Assert.Equal(3, exitCode);
-        Assert.Contains($"{_vault.Root} has lost all of its packs, and with them what it had of ann.", error, StringComparison.Ordinal);
+        Assert.Contains($"{_vault.Root} has lost all of its packs, and with them the backups of ann.", error, StringComparison.Ordinal);
         Assert.DoesNotContain("vault restore", error, StringComparison.Ordinal);
         Directory.Move(elsewhere, packs);
         Assert.Equal(0, (await RunAsync(Restore)).ExitCode);
@@ -95,7 +95,7 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
     {
         var (exitCode, error, output) = await RunAsync(Restore);
         Assert.True(exitCode == 0, error);
-        Assert.Contains("1 subscriber is back", output, StringComparison.Ordinal);
+        Assert.Contains("1 subscriber restored", output, StringComparison.Ordinal);
         var before = Snapshot();
 
         (exitCode, error, _) = await RunAsync(Restore);
@@ -116,7 +116,7 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
         Assert.True(exitCode == 0, error);
         var lockedOut = Path.Combine(Data, "restore-locked-out.txt");
         string[] summary =
-            ["Shares paused: 1 (ann).", "Secret calendar links ended: 1 (ann).", "Accounts locked out: 1 (bob).", $"reissue-links --from {lockedOut}"];
+            ["Shares paused: 1 (ann).", "Secret calendar URLs revoked: 1 (ann).", "Accounts locked out: 1 (bob).", $"reissue-links --from {lockedOut}"];
         Assert.All(summary, line => Assert.Contains(line, output, StringComparison.Ordinal));
         Assert.Equal(["bob"], await File.ReadAllLinesAsync(lockedOut, Stop));
         Assert.Contains("PausedShare\tann\tCalendar calendar with bob", await File.ReadAllLinesAsync(Path.Combine(Data, "restore-access.tsv"), Stop));
@@ -145,7 +145,7 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
         var (exitCode, error, _) = await RunAsync(Restore, $"--Pim:Regions:0:Path={region}");
 
         Assert.Equal(3, exitCode);
-        Assert.Contains($"{region}/region.db-shm is there", error, StringComparison.Ordinal);
+        Assert.Contains($"{region}/region.db-shm already exists", error, StringComparison.Ordinal);
         Assert.Contains($"mv {region} {region}.old", error, StringComparison.Ordinal);
         Assert.DoesNotContain($"mv {Data}", error, StringComparison.Ordinal);
     }
@@ -159,7 +159,7 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
         var (exitCode, error, _) = await RunAsync();
 
         Assert.Equal(3, exitCode);
-        Assert.Contains("not ended", error, StringComparison.Ordinal);
+        Assert.Contains("is unfinished", error, StringComparison.Ordinal);
         Assert.Contains("vault restore --all", error, StringComparison.Ordinal);
     }
 
@@ -169,7 +169,7 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
         var (exitCode, error, _) = await RunAsync(Restore, $"--Pim:Vault:Path={_folder.Path}/nothing");
 
         Assert.Equal(3, exitCode);
-        Assert.Contains("is no vault", error, StringComparison.Ordinal);
+        Assert.Contains("is not a backup vault", error, StringComparison.Ordinal);
         Assert.Empty(Snapshot());
     }
 

@@ -29,14 +29,14 @@ public sealed class RestoredTrustTests : IAsyncDisposable
 
         var output = await LoseAndRestoreAsync();
 
-        Assert.Contains("3 operators are back", output, StringComparison.Ordinal);
+        Assert.Contains("3 operators restored", output, StringComparison.Ordinal);
         Assert.Contains("two owners", output, StringComparison.Ordinal);
         var listed = await CommandLine.RunAsync(_node, "operator", "list", "--token", people.Kim);
         var alone = await CommandLine.RunAsync(_node, "subscriber", "delete", Subscriber, "--token", people.Mia);
         var nameless = await CommandLine.RunAsync(_node, "region", "quarantine", "gamma");
         Assert.True(listed.ExitCode == 0, listed.Error);
         Assert.All(["mia", "tom", "kim"], name => Assert.Contains(name, listed.Output, StringComparison.Ordinal));
-        Assert.Contains("second person", alone.Error, StringComparison.Ordinal);
+        Assert.Contains("needs approval from an owner other than mia", alone.Error, StringComparison.Ordinal);
         Assert.Contains("two owners", nameless.Error, StringComparison.Ordinal);
         Assert.Contains("make a password for the device tablet", told, StringComparison.Ordinal);
         Assert.Equal(told, await ReadOrdersAsync(people.Password));
@@ -58,7 +58,7 @@ public sealed class RestoredTrustTests : IAsyncDisposable
 
         var output = await LoseAndRestoreAsync();
 
-        Assert.Contains("no operator is back", output, StringComparison.Ordinal);
+        Assert.Contains("No operators were restored", output, StringComparison.Ordinal);
         Assert.Contains("kim (support), mia (owner)", output, StringComparison.Ordinal);
         Assert.Contains("pim operator add", output, StringComparison.Ordinal);
         Assert.Equal(5, (await CommandLine.RunAsync(_node, "operator", "list", "--token", people.Mia)).ExitCode);

@@ -36,9 +36,9 @@ public sealed class VaultContactTests(RunningNode node)
 
         StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { VaultElsewhere = contact.Report });
 
-        Assert.Contains("is silent: ", output.ToString(), StringComparison.Ordinal);
-        Assert.Contains("Look whether the vault's process runs", output.ToString(), StringComparison.Ordinal);
-        Assert.DoesNotContain("All is well", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("does not respond: ", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("Check that the vault's process is running", output.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("Everything is healthy", output.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]

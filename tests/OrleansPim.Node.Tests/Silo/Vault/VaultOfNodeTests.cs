@@ -56,7 +56,7 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
         Assert.Contains("eve: to entry 1, 0 items restored, 1 removed.", restored.Output, StringComparison.Ordinal);
         Assert.Contains("NOT DONE: nobody: The vault", restored.Output, StringComparison.Ordinal);
         Assert.Contains("The vault is ", status.Output, StringComparison.Ordinal);
-        Assert.Contains("No history in the regions contradicts the vault.", forks.Output, StringComparison.Ordinal);
+        Assert.Contains("No history in the regions diverges from the backup.", forks.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
 
         Directory.Move(Folder, $"{Folder}.away");
 
-        await _node.AwaitAsync("/", static (_, page) => page.Contains("The vault is gone", StringComparison.Ordinal));
+        await _node.AwaitAsync("/", static (_, page) => page.Contains("The backup vault is missing", StringComparison.Ordinal));
         Assert.Equal(1, (await CommandLine.RunAsync(_node, "status")).ExitCode);
     }
 
@@ -165,7 +165,7 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
         var alone = await CommandLine.RunAsync(second, "vault", "run");
 
         Assert.Equal((1, 1), (beside.ExitCode, alone.ExitCode));
-        Assert.Contains("Another process writes", beside.Output, StringComparison.Ordinal);
+        Assert.Contains("Another process is writing", beside.Output, StringComparison.Ordinal);
         Assert.Contains("another deployment", alone.Output, StringComparison.Ordinal);
     }
 

@@ -31,7 +31,8 @@ public sealed class ForecastTests
         Assert.Equal(149, place.DaysLeft);
     }
 
-    [Theory, InlineData(null, "no limit is known", false), InlineData(100L, "in 80 days", false), InlineData(30L, "in 10 days", true), InlineData(15L, "now", true)]
+    [Theory, InlineData(null, "no known limit", false), InlineData(100L, "in 80 days", false)]
+    [InlineData(30L, "in 10 days", true), InlineData(15L, "now", true)]
     public void Container_is_full_at_its_capacity(long? capacity, string end, bool isShort)
     {
         var place = Forecast.Of("region alpha", new RoomSample(Start.AddDays(1), 20 * GiB, null), new RoomSample(Start, 19 * GiB, null), disk: null, capacity * GiB);

@@ -27,9 +27,10 @@ public sealed class RoomOfNodeTests
         Assert.All([status.Output, page], text =>
         {
             Assert.Contains("2 subscribers. The largest uses 95 % of the quota of 1 MiB, and 1 is above 90 %.", text, StringComparison.Ordinal);
-            Assert.Contains("The room of region beta is nearly used up", text, StringComparison.Ordinal);
-            Assert.DoesNotContain("All is well", text, StringComparison.Ordinal);
+            Assert.Contains("Storage for region beta is nearly full", text, StringComparison.Ordinal);
         });
+        Assert.DoesNotContain("Everything is healthy", status.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("All is well", page, StringComparison.Ordinal);
         Assert.Contains("Near their quota: annabel", status.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("annabel", page, StringComparison.Ordinal);
     }

@@ -29,7 +29,7 @@ public sealed class InitDecisionTests
     public void Order_for_one_region_makes_no_other() =>
         Assert.Contains("but beta is missing", Decide(true, [Gone, Gone, There], heals: false, "alpha"), StringComparison.Ordinal);
 
-    [Theory, InlineData("beta", "Region beta is there"), InlineData("delta", "No region is called delta")]
+    [Theory, InlineData("beta", "Region beta exists"), InlineData("delta", "No region is named delta")]
     public void Order_for_a_region_that_is_there_or_that_there_never_was_is_refused(string name, string message) =>
         Assert.Contains(message, Decide(true, [Gone, There, There], heals: false, name), StringComparison.Ordinal);
 

@@ -44,7 +44,7 @@ public sealed class RegionInitTests(ThreeAccounts accounts) : IClassFixture<Thre
         await ContainerOf(_accounts[0]).DeleteAsync(cancellationToken: Stop);
 
         var refusal = await Assert.ThrowsAsync<StartRefusedException>(() => InitAsync("--Pim:Recreate:0=beta"));
-        Assert.Contains("Region beta is there", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Region beta exists", refusal.Message, StringComparison.Ordinal);
         Assert.False(await ContainerOf(_accounts[0]).ExistsAsync(Stop));
 
         var said = await InitAsync("--Pim:Recreate:0=alpha");

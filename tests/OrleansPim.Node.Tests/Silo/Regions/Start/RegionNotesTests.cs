@@ -57,7 +57,7 @@ public sealed class RegionNotesTests
         await node.AwaitReadyAsync();
 
         Assert.Equal((503, 1, 0), (held.Code, status.ExitCode, released.ExitCode));
-        Assert.Contains("All regions went back in time", status.Output, StringComparison.Ordinal);
+        Assert.Contains("All regions were rolled back", status.Output, StringComparison.Ordinal);
         Assert.Equal(0, (await CommandLine.RunAsync(node, "recover")).ExitCode);
         Assert.Equal(207, (await phone.At(node.Gateway).PropfindAsync(phone.Contacts, 1, "<getetag/>")).Code);
     }

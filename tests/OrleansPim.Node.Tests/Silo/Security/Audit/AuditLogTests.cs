@@ -85,7 +85,7 @@ public sealed class AuditLogTests
         await AddAsync(NewOrder("two"));
         await TamperAsync(page => page with { Entries = [page.Entries[0] with { Text = page.Entries[0].Text.Replace("ann", "bob", StringComparison.Ordinal) }, page.Entries[1]] });
 
-        Assert.Contains("Order 1 was changed.", (await VerifyAsync(_trail)).Problems);
+        Assert.Contains("Audit entry 1 was altered.", (await VerifyAsync(_trail)).Problems);
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class AuditLogTests
         var mark = (await VerifyAsync(_trail)).Newest;
         await TamperAsync(_ => AuditPage.Empty.Add([NewOrder("another")]).Page);
 
-        Assert.Equal(["Order 1, or one before it, is another than was seen before."], (await VerifyAsync(NewTrail(NewDocuments()), mark)).Problems);
+        Assert.Equal(["Audit entry 1, or an earlier one, has changed since it was last seen."], (await VerifyAsync(NewTrail(NewDocuments()), mark)).Problems);
         Assert.Single((await VerifyAsync(_trail)).Problems);
         Assert.Empty((await VerifyAsync(NewTrail(NewDocuments()))).Problems);
     }
@@ -107,7 +107,7 @@ public sealed class AuditLogTests
         await AddAsync(NewOrder("two"));
         await TamperAsync(page => page with { Entries = [page.Entries[0]] });
 
-        Assert.Equal(["Orders 2 to 2 were cut off: they were seen before."], (await VerifyAsync(_trail)).Problems);
+        Assert.Equal(["Audit entries 2 to 2 were seen before and have been truncated."], (await VerifyAsync(_trail)).Problems);
     }
 
     /// <summary>Longer than before, so that its length tells nothing; on the same page as the last order that was seen, and on another one.</summary>

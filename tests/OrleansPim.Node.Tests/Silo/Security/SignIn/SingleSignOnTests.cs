@@ -36,19 +36,19 @@ public sealed class SingleSignOnTests
 
         Assert.Equal(0, (await CommandLine.RunAsync(node, "subscriber", "add", "helped-by-ann", "--token", ann)).ExitCode);
         Assert.Contains("ann@company.example", (await CommandLine.RunAsync(node, "audit", "list", "--token", ann)).Output, StringComparison.Ordinal);
-        await DeniedAsync(node, vera, "This needs the role operator, and vera@company.example has the role viewer.");
+        await DeniedAsync(node, vera, "This request needs the role operator, but vera@company.example has the role viewer.");
         await DeniedAsync(node, await provider.SignInAsync("nick", Service, Stop), "nick@company.example has no role. The claim roles");
         await DeniedAsync(node, await provider.SignInAsync("paul", Service, Stop), "paul@company.example has no role.");
         await DeniedAsync(node, await provider.SignInAsync("nobody", Service, Stop), "no claim preferred_username");
         await DeniedAsync(node, await provider.SignInAsync("ann", "urn:other", Stop), "another service");
-        await DeniedAsync(node, await other.SignInAsync("ann", Service, Stop), "another identity provider");
+        await DeniedAsync(node, await other.SignInAsync("ann", Service, Stop), "an identity provider other than");
         await DeniedAsync(node, ann[..^4] + "AAAA", "is not signed by");
 
         var clock = node.Node.Services.GetRequiredService<ShiftedClock>();
         clock.Offset = TimeSpan.FromHours(1);
         await DeniedAsync(node, ann, "one of the clocks is wrong");
         clock.Offset = TimeSpan.FromHours(-1);
-        await DeniedAsync(node, ann, "one of the clocks is wrong");
+        await DeniedAsync(node, ann, "One of the clocks is wrong");
         clock.Offset = TimeSpan.Zero;
 
         // Its keys are known: whoever was signed in goes on.
@@ -76,7 +76,7 @@ public sealed class SingleSignOnTests
         var approved = await CommandLine.RunAsync(node, "approve", id, "--token", bob);
 
         Assert.Equal((1, 5, 0), (asked.ExitCode, alone.ExitCode, approved.ExitCode));
-        Assert.Contains("Nobody approves an order of their own", alone.Error, StringComparison.Ordinal);
+        Assert.Contains("You cannot approve your own admin action", alone.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class SingleSignOnTests
 
         Assert.Equal((0, 4), (named.ExitCode, signedIn.ExitCode));
         Assert.Contains("does not answer as an identity provider", signedIn.Error, StringComparison.Ordinal);
-        Assert.Contains("pim operator add work all the same", signedIn.Error, StringComparison.Ordinal);
+        Assert.Contains("pim operator add still work", signedIn.Error, StringComparison.Ordinal);
     }
 
     private static RunningNode NewNode(Uri provider) => new()

@@ -59,7 +59,7 @@ public sealed class LiveCertificateTests : IDisposable
     [InlineData("key", "cannot be used")]
     [InlineData("rubbish", "cannot be used")]
     [InlineData("gone", "cannot be read")]
-    [InlineData("ended", "ended already")]
+    [InlineData("ended", "has already expired")]
     public void Successor_that_cannot_be_used_leaves_the_old_one_and_is_told(string fault, string expected)
     {
         var path = _authority.Issue("one");
@@ -88,10 +88,10 @@ public sealed class LiveCertificateTests : IDisposable
         Assert.Null(live.Trouble);
 
         _time.Advance(TimeSpan.FromDays(40));
-        Assert.Contains("ends on", live.Trouble, StringComparison.Ordinal);
+        Assert.Contains("expires on", live.Trouble, StringComparison.Ordinal);
 
         _time.Advance(TimeSpan.FromDays(21));
-        Assert.Contains("ended on", live.Trouble, StringComparison.Ordinal);
+        Assert.Contains("expired on", live.Trouble, StringComparison.Ordinal);
     }
 
     public void Dispose() => _authority.Dispose();

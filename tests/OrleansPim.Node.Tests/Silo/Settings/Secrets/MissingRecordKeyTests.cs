@@ -30,7 +30,7 @@ public sealed class MissingRecordKeyTests : IAsyncDisposable
         var refused = await Assert.ThrowsAsync<StartRefusedException>(_node.StartAsync);
 
         Assert.Equal(NodeExitCode.WrongSetting, refused.ExitCode);
-        Assert.Contains($"{File} is missing: record key {key.Id}", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"{File} is missing. It contained integrity key (record key) {key.Id}", refused.Message, StringComparison.Ordinal);
         Assert.Contains("install -m 600 COPY", refused.Message, StringComparison.Ordinal);
         Assert.False(System.IO.File.Exists(File));
     }
