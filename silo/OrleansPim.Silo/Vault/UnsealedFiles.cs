@@ -11,8 +11,8 @@ internal static class UnsealedFiles
     /// <returns><see langword="null"/> if there are none.</returns>
     public static string? Describe(IReadOnlyList<string> files) => files.Count == 0 ? null : string.Create(
         CultureInfo.InvariantCulture,
-        "Skipped because not authenticated (sealed) by the vault process: "
+        $"Skipped because not authenticated (sealed) by the vault process: "
         + $"{string.Join(", ", files.Take(MaximumNamed))}{(files.Count > MaximumNamed ? $" and {files.Count - MaximumNamed:N0} more files" : string.Empty)}. "
-        + "Find out who can write to the vault. Only if an older version wrote these files after a newer version had used the vault: "
-        + "restore again with Pim__Vault__IncludeUnsealed=true.");
+        + $"Find out who can write to the vault. Only if an older version wrote these files after a newer version had used the vault: "
+        + $"restore again with Pim__Vault__IncludeUnsealed=true.");
 }
