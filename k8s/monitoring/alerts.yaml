@@ -133,6 +133,15 @@ groups:
           summary: Restore tests of the backup vault on {{ $labels.instance }} are overdue.
           runbook: runbooks/PimVaultNotRehearsed.md
 
+      - alert: PimVaultNotVerified
+        expr: max by (instance) (pim_vault_verification_age_seconds - 1.1 * pim_vault_verification_interval_seconds - 2 * pim_vault_interval_seconds) > 0
+        for: 1h
+        labels:
+          severity: ticket
+        annotations:
+          summary: The verification of backup files on {{ $labels.instance }} is overdue.
+          runbook: runbooks/PimVaultNotVerified.md
+
       - alert: PimManyAccountsTouched
         expr: sum(increase(pim_orders_accounts_total[15m])) > 100
         labels:

@@ -54,6 +54,31 @@ tests:
     alert_rule_test:
       - {alertname: PimVaultNotRehearsed, eval_time: 25h, exp_alerts: []}
 
+  - name: PimVaultNotVerified fires
+    interval: 5m
+    input_series:
+      - {series: 'pim_vault_verification_age_seconds{instance="a"}', values: 86400+300x60}
+      - {series: 'pim_vault_verification_interval_seconds{instance="a"}', values: 86400x60}
+      - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x60}
+    alert_rule_test:
+      - {alertname: PimVaultNotVerified, eval_time: 3h, exp_alerts: []}
+      - alertname: PimVaultNotVerified
+        eval_time: 4h
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: The verification of backup files on a is overdue.
+              runbook: runbooks/PimVaultNotVerified.md
+
+  - name: PimVaultNotVerified is silent within the interval of a cloud store
+    interval: 5m
+    input_series:
+      - {series: 'pim_vault_verification_age_seconds{instance="a"}', values: 2592000x60}
+      - {series: 'pim_vault_verification_interval_seconds{instance="a"}', values: 2592000x60}
+      - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x60}
+    alert_rule_test:
+      - {alertname: PimVaultNotVerified, eval_time: 4h, exp_alerts: []}
+
   - name: PimCommitBudgetSlowBurn fires
     interval: 5m
     input_series:

@@ -42,6 +42,7 @@ internal static class VaultCommands
                 $"The backup is complete up to {complete.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, {VaultText.Duration(report.SecondsBehind)} ago.")
             : "The backup has not been updated since the node started. To update it now: pim vault run");
         printer.Line(VaultText.Rehearsals(report));
+        printer.Line(VaultText.Verification(report));
         printer.Line(report.RecoveryKey is { } key
             ? $"The vault's keys and secrets are locked with recovery key {key}."
             : "The vault has no recovery key: anyone who can read its files can read all data and forge what is restored. "

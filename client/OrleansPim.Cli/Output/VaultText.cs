@@ -21,6 +21,11 @@ internal static class VaultText
             + $"all subscribers tested within {Duration(report.SecondsOfRound)}.",
     };
 
+    /// <summary>Describes how recently all packs were verified.</summary>
+    public static string Verification(VaultReport report) => report.SecondsSinceVerification is { } age
+        ? $"Every pack was verified or written within the last {Duration(age)}; the target is {Duration(report.SecondsOfVerificationInterval)}."
+        : "The verification of packs has not been reported yet.";
+
     /// <summary>A duration in its largest unit.</summary>
     public static string Duration(double seconds) => seconds switch
     {

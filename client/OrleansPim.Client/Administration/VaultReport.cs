@@ -41,6 +41,14 @@ public sealed record VaultReport(
     public double SecondsOfRound { get; init; }
 
     /// <summary>
+    /// Gets the seconds within which every pack was verified or written, or <see langword="null"/> before the first run and from versions before 0.3.0.
+    /// </summary>
+    public double? SecondsSinceVerification { get; init; }
+
+    /// <summary>Gets the configured seconds within which every pack is to be verified.</summary>
+    public double SecondsOfVerificationInterval { get; init; }
+
+    /// <summary>
     /// Gets the subscribers whose restore from the vault would differ from the regions, each with a sentence fragment that describes the problem.
     /// </summary>
     public IReadOnlyDictionary<string, string> Differing { get; init; } = new Dictionary<string, string>();

@@ -8,6 +8,7 @@ using OrleansPim.Vault.Rehearsing;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;
+using OrleansPim.Vault.Verifying;
 
 namespace OrleansPim.Vault.Intake;
 
@@ -30,15 +31,27 @@ internal sealed class VaultWriter
     private bool _isThorough;
     private DateTimeOffset _lookedAt = DateTimeOffset.MinValue;
 
-    private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, VaultIndex index)
+    // How many of the round's damaged packs the index excludes.
+    private int _excluded;
+
+    // Whether the daily listing lacked a pack of the index.
+    private bool _lacksPacks;
+
+    private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, VaultIndex index, PackRound round)
     {
-        (_settings, _store, _keys, Index, _round) = (settings, store, keys, index, new PackRound(store, settings.Time));
+        (_settings, _store, _keys, Index, _round, _excluded) = (settings, store, keys, index, round, round.Damaged.Count);
         _rehearsals = new RehearsalRound(store, keys, settings.Time);
-        _isThorough = index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack));
+        _isThorough = _excluded > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack));
     }
 
     /// <summary>What the vault has.</summary>
     public VaultIndex Index { get; private set; }
+
+    /// <summary>How fast <see cref="VerifyAsync"/> reads the packs.</summary>
+    public VerificationPace Pace { get; set; } = new(TimeSpan.FromDays(1), TimeSpan.FromMinutes(5));
+
+    /// <summary>The time since which every pack has been verified or written.</summary>
+    public DateTimeOffset VerifiedSince => _round.FindVerifiedSince(Index.Packs);
 
     /// <summary>Files that somebody else than the vault's own process has added, with their folders: they do not count.</summary>
     public IReadOnlyList<string> Unsealed { get; private set; } = [];
@@ -62,14 +75,15 @@ internal sealed class VaultWriter
 
         var keys = new KeyRing(store);
         await keys.SealAsync(settings.Time.GetUtcNow(), cancellationToken);
+        var round = await PackRound.OpenAsync(store, keys.Seals, settings.Time, cancellationToken);
 
         // What nobody can open any more is taken from the regions again, like what has rotted.
-        var index = await VaultIndex.ReadAsync(store, cancellationToken);
+        var index = await VaultIndex.ReadAsync(store, round.Damaged, only: null, cancellationToken);
         await keys.RefreshAsync(cancellationToken);
         if (await LostKeys.FindAsync(index, keys, cancellationToken) is { Count: > 0 } closed)
-            index = await VaultIndex.ReadAsync(store, closed, only: null, cancellationToken);
+            index = await VaultIndex.ReadAsync(store, [.. round.Damaged, .. closed], only: null, cancellationToken);
         keys.Forget(index.EndedKeys);
-        return new VaultWriter(settings, store, keys, index);
+        return new VaultWriter(settings, store, keys, index, round);
     }
 
     /// <summary>Whether the vault still lies where it was opened: a disk may be gone, or somebody may have deleted the folder.</summary>
@@ -92,7 +106,7 @@ internal sealed class VaultWriter
 
         // A pruner deletes the oldest first.
         if (Index.Packs is [var oldest, ..] && await _store.ReadAsync(oldest.Name.Path, 0, 1, cancellationToken) is null)
-            await RenewAsync(Index.Damaged, cancellationToken);
+            await RenewAsync(cancellationToken);
         var regions = ReadOnlyRegions.Of(_settings);
         var sink = new PackSink(_store, Index, _keys, _settings.Time);
         var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -123,15 +137,17 @@ internal sealed class VaultWriter
         return new VaultRun(startedAt, changes.Count, sink.Written, postponed);
     }
 
-    /// <summary>Reads some of the packs whole; what a damaged one held is taken again by the next run.</summary>
+    /// <summary>Verifies the packs that are due. The next run backs up the data of damaged or missing packs again.</summary>
     /// <returns>Whether the next run should follow at once.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<bool> VerifyAsync(CancellationToken cancellationToken)
     {
-        if (await _round.GoOnAsync(Index.Packs, cancellationToken) is not { Count: > 0 } damaged)
-            return false;
-        await RenewAsync([.. Index.Damaged, .. damaged], cancellationToken);
-        return true;
+        await _round.GoOnAsync(Index, Pace, cancellationToken);
+        var hasLosses = _round.Damaged.Count > _excluded || _lacksPacks;
+        if (hasLosses)
+            await RenewAsync(cancellationToken);
+        await _round.SaveAsync(Index, _keys.Seals, Pace, cancellationToken);
+        return hasLosses;
     }
 
     /// <summary>Brings some people back into memory, from the vault alone, and compares them with the regions; everybody has their turn.</summary>
@@ -194,17 +210,20 @@ internal sealed class VaultWriter
         if (await _keys.AdoptAsync(proven, now, cancellationToken))
             index = await VaultIndex.ReadAsync(_store, Index.Damaged, nobody, cancellationToken);
 
+        // A round may take a month, but a listing shows a deleted pack at once.
+        _lacksPacks = Index.Packs.ExceptBy(index.Packs.Select(pack => pack.Name.Sha256), pack => pack.Name.Sha256).Any();
         Unsealed = (await VaultInventory.ReadAsync(_store, index, cancellationToken)).Unsealed;
         await AdoptAsync(await ServiceSecrets.FindKnownAsync(_store, _keys.Seals, Unsealed, cancellationToken), cancellationToken);
         _lookedAt = now;
     }
 
     // What is missing then is taken again.
-    private async Task RenewAsync(IReadOnlyCollection<DamagedPackException> known, CancellationToken cancellationToken)
+    private async Task RenewAsync(CancellationToken cancellationToken)
     {
+        List<DamagedPackException> known = [.. Index.Damaged.UnionBy(_round.Damaged.Skip(_excluded), damage => damage.Pack, StringComparer.Ordinal)];
         Index = await VaultIndex.ReadAsync(_store, known, only: null, cancellationToken);
         _rehearsals.Forget();
-        (_heads, _isThorough) = (new HeadWatch(), true);
+        (_heads, _isThorough, _excluded, _lacksPacks) = (new HeadWatch(), true, _round.Damaged.Count, false);
     }
 
     private async Task<string?> TryTakeAsync(LedgerIntake intake, LedgerId ledger, CancellationToken cancellationToken)

@@ -27,6 +27,9 @@ internal sealed record PackFooter(
 
     private static readonly string Zeros = new('0', CheckLength);
 
+    /// <summary>The placeholder in a pack of which only the name and length are kept in memory.</summary>
+    public static PackFooter Omitted { get; } = new(Zeros, 0, Guid.Empty, null, default, []);
+
     /// <summary>The names of packs in whose place this one and those before it are: they may be gone. <see langword="null"/> of most.</summary>
     public IReadOnlyList<string>? Replaces { get; init; }
 

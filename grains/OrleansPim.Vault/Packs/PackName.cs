@@ -16,7 +16,10 @@ internal readonly record struct PackName(DateTimeOffset Time, BlobHash Sha256)
     public string Path => $"{Folder}/{this}";
 
     /// <summary>Where a pack of that time lies, up to the hash in its name.</summary>
-    public static string PlaceOf(DateTimeOffset time) => $"{Folder}/{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}";
+    public static string PlaceOf(DateTimeOffset time) => $"{Folder}/{TextOf(time)}";
+
+    /// <summary>Formats a time for a file name, so that names sort by time.</summary>
+    public static string TextOf(DateTimeOffset time) => time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
 
     /// <summary>Reads the name of a file, without its folder.</summary>
     public static bool TryParse(string? text, out PackName name)
@@ -33,5 +36,5 @@ internal readonly record struct PackName(DateTimeOffset Time, BlobHash Sha256)
         return true;
     }
 
-    public override string ToString() => $"{Time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}-{Sha256}{Suffix}";
+    public override string ToString() => $"{TextOf(Time)}-{Sha256}{Suffix}";
 }

@@ -33,6 +33,12 @@ internal sealed class VaultOptions
     [Duration("00:00:10", "1.00:00:00", ErrorMessage = "Pim:Vault:Interval must be 00:00:10 to 1.00:00:00.")]
     public TimeSpan Interval { get; set; } = TimeSpan.FromMinutes(5);
 
+    /// <summary>The time within which every pack is read and verified; 1 h to 366 d, default 1 d for a folder and 30 d for a container or bucket.</summary>
+    public TimeSpan? VerificationInterval { get; set; }
+
+    /// <summary>The <see cref="VerificationInterval"/> that applies.</summary>
+    public TimeSpan VerificationIntervalOrDefault => VerificationInterval ?? TimeSpan.FromDays(IsFolder ? 1 : 30);
+
     /// <summary>How far back everybody can go to every moment, before a pruning deletes; 30 d to 10 years, default 366 d.</summary>
     [Duration("30.00:00:00", "3660.00:00:00", ErrorMessage = "Pim:Vault:Retention must be 30.00:00:00 to 3660.00:00:00.")]
     public TimeSpan Retention { get; set; } = TimeSpan.FromDays(366);

@@ -17,6 +17,8 @@ internal sealed class VaultPlaceValidator : IValidateOptions<VaultOptions>
             failures.AddRange(s3.Failures().Select(failure => $"{VaultOptions.Section}:S3:{failure}"));
         if (new[] { options.Path.Length > 0, options.Azure is not null, options.S3 is not null }.Count(isSet => isSet) > 1)
             failures.Add($"{VaultOptions.Section} must name one storage location: Path, Azure or S3.");
+        if (options.VerificationInterval is { TotalHours: < 1 } or { TotalDays: > 366 })
+            failures.Add($"{VaultOptions.Section}:VerificationInterval must be 01:00:00 to 366.00:00:00.");
         failures.AddRange(options.RecoveryKeys.Select((key, index) => (key, index)).Where(one => RecoveryKey.TryParse(one.key) is null)
             .Select(one => $"{VaultOptions.Section}:RecoveryKeys:{one.index} is not a recovery key: a key has eight groups of five digits and letters."));
         return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);

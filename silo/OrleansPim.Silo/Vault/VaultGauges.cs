@@ -27,6 +27,10 @@ internal sealed class VaultGauges
             "pim.vault.rehearsal.round", () => keeper.RehearsedWithin.TotalSeconds, "s", "The time taken to test the restore of all subscribers.");
         meter.CreateObservableGauge(
             "pim.vault.differing", () => keeper.State.Rehearsals?.Differing.Count ?? 0, description: "Subscribers whose restore would not match the regions.");
+        meter.CreateObservableGauge(
+            "pim.vault.verification.age", () => keeper.SinceVerification.TotalSeconds, "s", "The longest time for which a pack has not been verified.");
+        meter.CreateObservableGauge(
+            "pim.vault.verification.interval", () => keeper.VerificationInterval.TotalSeconds, "s", "The time within which every pack is to be verified.");
         meter.CreateObservableCounter("pim.vault.failures", () => keeper.State.Failures, description: "Backup runs that did not bring the vault up to date.");
     }
 }

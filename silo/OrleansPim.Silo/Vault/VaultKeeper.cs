@@ -14,6 +14,7 @@ using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Recovery;
 using OrleansPim.Vault.Storage;
+using OrleansPim.Vault.Verifying;
 
 namespace OrleansPim.Silo.Vault;
 
@@ -58,6 +59,12 @@ internal sealed partial class VaultKeeper(
 
     /// <summary>The time between two runs.</summary>
     public TimeSpan Interval => node.Vault.Interval;
+
+    /// <summary>The time within which every pack is to be verified.</summary>
+    public TimeSpan VerificationInterval => node.Vault.VerificationIntervalOrDefault;
+
+    /// <summary>The longest time for which a pack has not been verified. Before the first run, the node's uptime.</summary>
+    public TimeSpan SinceVerification => time.GetUtcNow() - (_state.VerifiedSince ?? _startedAt);
 
     /// <summary>How it was after the last run.</summary>
     public VaultState State => _state;
@@ -282,6 +289,7 @@ internal sealed partial class VaultKeeper(
         if (!mayBegin && _seen.Had(Place) && await VaultIdentity.ReadAsync(store, cancellationToken) is null)
             throw new VaultGoneException(Place);
         var vault = await OpenVault.OpenAsync(settings, store, deployment, cancellationToken);
+        vault.Writer.Pace = new VerificationPace(VerificationInterval, Interval) { Pause = _stopping.Token };
         try
         {
             _seen.Remember(Place);

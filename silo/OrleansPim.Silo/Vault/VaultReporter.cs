@@ -17,6 +17,8 @@ internal static class VaultReporter
         SecondsSinceRehearsal = Round(keeper.SinceRehearsal),
         EverybodyRehearsed = state.Rehearsals?.CompleteSince is not null,
         SecondsOfRound = Round(keeper.RehearsedWithin),
+        SecondsSinceVerification = state.VerifiedSince is null ? null : Round(keeper.SinceVerification),
+        SecondsOfVerificationInterval = Round(keeper.VerificationInterval),
         Accepted = state.Accepted.ToDictionary(fork => fork.Key, fork => $"{fork.Value.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC: {fork.Value.Reason}"),
         Differing = state.Rehearsals?.Differing ?? new Dictionary<string, string>(),
     };

@@ -47,6 +47,9 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     /// <summary>How far the rehearsed restores have come; <see langword="null"/> before the first since the start.</summary>
     public RehearsalNote? Rehearsals { get; init; }
 
+    /// <summary>The time since which every pack has been verified or written; <see langword="null"/> before the first run.</summary>
+    public DateTimeOffset? VerifiedSince { get; init; }
+
     /// <summary>After a run that came to its end.</summary>
     public VaultState After(VaultRun run, VaultWriter writer)
     {
@@ -61,6 +64,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
             Unsealed = writer.Unsealed,
             Postponed = run.Postponed,
             Rehearsals = Rehearsals,
+            VerifiedSince = writer.VerifiedSince,
         }.WithForks(writer);
     }
 

@@ -32,6 +32,7 @@ public sealed class VaultOfNodeTests : IAsyncDisposable
         Assert.True(status.ExitCode == 0, status.Output + status.Error);
         Assert.Contains(Folder, status.Output, StringComparison.Ordinal);
         Assert.Contains("2 subscribers", status.Output, StringComparison.Ordinal);
+        Assert.Matches(@"Every pack was verified or written within the last \d+ s; the target is 24 h\.", status.Output);
         await AssertHasAsync("ann", "bob");
         var secrets = await ServiceSecrets.ReadAsync(new VaultFolder(Folder), Stop);
         Assert.Equal(["admin.token", "record.key", "sync-token.key"], secrets!.Files.Keys.Order());

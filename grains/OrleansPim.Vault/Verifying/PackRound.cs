@@ -1,0 +1,164 @@
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Vault.Verifying;
+
+/// <summary>Reads all packs in rounds, oldest first, so that bit rot is found while the regions still have the data.</summary>
+/// <remarks>
+/// A round is spread over most of the interval, and includes the packs that are written meanwhile. Its progress is stored in the vault, so a restart
+/// resumes it. Without that note, packs count as unverified since they were written. Not thread-safe.
+/// </remarks>
+internal sealed class PackRound
+{
+    /// <summary>The share of the interval that a round takes. The rest is a reserve for late runs.</summary>
+    private const double RoundShare = 0.9;
+
+    /// <summary>The share of the time between runs that one step may take, because the next backup waits for it.</summary>
+    private const double StepShare = 0.25;
+
+    /// <summary>The resolution with which a round records when packs were read.</summary>
+    private const int SpansPerRound = 24;
+
+    private static readonly TimeSpan NoteInterval = TimeSpan.FromHours(1);
+
+    private readonly IVaultStore _store;
+    private readonly TimeProvider _time;
+    private readonly PackReader _reader;
+    private readonly List<DamagedPackException> _damaged = [];
+    private VerificationNote _note;
+    private VerificationNote? _saved;
+    private bool _hasStepped;
+
+    private PackRound(IVaultStore store, TimeProvider time, VerificationNote note) => (_store, _time, _reader, _note) = (store, time, new(store), note);
+
+    /// <summary>The packs that were found damaged, in the order of discovery. The list only grows.</summary>
+    public IReadOnlyList<DamagedPackException> Damaged => _damaged;
+
+    /// <summary>Resumes the stored round. Packs that it found damaged are read again, because an operator may have put them back.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public static async Task<PackRound> OpenAsync(IVaultStore store, VaultSeals seals, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var now = time.GetUtcNow();
+        var stored = await VerificationNote.ReadAsync(store, seals, now, cancellationToken);
+        var round = new PackRound(store, time, stored?.Note ?? VerificationNote.Begin(now));
+        var suspects = round._note.Damaged.Select(name => $"{PackName.Folder}/{name}").ToHashSet(StringComparer.Ordinal);
+        foreach (var file in suspects.Count == 0 ? [] : await store.ListAsync(PackName.Folder, cancellationToken))
+        {
+            if (suspects.Contains(file.Name) && PackName.TryParse(file.Name[(PackName.Folder.Length + 1)..], out var name))
+                await round.VerifyAsync(new Pack(name, file.Length, PackFooter.Omitted), cancellationToken);
+        }
+
+        return round;
+    }
+
+    /// <summary>Finds the time since which every pack has been verified or written.</summary>
+    /// <param name="packs">All usable packs, in the order of writing.</param>
+    public DateTimeOffset FindVerifiedSince(IReadOnlyList<Pack> packs) =>
+        packs.Take(1).Concat(packs.Where(pack => pack.Name.Time > _note.Reached).Take(1)).Select(_note.VerifiedAt).Append(_time.GetUtcNow()).Min();
+
+    /// <summary>Reads the packs that are due, and adds the damaged ones to <see cref="Damaged"/>.</summary>
+    /// <param name="index">The usable packs.</param>
+    /// <param name="pace">Determines how many are due.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    /// <exception cref="VaultUnavailableException">The storage failed; the next step continues with the same pack.</exception>
+    public async Task GoOnAsync(VaultIndex index, VerificationPace pace, CancellationToken cancellationToken)
+    {
+        var (now, startedAt) = (_time.GetUtcNow(), _time.GetTimestamp());
+
+        // Times in the future would stall the round. A small vault is simply read again after each start.
+        if (_note.IsAhead(now) || (!_hasStepped && index.Length <= pace.MinimumStep))
+            _note = VerificationNote.Begin(now);
+        _hasStepped = true;
+        if (await StepAsync(index, pace, startedAt, cancellationToken) && ShareDue(pace, now) >= 1 && _note.RoundBegan < now)
+        {
+            _note = _note.NextRound(now);
+            await StepAsync(index, pace, startedAt, cancellationToken);
+        }
+    }
+
+    /// <summary>Stores the progress: the first one after a start, new damage, and otherwise once an hour.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async Task SaveAsync(VaultIndex index, VaultSeals seals, VerificationPace pace, CancellationToken cancellationToken)
+    {
+        var now = _time.GetUtcNow();
+        if (index.Length <= pace.MinimumStep || !seals.AreThere)
+            return;
+        if (_saved is { } saved && saved.Damaged.Count == _damaged.Count
+            && (ReferenceEquals(saved, _note) || ((now - saved.WrittenAt).Duration() < NoteInterval && !pace.Pause.IsCancellationRequested)))
+        {
+            return;
+        }
+
+        _note = _note with { WrittenAt = now, Damaged = [.. _damaged.Select(damage => damage.Pack)] };
+        await _note.WriteAsync(_store, seals, cancellationToken);
+        _saved = _note;
+    }
+
+    // The share of the vault's bytes that this round must have read before the next step.
+    private double ShareDue(VerificationPace pace, DateTimeOffset now) => (now - _note.RoundBegan + pace.RunInterval) / (pace.Interval * RoundShare);
+
+    // Returns whether the round has reached the newest pack.
+    private async Task<bool> StepAsync(VaultIndex index, VerificationPace pace, long startedAt, CancellationToken cancellationToken)
+    {
+        var (now, reached, read) = (_time.GetUtcNow(), _note.Reached, 0L);
+        var lacking = (index.Length * ShareDue(pace, now)) - index.Packs.Where(pack => pack.Name.Time <= reached).Sum(pack => pack.Length);
+
+        // The position is a time, so packs with the same time are read together.
+        foreach (var packs in index.Packs.Where(pack => pack.Name.Time > reached).GroupBy(pack => pack.Name.Time))
+        {
+            var isDue = read < lacking || _note.VerifiedAt(packs.First()) + pace.Interval <= now + (2 * pace.RunInterval);
+            var hasTime = _time.GetElapsedTime(startedAt) < pace.RunInterval * StepShare;
+            if (pace.Pause.IsCancellationRequested || (read >= pace.MinimumStep && !(isDue && hasTime)))
+                return false;
+            foreach (var pack in packs)
+            {
+                await VerifyAsync(pack, cancellationToken);
+                read += pack.Length;
+            }
+
+            _note = _note.Reach(packs.Key, now, pace.Interval / SpansPerRound);
+        }
+
+        return true;
+    }
+
+    private async Task VerifyAsync(Pack pack, CancellationToken cancellationToken)
+    {
+        for (var isRetry = false; ; isRetry = true)
+        {
+            try
+            {
+                await _reader.VerifyAsync(pack, cancellationToken);
+                return;
+            }
+            catch (DamagedPackException exception)
+            {
+                _damaged.Add(exception);
+                return;
+            }
+            catch (VaultUnavailableException exception)
+            {
+                // This throws during an outage. A pack is damaged only if it fails twice while the storage answers.
+                await VaultIdentity.ReadAsync(_store, cancellationToken);
+                if (!isRetry)
+                    continue;
+                _damaged.Add(new DamagedPackException($"{pack.Name}", exception.Message, []));
+                return;
+            }
+        }
+    }
+}
+
+/// <summary>How fast packs are verified.</summary>
+/// <param name="Interval">The time within which every pack is read.</param>
+/// <param name="RunInterval">The time between two steps.</param>
+internal sealed record VerificationPace(TimeSpan Interval, TimeSpan RunInterval)
+{
+    /// <summary>The bytes that a step reads even if they are not due yet. A vault of at most this size stores no progress.</summary>
+    public long MinimumStep { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>Ends a step after the current pack, without an exception: the process is stopping.</summary>
+    public CancellationToken Pause { get; init; }
+}

@@ -1,0 +1,25 @@
+using System.Collections.Concurrent;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Tests.Vault;
+
+/// <summary>An append-only view of a vault that records its reads, and can fail them.</summary>
+internal sealed class WatchedVault(IVaultStore store) : IVaultStore
+{
+    public ConcurrentQueue<string> Reads { get; } = [];
+
+    public Predicate<string> IsUnreadable { get; set; } = _ => false;
+
+    public string Place => store.Place;
+
+    public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => store.ListAsync(folder, cancellationToken);
+
+    public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken)
+    {
+        Reads.Enqueue(name);
+        return IsUnreadable(name) ? throw new VaultUnavailableException($"{name} cannot be read.") : store.ReadAsync(name, offset, length, cancellationToken);
+    }
+
+    public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>
+        store.TryCreateAsync(name, content, cancellationToken);
+}
