@@ -42,6 +42,7 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["restore"] = RestoreBenchmark.RunAsync,
     ["grain-storage"] = GrainStorageBenchmark.RunAsync,
     ["vault"] = stop => VaultBenchmark.RunAsync(VaultBenchmark.Subscribers, stop),
+    ["vault-memory"] = stop => ScaleBenchmark.RunVaultAsync(ScaleBenchmark.Sizes[^1], stop),
 };
 
 // The commit benchmark has a second form: regions in Azure, as Azurite plays it.
@@ -62,6 +63,12 @@ if (args is ["commit", "--beside", var folder])
 if (args is ["vault", "--subscribers", var subscribers])
 {
     await VaultBenchmark.RunAsync(int.Parse(subscribers, System.Globalization.CultureInfo.InvariantCulture), CancellationToken.None);
+    return 0;
+}
+
+if (args is ["vault-memory", "--subscribers", var backedUp])
+{
+    await ScaleBenchmark.RunVaultAsync(int.Parse(backedUp, System.Globalization.CultureInfo.InvariantCulture), CancellationToken.None);
     return 0;
 }
 

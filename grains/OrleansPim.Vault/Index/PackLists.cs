@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.IO.Compression;
 using System.Text.Json;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Vault.Packs;
@@ -24,21 +22,23 @@ internal sealed class PackLists
     /// <summary>A list ends earlier if its packs have so many pieces: they are in memory together.</summary>
     private const int MaximumPieces = 100_000;
 
+    /// <summary>The bytes of tables that stay in memory. Further tables are read again when their packs are reached.</summary>
+    private const int KeptTableLength = 4 * 1024 * 1024;
+
     private const int Parts = 64;
     private const int ReadConcurrency = 8;
-    private const int MaximumPartLength = 256 * 1024 * 1024;
     private const string Suffix = ".list";
 
     /// <summary>Of a list with packs that older releases cannot read: they look into the packs, which say so.</summary>
     private const string NewerSuffix = ".list2";
 
     private readonly IVaultStore _store;
-    private readonly IReadOnlyList<(VaultFile File, byte[] Table)> _lists;
+    private readonly IReadOnlyList<ProvenList> _lists;
     private readonly HashSet<int>? _parts;
-    private VaultFile? _open;
+    private ProvenList? _open;
     private Task<Dictionary<string, Pack>> _packs = Task.FromResult<Dictionary<string, Pack>>([]);
 
-    private PackLists(IVaultStore store, IReadOnlyList<(VaultFile File, byte[] Table)> lists, IReadOnlySet<string>? only) =>
+    private PackLists(IVaultStore store, IReadOnlyList<ProvenList> lists, IReadOnlySet<string>? only) =>
         (_store, _lists, _parts) = (store, lists, only?.Select(PartOf).ToHashSet());
 
     /// <summary>Finds the lists of a vault.</summary>
@@ -50,18 +50,26 @@ internal sealed class PackLists
     public static async Task<PackLists> OpenAsync(IVaultStore store, VaultSeals seals, IReadOnlySet<string>? only, CancellationToken cancellationToken)
     {
         // A forged one must not stand before one that counts.
-        var lists = new List<(VaultFile, byte[])>();
+        var (lists, length) = (new List<ProvenList>(), 0L);
         foreach (var group in (await store.ListAsync(Folder, cancellationToken)).Chunk(ReadConcurrency))
         {
             foreach (var (file, table) in group.Zip(await Task.WhenAll(group.Select(file => TryReadTableAsync(store, file, cancellationToken)))))
             {
-                if (table is not null && seals.Prove(file.Name, table))
-                    lists.Add((file, table));
+                if (table is null || !seals.Prove(file.Name, table))
+                    continue;
+                length += table.Length;
+                lists.Add(new ProvenList(file, TimeOf(file.Name[(Folder.Length + 1)..]), length <= KeptTableLength ? table : null));
             }
         }
 
         return new PackLists(store, lists, only);
     }
+
+    /// <summary>The number of the part that has a subscriber's pieces, in every list.</summary>
+    public static int PartOf(string subscriber) => BlobHash.Of(System.Text.Encoding.UTF8.GetBytes(subscriber)).ToByteString()[0] % Parts;
+
+    /// <summary>Creates another reader of the same lists, for other subscribers or, with <see langword="null"/>, for all.</summary>
+    public PackLists For(IReadOnlySet<string>? only) => new(_store, _lists, only);
 
     /// <summary>The end of a pack, from the list that has it.</summary>
     /// <returns><see langword="null"/> if no whole list has it, or its file has another length now.</returns>
@@ -69,11 +77,11 @@ internal sealed class PackLists
     public async Task<Pack?> FindAsync(VaultFile file, CancellationToken cancellationToken)
     {
         var name = file.Name[(PackName.Folder.Length + 1)..];
-        var (list, table) = _lists.LastOrDefault(list => string.CompareOrdinal(TimeOf(list.File.Name[(Folder.Length + 1)..]), TimeOf(name)) <= 0);
-        if (table is null)
+        var time = TimeOf(name);
+        if (_lists.LastOrDefault(list => string.CompareOrdinal(list.Time, time) <= 0) is not { } found)
             return null;
-        if (list != _open)
-            (_open, _packs) = (list, ReadAsync(list, table, cancellationToken));
+        if (found != _open)
+            (_open, _packs) = (found, ReadAsync(found, cancellationToken));
         return (await _packs).TryGetValue(name, out var pack) && pack.Length == file.Length ? pack : null;
     }
 
@@ -97,39 +105,31 @@ internal sealed class PackLists
             pieces.AddRange(pack.Footer.Pieces.Select(piece => new ListedPiece(index, piece)));
         }
 
-        var (content, parts, offset) = (new List<ReadOnlyMemory<byte>>(), new List<ListedPart>(), 0L);
+        var file = new TableFile();
         var byPart = pieces.ToLookup(piece => PartOf(piece.Piece.Subscriber));
         for (var part = 0; part < Parts; part++)
-        {
-            var bytes = Compress(byPart[part].ToList());
-            parts.Add(new ListedPart(offset, bytes.Length, BlobHash.Of(bytes)));
-            content.Add(bytes);
-            offset += bytes.Length;
-        }
-
+            file.Add(byPart[part].ToList());
         var place = $"{Folder}/{TimeOf(listed[0].Name)}";
-        var table = seals.Seal(place, JsonSerializer.SerializeToUtf8Bytes(new ListTable(listed, parts), VaultJson.Options));
-        var trailer = new byte[sizeof(long)];
-        BinaryPrimitives.WriteInt64BigEndian(trailer, table.Length);
+        var table = seals.Seal(place, JsonSerializer.SerializeToUtf8Bytes(new ListTable(listed, file.Parts), VaultJson.Options));
         var suffix = listed.All(pack => pack.Footer.Format == VaultJson.PlainFormat) ? Suffix : NewerSuffix;
-        await store.TryCreateAsync($"{place}-{BlobHash.Of(table)}{suffix}", [.. content, table, trailer], cancellationToken);
+        await file.WriteAsync(store, place, suffix, table, cancellationToken);
         return listed.Count;
     }
 
-    private async Task<Dictionary<string, Pack>> ReadAsync(VaultFile list, byte[] bytes, CancellationToken cancellationToken)
+    private async Task<Dictionary<string, Pack>> ReadAsync(ProvenList list, CancellationToken cancellationToken)
     {
         try
         {
+            // The hash in the name guarantees that a second read returns the table that was proven.
+            if ((list.Table ?? await TryReadTableAsync(_store, list.File, cancellationToken)) is not { } bytes)
+                return [];
             var table = JsonSerializer.Deserialize<ListTable>(bytes, VaultJson.Options)!;
             foreach (var pack in table.Packs)
                 NewerFormat.Refuse(pack.Name, pack.Footer.Format, VaultJson.Format);
             var pieces = table.Packs.Select(_ => new List<PackPiece>()).ToList();
             foreach (var part in table.Parts.Where((_, index) => _parts?.Contains(index) ?? true))
             {
-                var packed = await ReadAsync(_store, list, part.Offset, part.Length, cancellationToken);
-                if (BlobHash.Of(packed) != part.Sha256)
-                    return [];
-                foreach (var piece in Decompress(packed))
+                foreach (var piece in await TableFile.ReadPartAsync<ListedPiece>(_store, list.File, part, cancellationToken))
                     pieces[piece.Pack].Add(piece.Piece);
             }
 
@@ -145,53 +145,21 @@ internal sealed class PackLists
     /// <summary>Reads the table of a list, which says all of the rest.</summary>
     /// <returns><see langword="null"/> if it is damaged.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static async Task<byte[]?> TryReadTableAsync(IVaultStore store, VaultFile list, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var length = BinaryPrimitives.ReadInt64BigEndian(await ReadAsync(store, list, list.Length - sizeof(long), sizeof(long), cancellationToken));
-            var table = await ReadAsync(store, list, list.Length - sizeof(long) - length, length, cancellationToken);
-            return list.Name.Contains($"-{BlobHash.Of(table)}{Suffix}", StringComparison.Ordinal) ? table : null;
-        }
-        catch (InvalidDataException)
-        {
-            return null;
-        }
-    }
-
-    private static async Task<byte[]> ReadAsync(IVaultStore store, VaultFile list, long offset, long length, CancellationToken cancellationToken) =>
-        offset >= 0 && length is >= 0 and <= MaximumPartLength && await store.ReadAsync(list.Name, offset, (int)length, cancellationToken) is { } bytes && bytes.Length == length
-            ? bytes
-            : throw new InvalidDataException($"{list.Name} is truncated.");
+    public static Task<byte[]?> TryReadTableAsync(IVaultStore store, VaultFile list, CancellationToken cancellationToken) =>
+        TableFile.TryReadTableAsync(store, list, Suffix, cancellationToken);
 
     private static Pack ToPack(ListedPack listed, IReadOnlyList<PackPiece> pieces) => PackName.TryParse(listed.Name, out var name)
         ? new Pack(name, listed.Length, listed.Footer with { Pieces = pieces })
         : throw new InvalidDataException($"{listed.Name} is not a pack.");
 
-    private static byte[] Compress(List<ListedPiece> pieces)
-    {
-        using var bytes = new MemoryStream();
-        using (var packed = new GZipStream(bytes, CompressionLevel.Optimal, leaveOpen: true))
-            JsonSerializer.Serialize(packed, pieces, VaultJson.Options);
-        return bytes.ToArray();
-    }
-
-    private static List<ListedPiece> Decompress(byte[] bytes)
-    {
-        using var packed = new GZipStream(new MemoryStream(bytes), CompressionMode.Decompress);
-        return JsonSerializer.Deserialize<List<ListedPiece>>(packed, VaultJson.Options)!;
-    }
-
     // A list has the time of the first pack in it, and no two packs have the same.
     private static string TimeOf(string name) => name.Split('-')[0];
 
-    private static int PartOf(string subscriber) => BlobHash.Of(System.Text.Encoding.UTF8.GetBytes(subscriber)).ToByteString()[0] % Parts;
+    private sealed record ProvenList(VaultFile File, string Time, byte[]? Table);
 
-    private sealed record ListTable(IReadOnlyList<ListedPack> Packs, IReadOnlyList<ListedPart> Parts);
+    private sealed record ListTable(IReadOnlyList<ListedPack> Packs, IReadOnlyList<TablePart> Parts);
 
     private sealed record ListedPack(string Name, long Length, PackFooter Footer);
-
-    private sealed record ListedPart(long Offset, int Length, BlobHash Sha256);
 
     private sealed record ListedPiece(int Pack, PackPiece Piece);
 }

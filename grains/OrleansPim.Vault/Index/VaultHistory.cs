@@ -87,17 +87,6 @@ internal sealed class VaultHistory(LedgerId subscriber)
     /// <summary>What was history at a time; <see langword="null"/> stands for now.</summary>
     public VaultHistory At(DateTimeOffset? time) => time < Acceptance?.At && Former is { } former ? former.At(time) : this;
 
-    /// <summary>Forgets where everything lies: who only adds to it needs no more than the tips, and which content there is.</summary>
-    public void Trim()
-    {
-        _pieces.Clear();
-        _others.Clear();
-        _forks.Clear();
-        Former?.Trim();
-        foreach (var chunk in _content.Where(chunk => chunk.Value != default).Select(chunk => chunk.Key).ToList())
-            _content[chunk] = default;
-    }
-
     // What was there stays, and is no history any more; of content there is only one kind.
     private void Accept(StoredPiece stored)
     {

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Storage;
@@ -9,17 +10,23 @@ namespace OrleansPim.Vault.Index;
 /// <remarks>Not thread-safe.</remarks>
 internal sealed class VaultIndex
 {
-    private const int ReadConcurrency = 8;
+    /// <summary>The bytes of packs that are opened together. Half of a pack may be its footer, which is in memory several times.</summary>
+    private const int ReadLength = 32 * 1024 * 1024;
 
     private readonly Dictionary<string, VaultHistory> _subscribers = new(StringComparer.Ordinal);
     private readonly List<Pack> _packs = [];
 
-    private readonly IReadOnlySet<string>? _only;
+    private readonly HashSet<string> _replaced = new(StringComparer.Ordinal);
+
+    // The packs that a footer names as its predecessor, where that is not the usable pack before it.
+    private readonly SortedSet<string> _gaps = new(StringComparer.Ordinal);
+
+    private readonly IndexScope _scope;
 
     // How many of the first packs have their ends in lists.
     private int _listed;
 
-    private VaultIndex(VaultIdentity identity, VaultSeals seals, IReadOnlySet<string>? only) => (Identity, Seals, _only) = (identity, seals, only);
+    private VaultIndex(VaultIdentity identity, VaultSeals seals, IndexScope scope) => (Identity, Seals, _scope) = (identity, seals, scope);
 
     /// <summary>Whose vault it is.</summary>
     public VaultIdentity Identity { get; }
@@ -40,7 +47,7 @@ internal sealed class VaultIndex
     public IReadOnlyList<string> Missing { get; private set; } = [];
 
     /// <summary>The names of packs that others hold all of that is needed: a pruner may delete them.</summary>
-    public IReadOnlySet<string> Replaced { get; private set; } = new HashSet<string>(StringComparer.Ordinal);
+    public IReadOnlySet<string> Replaced => _replaced;
 
     /// <summary>The packs that can be used, in the order of writing.</summary>
     public IReadOnlyList<Pack> Packs => _packs;
@@ -54,6 +61,9 @@ internal sealed class VaultIndex
     /// <summary>Everybody whom the vault knows, by id.</summary>
     public IReadOnlyDictionary<string, VaultHistory> Subscribers => _subscribers;
 
+    /// <summary>The tips of all subscribers. Only the vault process's index has them, in place of <see cref="Subscribers"/>.</summary>
+    public VaultTips Tips => _scope.Tips ?? throw new InvalidOperationException("The index was read without tips.");
+
     /// <summary>Reads the ends of all packs.</summary>
     /// <exception cref="VaultRefusedException">There is no vault, or it cannot be read by this release.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
@@ -65,44 +75,38 @@ internal sealed class VaultIndex
     /// <param name="only">Whose histories are wanted; <see langword="null"/> for everybody's.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <inheritdoc cref="ReadAsync(IVaultStore, CancellationToken)"/>
-    public static async Task<VaultIndex> ReadAsync(
-        IVaultStore store, IReadOnlyCollection<DamagedPackException> known, IReadOnlySet<string>? only, CancellationToken cancellationToken)
+    public static Task<VaultIndex> ReadAsync(
+        IVaultStore store, IReadOnlyCollection<DamagedPackException> known, IReadOnlySet<string>? only, CancellationToken cancellationToken) =>
+        ReadScopeAsync(store, known, new IndexScope { Only = only }, cancellationToken);
+
+    /// <summary>Reads the ends of all packs but those that are known to be damaged, and keeps what the scope selects.</summary>
+    /// <inheritdoc cref="ReadAsync(IVaultStore, CancellationToken)"/>
+    public static async Task<VaultIndex> ReadScopeAsync(
+        IVaultStore store, IReadOnlyCollection<DamagedPackException> known, IndexScope scope, CancellationToken cancellationToken)
     {
         var identity = await VaultIdentity.ReadAsync(store, cancellationToken)
             ?? throw new VaultRefusedException($"{store.Place} is not a backup vault: it has no vault.json.");
         var seals = await VaultSeals.ReadAsync(store, cancellationToken);
-        var (index, reader, damaged) = (new VaultIndex(identity, seals, only), new PackReader(store), new List<DamagedPackException>(known));
+        var (index, damaged) = (new VaultIndex(identity, seals, scope), new List<DamagedPackException>(known));
         var files = await store.ListAsync(PackName.Folder, cancellationToken);
-        var lists = await PackLists.OpenAsync(store, seals, only, cancellationToken);
-        var byTime = files.ToLookup(file => SealFiles.PlaceOf(file.Name), StringComparer.Ordinal);
-        var left = files.Where(file => known.All(damage => $"{PackName.Folder}/{damage.Pack}" != file.Name));
-        foreach (var group in left.Chunk(ReadConcurrency))
-        {
-            foreach (var (pack, isListed, damage) in await Task.WhenAll(group.Select(file => TryOpenAsync(lists, reader, file, byTime[SealFiles.PlaceOf(file.Name)], index, cancellationToken))))
-            {
-                if (pack is not null)
-                    index.Add(pack);
-                else
-                    damaged.Add(damage!);
-                index._listed = isListed ? index._packs.Count : index._listed;
-            }
-        }
+        var excluded = known.Select(damage => $"{PackName.Folder}/{damage.Pack}").ToHashSet(StringComparer.Ordinal);
+        await index.AddAsync(store, files, excluded, damaged, cancellationToken);
 
         // What was replaced may be gone, and nobody misses it.
-        index.Replaced = index.Packs.SelectMany(pack => pack.Footer.Replaces ?? []).ToHashSet(StringComparer.Ordinal);
         index.Damaged = [.. damaged.Where(damage => damage.Claims is null && !index.Replaced.Contains(damage.Pack))];
         index.Unsealed = [.. damaged.Where(damage => damage.Claims is not null).Select(damage => damage.Pack)];
         index.Newer = [.. damaged.Where(damage => damage.Claims?.Pieces.Any(index.IsNewer) == true).Select(damage => damage.Pack)];
-        var present = files.Select(file => file.Name[(PackName.Folder.Length + 1)..]).Concat(index.Replaced).ToHashSet(StringComparer.Ordinal);
-        index.Missing = [.. index.Packs.Select(pack => pack.Footer.Previous).OfType<string>().Where(name => !present.Contains(name)).Distinct(StringComparer.Ordinal)];
+        var absent = index._gaps.Except(index.Replaced, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
+        absent.ExceptWith(files.Select(file => file.Name[(PackName.Folder.Length + 1)..]));
+        index.Missing = [.. index._gaps.Where(absent.Contains)];
         return index;
     }
 
     /// <summary>The keys of all that counts no longer, since its account was deleted for good.</summary>
     public IEnumerable<string> EndedKeys => _subscribers.Values.SelectMany(history => history.EndedKeys);
 
-    /// <summary>Whether the vault's own process has named a pack, so that it was there: whoever may add files can make up rubbish under any other name.</summary>
-    public bool Names(string pack) => !Seals.AreThere || Seals.Lists($"{PackName.Folder}/{pack}") || _packs.Exists(other => other.Footer.Previous == pack);
+    /// <summary>Whether the vault process has named a damaged pack, which proves that it existed: an attacker can add garbage under any other name.</summary>
+    public bool Names(string pack) => !Seals.AreThere || Seals.Lists($"{PackName.Folder}/{pack}") || _gaps.Contains(pack);
 
     /// <summary>What the vault has of somebody, possibly nothing yet.</summary>
     public VaultHistory Of(LedgerId subscriber)
@@ -115,11 +119,15 @@ internal sealed class VaultIndex
     /// <summary>Adds a pack that was written after all others.</summary>
     public void Add(Pack pack)
     {
-        if (_only is not null)
-            pack = pack with { Footer = pack.Footer with { Pieces = [.. pack.Footer.Pieces.Where(piece => _only.Contains(piece.Subscriber))] } };
+        _scope.Tips?.Add(pack.Footer);
+        _replaced.UnionWith(pack.Footer.Replaces ?? []);
+        if (pack.Footer.Previous is { } previous && previous != Newest?.Name.ToString())
+            _gaps.Add(previous);
+        if (_scope.Only is { } only)
+            pack = pack with { Footer = pack.Footer with { Pieces = [.. pack.Footer.Pieces.Where(piece => only.Contains(piece.Subscriber))] } };
         foreach (var piece in pack.Footer.Pieces)
             Of(new LedgerId(piece.Subscriber)).Add(new StoredPiece(pack, piece));
-        _packs.Add(pack);
+        _packs.Add(_scope.OmitsFooters ? pack with { Footer = PackFooter.Omitted } : pack);
         Length += pack.Length;
     }
 
@@ -138,28 +146,49 @@ internal sealed class VaultIndex
         }
     }
 
-    /// <summary>Forgets where everything lies, so that it does not grow with every run; see <see cref="VaultHistory.Trim"/>.</summary>
-    public void Trim()
+    private async Task AddAsync(
+        IVaultStore store, IReadOnlyList<VaultFile> files, HashSet<string> excluded, List<DamagedPackException> damaged, CancellationToken cancellationToken)
     {
-        foreach (var history in _subscribers.Values)
-            history.Trim();
-        for (var index = _packs.Count - 1; index >= 0 && _packs[index].Footer.Pieces.Count > 0; index--)
-            _packs[index] = _packs[index] with { Footer = _packs[index].Footer with { Pieces = [] } };
+        var reader = new PackReader(store);
+        var twins = files.GroupBy(file => SealFiles.PlaceOf(file.Name), StringComparer.Ordinal).Where(same => same.Count() > 1).SelectMany(same => same)
+            .ToLookup(file => SealFiles.PlaceOf(file.Name), StringComparer.Ordinal);
+        var lists = await PackLists.OpenAsync(store, Seals, _scope.Only, cancellationToken);
+        var uncovered = _scope.Tips is null ? lists : lists.For(only: null);
+        foreach (var group in VaultFile.InGroups(files.Where(file => !excluded.Contains(file.Name)), ReadLength))
+        {
+            var opened = await Task.WhenAll(group.Select(
+                file => TryOpenAsync(IsCovered(file.Name) ? lists : uncovered, reader, file, twins[SealFiles.PlaceOf(file.Name)], cancellationToken)));
+            foreach (var (pack, isListed, damage) in opened)
+            {
+                if (pack is not null)
+                    Add(IsCovered(pack.Name.Path) ? pack with { Footer = pack.Footer with { Pieces = [] } } : pack);
+                else
+                    damaged.Add(damage!);
+                _listed = isListed ? _packs.Count : _listed;
+            }
+        }
     }
+
+    private bool IsCovered(string path) => _scope.CoveredThrough is { } last && string.CompareOrdinal(path, last) <= 0;
+
+    private bool NeedsLostKey(PackPiece piece) =>
+        piece is { Key: { } key, Kind: not PieceKind.Ended } && _scope.LostKeys?.Contains((piece.Subscriber, key)) == true;
 
     private bool IsNewer(PackPiece piece) =>
         piece.Kind is PieceKind.Entries or PieceKind.State && piece.Last > (_subscribers.TryGetValue(piece.Subscriber, out var history) ? history.Tip.Sequence : 0);
 
-    private static async Task<(Pack? Pack, bool IsListed, DamagedPackException? Damage)> TryOpenAsync(
-        PackLists lists, PackReader reader, VaultFile file, IEnumerable<VaultFile> sameTime, VaultIndex index, CancellationToken cancellationToken)
+    private async Task<(Pack? Pack, bool IsListed, DamagedPackException? Damage)> TryOpenAsync(
+        PackLists lists, PackReader reader, VaultFile file, IEnumerable<VaultFile> sameTime, CancellationToken cancellationToken)
     {
         try
         {
             var listed = await lists.FindAsync(file, cancellationToken);
-            var pack = listed ?? await reader.OpenAsync(file, index.Seals, cancellationToken);
-            if (index.Seals.AreThere && await reader.IsCopyAsync(pack, [.. sameTime.Where(other => other != file)], cancellationToken))
+            var pack = listed ?? await reader.OpenAsync(file, Seals, cancellationToken);
+            if (Seals.AreThere && await reader.IsCopyAsync(pack, [.. sameTime.Where(other => other != file)], cancellationToken))
                 throw new DamagedPackException(pack.Name.ToString(), "it has the footer of another pack", []) { Claims = pack.Footer };
-            return pack.Footer.Deployment == index.Identity.Deployment
+            if (_scope.LostKeys is not null && pack.Footer.Pieces.Any(NeedsLostKey))
+                throw LostKeys.Describe(pack.Name, pack.Footer.Pieces.Where(NeedsLostKey).Select(piece => piece.Subscriber));
+            return pack.Footer.Deployment == Identity.Deployment
                 ? (pack, listed is not null, null)
                 : (null, false, new DamagedPackException(pack.Name.ToString(), "it belongs to another deployment", []));
         }

@@ -10,10 +10,10 @@ namespace OrleansPim.Vault.Intake;
 
 /// <summary>Lets accounts that were deleted for good end in the vault too: it says so, and their keys are on no sheet that is written from then on.</summary>
 /// <param name="regions">What all ledgers share; only read.</param>
-/// <param name="index">What the vault has.</param>
+/// <param name="tips">What the vault has.</param>
 /// <param name="keys">The subscribers' keys.</param>
 /// <param name="sink">Writes into the vault.</param>
-internal sealed class AccountEnding(LedgerSettings regions, VaultIndex index, KeyRing keys, PackSink sink)
+internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyRing keys, PackSink sink)
 {
     /// <summary>The clocks of those who bring accounts back may be behind.</summary>
     private static readonly TimeSpan ClockMargin = TimeSpan.FromDays(1);
@@ -23,7 +23,7 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultIndex index, Ke
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var gone = regions.Time.GetUtcNow() - AccountRemoval.Grace - ClockMargin;
-        foreach (var history in index.Subscribers.Values.Where(history => !history.IsEnded && history.DeletedAt <= gone).ToList())
+        foreach (var history in tips.Subscribers.Values.Where(history => !history.IsEnded && history.DeletedAt <= gone).ToList())
         {
             if (!await IsGoneAsync(history, gone, cancellationToken))
                 continue;
@@ -32,11 +32,11 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultIndex index, Ke
         }
 
         await sink.FlushAsync(cancellationToken);
-        keys.Forget(index.EndedKeys);
+        keys.Forget(tips.EndedKeys);
     }
 
     // The vault may have missed that the account came back.
-    private async Task<bool> IsGoneAsync(VaultHistory history, DateTimeOffset gone, CancellationToken cancellationToken)
+    private async Task<bool> IsGoneAsync(SubscriberTip history, DateTimeOffset gone, CancellationToken cancellationToken)
     {
         try
         {

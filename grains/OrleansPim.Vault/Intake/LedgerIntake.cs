@@ -10,7 +10,7 @@ namespace OrleansPim.Vault.Intake;
 
 /// <summary>Takes what one ledger has more than the vault.</summary>
 /// <remarks>Content goes ahead of the entries that name it, so that no vault ever has the one without the other.</remarks>
-internal sealed class LedgerIntake(LedgerSettings settings, VaultHistory known, PackSink sink)
+internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known, PackSink sink)
 {
     private readonly LedgerBlobs _blobs = settings.NewBlobs(known.Subscriber);
     private readonly HashSet<BlobHash> _taken = [];
@@ -113,7 +113,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, VaultHistory known, 
     // What older entries name may have been collected since; that nothing which is needed is lost, the regions see to.
     private async Task TakeContentAsync(IEnumerable<BlobHash> chunks, CancellationToken cancellationToken)
     {
-        foreach (var chunk in chunks.Where(chunk => !known.Content.ContainsKey(chunk)))
+        foreach (var chunk in chunks.Where(chunk => !known.Has(chunk)))
         {
             if (_taken.Add(chunk) && await _blobs.Blobs.TryReadAsync(_blobs.Keys.Content(chunk), chunk, cancellationToken) is { } content)
                 await sink.AddAsync(pack => pack.Add(known.Subscriber, content), cancellationToken);

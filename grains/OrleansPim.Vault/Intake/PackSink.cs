@@ -8,7 +8,7 @@ namespace OrleansPim.Vault.Intake;
 
 /// <summary>Fills packs one after the other, and adds them to the index once they are written.</summary>
 /// <remarks>What was added earlier lies in the same pack or in an earlier one. After a failure nothing more is written.</remarks>
-internal sealed class PackSink(IVaultStore store, VaultIndex index, KeyRing keys, TimeProvider time)
+internal sealed class PackSink(IVaultStore store, VaultIndex index, KeyRing keys, TimeProvider time, Action<Pack> onWritten)
 {
     private readonly AsyncLock _turn = new();
     private PackWriter _writer = new(store, index.Identity.Deployment, index.Newest, keys);
@@ -57,6 +57,7 @@ internal sealed class PackSink(IVaultStore store, VaultIndex index, KeyRing keys
         _hasFailed = true;
         var pack = await _writer.WriteAsync(time.GetUtcNow(), cancellationToken);
         index.Add(pack);
+        onWritten(pack);
         Written++;
         _writer = new PackWriter(store, index.Identity.Deployment, pack, keys);
         _hasFailed = false;

@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Vault.Checkpoints;
 using OrleansPim.Vault.Forks;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
@@ -24,6 +25,7 @@ internal sealed class VaultWriter
     private readonly LedgerSettings _settings;
     private readonly IVaultStore _store;
     private readonly KeyRing _keys;
+    private readonly TipsCache _cache;
     private readonly PackRound _round;
     private readonly RehearsalRound _rehearsals;
     private HeadWatch _heads = new();
@@ -37,14 +39,14 @@ internal sealed class VaultWriter
     // Whether the daily listing lacked a pack of the index.
     private bool _lacksPacks;
 
-    private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, VaultIndex index, PackRound round)
+    private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, TipsCache cache, VaultIndex index, PackRound round)
     {
-        (_settings, _store, _keys, Index, _round, _excluded) = (settings, store, keys, index, round, round.Damaged.Count);
+        (_settings, _store, _keys, _cache, Index, _round, _excluded) = (settings, store, keys, cache, index, round, round.Damaged.Count);
         _rehearsals = new RehearsalRound(store, keys, settings.Time);
         _isThorough = _excluded > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack));
     }
 
-    /// <summary>What the vault has.</summary>
+    /// <summary>The usable packs, and the <see cref="VaultIndex.Tips"/> of all subscribers.</summary>
     public VaultIndex Index { get; private set; }
 
     /// <summary>How fast <see cref="VerifyAsync"/> reads the packs.</summary>
@@ -76,14 +78,10 @@ internal sealed class VaultWriter
         var keys = new KeyRing(store);
         await keys.SealAsync(settings.Time.GetUtcNow(), cancellationToken);
         var round = await PackRound.OpenAsync(store, keys.Seals, settings.Time, cancellationToken);
-
-        // What nobody can open any more is taken from the regions again, like what has rotted.
-        var index = await VaultIndex.ReadAsync(store, round.Damaged, only: null, cancellationToken);
-        await keys.RefreshAsync(cancellationToken);
-        if (await LostKeys.FindAsync(index, keys, cancellationToken) is { Count: > 0 } closed)
-            index = await VaultIndex.ReadAsync(store, [.. round.Damaged, .. closed], only: null, cancellationToken);
-        keys.Forget(index.EndedKeys);
-        return new VaultWriter(settings, store, keys, index, round);
+        var cache = new TipsCache(store, keys, settings.Time);
+        var index = await cache.OpenAsync(round.Damaged, cancellationToken);
+        keys.Forget(index.Tips.EndedKeys);
+        return new VaultWriter(settings, store, keys, cache, index, round);
     }
 
     /// <summary>Whether the vault still lies where it was opened: a disk may be gone, or somebody may have deleted the folder.</summary>
@@ -104,23 +102,23 @@ internal sealed class VaultWriter
         await ServiceSecrets.KeepAsync(_store, _keys.Seals, secrets, startedAt, cancellationToken);
         await _keys.RefreshAsync(cancellationToken);
 
-        // A pruner deletes the oldest first.
-        if (Index.Packs is [var oldest, ..] && await _store.ReadAsync(oldest.Name.Path, 0, 1, cancellationToken) is null)
+        // Tips become inexact when new packs close a gap. A pruner deletes the oldest pack first.
+        if (!Index.Tips.IsExact || (Index.Packs is [var oldest, ..] && await _store.ReadAsync(oldest.Name.Path, 0, 1, cancellationToken) is null))
             await RenewAsync(cancellationToken);
         var regions = ReadOnlyRegions.Of(_settings);
-        var sink = new PackSink(_store, Index, _keys, _settings.Time);
+        var sink = new PackSink(_store, Index, _keys, _settings.Time, _rehearsals.Add);
         var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var changes = await _heads.FindAsync(regions, cancellationToken);
         var options = new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
         await Parallel.ForEachAsync(changes, options, async (change, stop) =>
         {
-            if (await TryTakeAsync(new LedgerIntake(regions, Index.Of(change.Ledger), sink), change.Ledger, stop) is { } reason)
+            if (await TryTakeAsync(new LedgerIntake(regions, Index.Tips.Of(change.Ledger), sink), change.Ledger, stop) is { } reason)
                 postponed.Add(change.Ledger.Value, reason);
         });
         await sink.FlushAsync(cancellationToken);
         if (await _keys.NeedsRenewalAsync(startedAt, cancellationToken))
         {
-            await new AccountEnding(regions, Index, _keys, sink).RunAsync(cancellationToken);
+            await new AccountEnding(regions, Index.Tips, _keys, sink).RunAsync(cancellationToken);
             await _keys.RenewAsync(startedAt, cancellationToken);
         }
 
@@ -128,10 +126,8 @@ internal sealed class VaultWriter
         foreach (var change in changes.Where(change => !postponed.ContainsKey(change.Ledger.Value)))
             _heads.Take(change);
         _isThorough &= postponed.Count > 0;
-        foreach (var pack in Index.Packs.TakeLast(sink.Written))
-            _rehearsals.Add(pack);
-        Index.Trim();
         await Index.ListAsync(_store, cancellationToken);
+        await _cache.SaveAsync(Index, cancellationToken);
         if ((startedAt - _lookedAt).Duration() >= LookInterval)
             await LookAroundAsync(regions, startedAt, cancellationToken);
         return new VaultRun(startedAt, changes.Count, sink.Written, postponed);
@@ -165,7 +161,8 @@ internal sealed class VaultWriter
     {
         if (!_forked.Contains(ledger.Value))
             return null;
-        var index = await VaultIndex.ReadAsync(_store, Index.Damaged, new HashSet<string>(StringComparer.Ordinal) { ledger.Value }, cancellationToken);
+        var scope = IndexScope.Names with { Only = new HashSet<string>(StringComparer.Ordinal) { ledger.Value } };
+        var index = await VaultIndex.ReadScopeAsync(_store, Index.Damaged, scope, cancellationToken);
         return await new ForkInspection(ReadOnlyRegions.Of(_settings), new PackReader(_store, _keys)).RunAsync(index.Of(ledger), cancellationToken);
     }
 
@@ -180,12 +177,11 @@ internal sealed class VaultWriter
     {
         if (!_forked.Contains(ledger.Value))
             return false;
-        var sink = new PackSink(_store, Index, _keys, _settings.Time);
-        await new LedgerIntake(ReadOnlyRegions.Of(_settings), Index.Of(ledger), sink).AcceptAsync(reason, cancellationToken);
+        var sink = new PackSink(_store, Index, _keys, _settings.Time, _rehearsals.Add);
+        await new LedgerIntake(ReadOnlyRegions.Of(_settings), Index.Tips.Of(ledger), sink).AcceptAsync(reason, cancellationToken);
         await sink.FlushAsync(cancellationToken);
         _forked.Remove(ledger.Value);
         _rehearsals.Forget();
-        Index.Trim();
         return true;
     }
 
@@ -203,16 +199,14 @@ internal sealed class VaultWriter
 
     private async Task LookAroundAsync(LedgerSettings regions, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        // Of nobody's history, only who wrote it.
-        var nobody = new HashSet<string>();
-        var index = await VaultIndex.ReadAsync(_store, Index.Damaged, nobody, cancellationToken);
+        var index = await VaultIndex.ReadScopeAsync(_store, Index.Damaged, IndexScope.Names, cancellationToken);
         var proven = await new PackAdoption(regions, _store, Index.Identity.Deployment, _keys).FindAsync(index.Unsealed, cancellationToken);
         if (await _keys.AdoptAsync(proven, now, cancellationToken))
-            index = await VaultIndex.ReadAsync(_store, Index.Damaged, nobody, cancellationToken);
+            index = await VaultIndex.ReadScopeAsync(_store, Index.Damaged, IndexScope.Names, cancellationToken);
 
         // A round may take a month, but a listing shows a deleted pack at once.
         _lacksPacks = Index.Packs.ExceptBy(index.Packs.Select(pack => pack.Name.Sha256), pack => pack.Name.Sha256).Any();
-        Unsealed = (await VaultInventory.ReadAsync(_store, index, cancellationToken)).Unsealed;
+        Unsealed = await VaultInventory.FindUnsealedAsync(_store, index, cancellationToken);
         await AdoptAsync(await ServiceSecrets.FindKnownAsync(_store, _keys.Seals, Unsealed, cancellationToken), cancellationToken);
         _lookedAt = now;
     }
@@ -221,7 +215,7 @@ internal sealed class VaultWriter
     private async Task RenewAsync(CancellationToken cancellationToken)
     {
         List<DamagedPackException> known = [.. Index.Damaged.UnionBy(_round.Damaged.Skip(_excluded), damage => damage.Pack, StringComparer.Ordinal)];
-        Index = await VaultIndex.ReadAsync(_store, known, only: null, cancellationToken);
+        Index = await _cache.ReadAsync(known, cancellationToken);
         _rehearsals.Forget();
         (_heads, _isThorough, _excluded, _lacksPacks) = (new HeadWatch(), true, _round.Damaged.Count, false);
     }

@@ -13,7 +13,8 @@ namespace OrleansPim.Vault.Keys;
 /// </remarks>
 internal sealed class KeySheets(IVaultStore store)
 {
-    private const int ReadConcurrency = 8;
+    /// <summary>The bytes of sheets that are read together. A renewed sheet has the keys of all subscribers, and takes five times its size in memory.</summary>
+    private const int ReadLength = 4 * 1024 * 1024;
 
     private readonly Dictionary<string, DateTimeOffset?> _read = new(StringComparer.Ordinal);
     private readonly HashSet<string> _included = new(StringComparer.Ordinal);
@@ -44,7 +45,8 @@ internal sealed class KeySheets(IVaultStore store)
         Seals ??= await VaultSeals.ReadAsync(store, cancellationToken);
         var files = await store.ListAsync(KeySheet.Folder, cancellationToken);
         (_present, Failure) = (files.Select(file => file.Name).ToHashSet(StringComparer.Ordinal), null);
-        foreach (var group in files.Where(file => !_read.ContainsKey(file.Name) && !_strange.ContainsKey(file.Name) && (isThorough || !KeySheet.IsCopy(file))).Reverse().Chunk(ReadConcurrency))
+        var unread = files.Where(file => !_read.ContainsKey(file.Name) && !_strange.ContainsKey(file.Name) && (isThorough || !KeySheet.IsCopy(file)));
+        foreach (var group in VaultFile.InGroups(unread.Reverse(), ReadLength))
         {
             var wanted = group.Where(file => isThorough || !_included.Contains(file.Name)).ToList();
             foreach (var (file, (sheet, isSealed)) in wanted.Zip(await Task.WhenAll(wanted.Select(file => TryReadAsync(file, cancellationToken)))))

@@ -22,9 +22,12 @@ internal static class LostKeys
 
         return [.. pieces.Where(stored => lost.Contains((stored.Piece.Subscriber, stored.Piece.Key!)))
             .GroupBy(stored => stored.Pack.Name, stored => stored.Piece.Subscriber)
-            .Select(pack => new DamagedPackException(
-                pack.Key.ToString(), "no intact key sheet has the keys of some of its subscribers", [.. pack.Distinct(StringComparer.Ordinal)]))];
+            .Select(pack => Describe(pack.Key, pack))];
     }
+
+    /// <summary>Describes a pack that needs the lost keys of some subscribers.</summary>
+    public static DamagedPackException Describe(PackName pack, IEnumerable<string> subscribers) =>
+        new(pack.ToString(), "no intact key sheet has the keys of some of its subscribers", [.. subscribers.Distinct(StringComparer.Ordinal)]);
 
     private static IEnumerable<StoredPiece> PiecesOf(VaultHistory history) =>
         history.Pieces.Concat(history.Others).Concat(history.Forks).Concat(history.Content.Values).Concat(history.Former is { } former ? PiecesOf(former) : []);

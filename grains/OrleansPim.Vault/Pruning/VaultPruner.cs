@@ -61,7 +61,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         var result = await DeleteAsync([.. replaced, .. expired], new PruningResult(horizon, 0, 0, written, 0), isDryRun, cancellationToken);
         var sheets = await new SheetExpiry(vault, keys.Seals, index).RunAsync(now, isDryRun, cancellationToken);
         if (!isDryRun)
-            await HintExpiry.RunAsync(vault, index, time.GetUtcNow(), cancellationToken);
+            await HintExpiry.RunAsync(vault, index, hasPruned: result.Packs > 0, time.GetUtcNow(), cancellationToken);
         return result with { Sheets = sheets };
     }
 

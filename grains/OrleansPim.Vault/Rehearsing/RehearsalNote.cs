@@ -24,7 +24,7 @@ internal sealed record RehearsalNote(int Format, DateTimeOffset WrittenAt, DateT
     /// <summary>When that was.</summary>
     public DateTimeOffset? LastAt { get; init; }
 
-    /// <summary>Whose turn it was last in this round, whatever came of it; everybody up to there had theirs.</summary>
+    /// <summary>The position of the last subscriber tested in this round, whatever the result: the id, in a large vault with a prefix.</summary>
     public string? Reached { get; init; }
 
     /// <summary>When the last whole round began: everybody whom the vault knew then was rehearsed since; <see langword="null"/> before the first one ended.</summary>

@@ -19,8 +19,14 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
     /// <summary>So many have their turn before the ends of all packs are read again.</summary>
     private const int BatchSize = 1_000;
 
+    /// <summary>A batch ends earlier once its subscribers have this many pieces, which take some 500 bytes each.</summary>
+    private const int BatchPieces = 100_000;
+
     /// <summary>How many of those who differed are tried again each time.</summary>
     private const int TriedAgain = 8;
+
+    /// <summary>Marks a position in the order of list parts. It sorts before every id, so 0.2.0 repeats such a round and skips no subscriber.</summary>
+    private const char ByPart = '!';
 
     private static readonly TimeSpan BatchAge = TimeSpan.FromDays(1);
 
@@ -31,6 +37,7 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
     private DateTimeOffset _batchReadAt;
     private RehearsalNote? _note;
     private DateTimeOffset _writtenAt;
+    private bool _isByPart;
 
     /// <summary>Hears of a new pack.</summary>
     public void Add(Pack pack) => _batch?.Add(pack);
@@ -50,7 +57,7 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
         var now = time.GetUtcNow();
         _note ??= await RehearsalNote.ReadAsync(store, keys.Seals, cancellationToken) ?? new RehearsalNote(VaultJson.PlainFormat, now, now);
         var (before, startedAt) = (_note.Differing, time.GetTimestamp());
-        var known = vault.Subscribers.Values.Where(history => history is { Tip.Sequence: > 0, IsEnded: false }).Select(history => history.Subscriber.Value).ToList();
+        var known = vault.Tips.Subscribers.Values.Where(tip => tip is { Tip.Sequence: > 0, IsEnded: false }).Select(tip => tip.Subscriber.Value).ToList();
         var count = Math.Min(known.Count, Math.Max(1, (int)Math.Ceiling(known.Count * (interval / Length))));
         var rehearsal = new Rehearsal(regions, _packs);
         foreach (var subscriber in _note.Differing.Keys.Take(TriedAgain).ToList())
@@ -59,7 +66,7 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
         {
             var next = Next(known);
             var isReadable = await RunAsync(rehearsal, await FindAsync(next, vault, known, cancellationToken), cancellationToken);
-            _note = _note with { Reached = _left.Dequeue() };
+            _note = _note with { Reached = PositionOf(_left.Dequeue()) };
             if (!isReadable)
                 break;
         }
@@ -74,13 +81,22 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
         return _note;
     }
 
+    /// <summary>Takes subscribers from the front of a queue, at least one, until their index would take too much memory.</summary>
+    public static HashSet<string> ChooseBatch(IEnumerable<string> candidates, VaultTips tips)
+    {
+        var (batch, pieces) = (new HashSet<string>(StringComparer.Ordinal), 0L);
+        foreach (var subscriber in candidates.TakeWhile(_ => batch.Count < BatchSize && pieces < BatchPieces))
+            pieces += batch.Add(subscriber) ? tips.Subscribers.GetValueOrDefault(subscriber)?.Pieces ?? 0 : 0;
+        return batch;
+    }
+
     private async Task<VaultHistory> FindAsync(string subscriber, VaultIndex vault, List<string> known, CancellationToken cancellationToken)
     {
         if (_batch is null || !_inBatch.Contains(subscriber) || time.GetUtcNow() - _batchReadAt > BatchAge)
         {
-            _inBatch = (known.Count <= BatchSize ? known : [subscriber, .. _note!.Differing.Keys.Take(TriedAgain), .. _left.Take(BatchSize)])
-                .ToHashSet(StringComparer.Ordinal);
-            _batch = await VaultIndex.ReadAsync(store, vault.Damaged, _inBatch, cancellationToken);
+            var candidates = _note!.Differing.Keys.Take(TriedAgain).Concat(_left).Concat(known.Count <= BatchSize ? known : []);
+            (_batch, _inBatch) = (null, ChooseBatch(candidates.Prepend(subscriber), vault.Tips));
+            _batch = await VaultIndex.ReadScopeAsync(store, vault.Damaged, IndexScope.Names with { Only = _inBatch }, cancellationToken);
             await keys.RefreshAsync(cancellationToken);
             _batchReadAt = time.GetUtcNow();
         }
@@ -121,18 +137,25 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
     private string Next(List<string> known)
     {
         if (_left.Count == 0)
-        {
-            known.Sort(StringComparer.Ordinal);
-            foreach (var subscriber in known.Where(subscriber => string.CompareOrdinal(subscriber, _note!.Reached) > 0))
-                _left.Enqueue(subscriber);
-        }
-
+            Fill(known);
         if (_left.Count == 0)
         {
             _note = _note! with { CompleteSince = _note.RoundBegan, RoundBegan = time.GetUtcNow(), Reached = null };
-            known.ForEach(_left.Enqueue);
+            Fill(known);
         }
 
         return _left.Peek();
     }
+
+    // A large vault needs many batches. If the subscribers of a batch share a part, the batch reads only that part of each list.
+    private void Fill(List<string> known)
+    {
+        var reached = _note!.Reached;
+        _isByPart = reached?.StartsWith(ByPart) ?? known.Count > BatchSize;
+        foreach (var subscriber in known.Where(id => string.CompareOrdinal(PositionOf(id), reached) > 0).OrderBy(PositionOf, StringComparer.Ordinal))
+            _left.Enqueue(subscriber);
+    }
+
+    private string PositionOf(string subscriber) =>
+        _isByPart ? FormattableString.Invariant($"{ByPart}{PackLists.PartOf(subscriber):d2}{subscriber}") : subscriber;
 }

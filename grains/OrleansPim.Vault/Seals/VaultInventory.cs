@@ -14,7 +14,7 @@ namespace OrleansPim.Vault.Seals;
 /// <param name="Unsealed">What is whole, and was written by somebody else than the vault's own process; without lists, on which nothing depends.</param>
 internal sealed record VaultInventory(IReadOnlyDictionary<string, string> Files, IReadOnlyList<string> Unsealed)
 {
-    private const int ReadConcurrency = 8;
+    private const int ReadLength = 16 * 1024 * 1024;
 
     private static readonly string[] Folders = [KeySheet.Folder, ServiceSecrets.Folder, LockedVault.Orders, RehearsalNote.Folder, PackLists.Folder];
 
@@ -26,18 +26,30 @@ internal sealed record VaultInventory(IReadOnlyDictionary<string, string> Files,
     public static async Task<VaultInventory> ReadAsync(IVaultStore store, VaultIndex index, CancellationToken cancellationToken)
     {
         var (seals, files) = (index.Seals, new SortedDictionary<string, string>(StringComparer.Ordinal));
-        var unsealed = index.Unsealed.Select(name => $"{PackName.Folder}/{name}").ToList();
 
         // Until there are seals, a pack that is damaged may still be brought back.
         foreach (var file in seals.AreThere ? [] : await store.ListAsync(PackName.Folder, cancellationToken))
             files[file.Name] = string.Empty;
         foreach (var pack in index.Packs)
             files[pack.Name.Path] = pack.Footer.Check;
+        return new VaultInventory(files, await AddOthersAsync(store, index, files, cancellationToken));
+    }
+
+    /// <summary>Finds only <see cref="Unsealed"/>, for which the index needs no footers.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public static Task<IReadOnlyList<string>> FindUnsealedAsync(IVaultStore store, VaultIndex index, CancellationToken cancellationToken) =>
+        AddOthersAsync(store, index, new SortedDictionary<string, string>(StringComparer.Ordinal), cancellationToken);
+
+    // Adds the valid files other than packs, and returns all unsealed ones.
+    private static async Task<IReadOnlyList<string>> AddOthersAsync(
+        IVaultStore store, VaultIndex index, SortedDictionary<string, string> files, CancellationToken cancellationToken)
+    {
+        var (seals, unsealed) = (index.Seals, index.Unsealed.Select(name => $"{PackName.Folder}/{name}").ToList());
         foreach (var folder in Folders)
         {
             if (store is LockedVault vault)
                 unsealed.AddRange(await vault.FindOthersAsync(folder, cancellationToken));
-            foreach (var group in (await store.ListAsync(folder, cancellationToken)).Chunk(ReadConcurrency))
+            foreach (var group in VaultFile.InGroups(await store.ListAsync(folder, cancellationToken), ReadLength))
             {
                 foreach (var (file, counts) in group.Zip(await Task.WhenAll(group.Select(file => TryProveAsync(store, seals, file, cancellationToken)))))
                 {
@@ -52,7 +64,7 @@ internal sealed record VaultInventory(IReadOnlyDictionary<string, string> Files,
         // One that is older than another that counts says nothing any more: a former release may have written it beside this one.
         var note = files.Keys.LastOrDefault(name => name.StartsWith($"{RehearsalNote.Folder}/", StringComparison.Ordinal));
         unsealed.RemoveAll(name => name.StartsWith($"{RehearsalNote.Folder}/", StringComparison.Ordinal) && string.CompareOrdinal(name, note) < 0);
-        return new VaultInventory(files, unsealed);
+        return unsealed;
     }
 
     // Of one that is damaged nobody can tell.

@@ -84,7 +84,8 @@ internal sealed class VaultSeals
         var isSealed = seals.AreThere && !seals.AreOutdated(store);
         if (isSealed && !seals._includesUnsealed)
             return seals;
-        var inventory = await VaultInventory.ReadAsync(store, await VaultIndex.ReadAsync(store, cancellationToken), cancellationToken);
+        var index = await VaultIndex.ReadScopeAsync(store, [], IndexScope.Names with { OmitsFooters = false }, cancellationToken);
+        var inventory = await VaultInventory.ReadAsync(store, index, cancellationToken);
         if (isSealed)
             return await seals.ListAsync(store, inventory.Files, now, cancellationToken);
 

@@ -34,7 +34,28 @@ internal interface IPrunableVault : IVaultStore
 /// <summary>One file of a vault.</summary>
 /// <param name="Name">Its path inside the vault, with <c>/</c>.</param>
 /// <param name="Length">In bytes.</param>
-internal readonly record struct VaultFile(string Name, long Length);
+internal readonly record struct VaultFile(string Name, long Length)
+{
+    private const int ReadConcurrency = 8;
+
+    /// <summary>Splits files into groups to read at the same time, keeping their order. A group has at most that many bytes, or only one file.</summary>
+    public static IEnumerable<List<VaultFile>> InGroups(IEnumerable<VaultFile> files, long length)
+    {
+        var group = new List<VaultFile>();
+        foreach (var file in files)
+        {
+            if (group.Count == ReadConcurrency || (group.Count > 0 && group.Sum(other => other.Length) + file.Length > length))
+            {
+                yield return group;
+                group = [];
+            }
+
+            group.Add(file);
+        }
+
+        yield return group;
+    }
+}
 
 /// <summary>The vault's storage could not do, or could not confirm, what it was asked.</summary>
 /// <param name="message">A sentence for the operator that names the place.</param>

@@ -44,7 +44,7 @@ internal sealed class VaultFolder(string path) : IPrunableVault
             var read = 0;
             while (read < buffer.Length && await RandomAccess.ReadAsync(file, buffer.AsMemory(read), offset + read, cancellationToken) is > 0 and var more)
                 read += more;
-            return buffer[..read];
+            return read == buffer.Length ? buffer : buffer[..read];
         }
         catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
         {

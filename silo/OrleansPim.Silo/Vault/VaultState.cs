@@ -58,7 +58,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
         {
             Packs = index.Packs.Count,
             Bytes = index.Length,
-            Subscribers = index.Subscribers.Values.Count(history => history.Tip.Sequence > 0),
+            Subscribers = index.Tips.Subscribers.Values.Count(history => history.Tip.Sequence > 0),
             Failures = Failures,
             Damaged = [.. index.Damaged.Select(damage => damage.Message), .. index.Missing.Select(name => $"Pack {name} is missing.")],
             Unsealed = writer.Unsealed,
@@ -72,7 +72,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     public VaultState WithForks(VaultWriter writer) => this with
     {
         Forked = [.. writer.Forked],
-        Accepted = writer.Index.Subscribers.Values.Where(history => history.Acceptance is not null)
+        Accepted = writer.Index.Tips.Subscribers.Values.Where(history => history.Acceptance is not null)
             .ToDictionary(history => history.Subscriber.Value, history => history.Acceptance!),
     };
 }

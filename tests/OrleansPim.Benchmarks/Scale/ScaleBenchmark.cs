@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using OrleansPim.Benchmarks.Nodes;
+using OrleansPim.Benchmarks.Vaults;
 using OrleansPim.Client.Administration;
 using Spectre.Console;
 
@@ -13,6 +14,7 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
     public static readonly int[] Sizes = [10_000, 100_000];
 
     private const int Searches = 21;
+    private const int HeapLimit = 400 * 1024 * 1024;
 
     private readonly List<(string What, int Size, string Cell)> _cells = [];
 
@@ -29,10 +31,40 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
         AnsiConsole.Write(table);
     }
 
-    private async Task GrowAsync(int before, int size)
+    /// <summary>Runs only the vault, under a heap limit: the first backup, and two starts with ten times the packs.</summary>
+    public static async Task RunVaultAsync(int size, CancellationToken cancellationToken)
+    {
+        AnsiConsole.MarkupLineInterpolated($"[bold]vault-memory[/]: one node with a heap limit of {HeapLimit >> 20} MiB; memory is the peak of the process");
+        await using var node = await BenchmarkNode.StartAsync(cancellationToken, program: null, ("Pim__Vault__Enabled", "false"));
+        var (benchmark, vault) = (new ScaleBenchmark(node, cancellationToken), Path.Combine(node.Folder, "limited"));
+        await benchmark.AddAsync(before: 0, size);
+        await MeasureAsync("the first backup");
+        AnsiConsole.WriteLine($"  {await RepeatedPacks.WriteAsync(vault, times: 9, cancellationToken)} packs");
+        await MeasureAsync("a start without a checkpoint");
+        await MeasureAsync("a start from the checkpoint");
+
+        async Task MeasureAsync(string what)
+        {
+            await node.RestartAsync(cancellationToken, ("Pim__Vault__Path", vault), ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"));
+            await benchmark.MeasureAsync(what, size, size, ["vault", "run"], isCold: false);
+            await benchmark.MeasureAsync("  then a restore test and another run", size, size, ["vault", "run"], isCold: false);
+            using var http = new HttpClient { BaseAddress = node.Administration };
+            var report = await new AdministrationClient(http, node.Token).GetVaultAsync(cancellationToken);
+            var metrics = await http.GetStringAsync(new Uri("metrics", UriKind.Relative), cancellationToken);
+            var failures = metrics.Split('\n').Single(line => line.StartsWith("pim_vault_failures_total", StringComparison.Ordinal));
+            AnsiConsole.WriteLine($"    {report.Subscribers} subscribers in {report.Packs} packs; last restore test: {report.Rehearsed}; {failures}");
+        }
+    }
+
+    private async Task AddAsync(int before, int size)
     {
         await File.WriteAllLinesAsync(Path.Combine(node.Folder, "list.csv"), Customers.Lines(before, size - before), cancellationToken);
         await MeasureAsync("subscriber add --from", size, size - before, ["subscriber", "add", "--from", "list.csv", "--passwords", $"passwords-{size}.csv"]);
+    }
+
+    private async Task GrowAsync(int before, int size)
+    {
+        await AddAsync(before, size);
         await MeasureAsync("impact", size, size, ["impact"]);
         await MeasureAsync("subscriber find, the first", size, size, ["subscriber", "find", Customers.At(size - 1).Profile!.Email!]);
         await SearchAsync(size);

@@ -147,7 +147,7 @@ public sealed class VaultWriterTests : IDisposable
         var old = _ann.Cluster.Stores.Select(store => store.TakeSnapshot()).ToList();
         await _ann.ChangeAsync(StateWorld.NewContact("bob", body: "bob"));
         await RunAsync();
-        var tip = _writer!.Index.Subscribers["ann"].Tip;
+        var tip = _writer!.Index.Tips.Subscribers["ann"].Tip;
         for (var region = 0; region < old.Count; region++)
             _ann.Cluster.Stores[region].Restore(old[region]!);
         var other = new SubscriberWorld(_ann.Cluster);
@@ -202,7 +202,7 @@ public sealed class VaultWriterTests : IDisposable
         Assert.False(await _writer!.VerifyAsync(Stop));
 
         Assert.Equal(Path.GetFileName(first), Assert.Single(_writer.Index.Damaged).Pack);
-        Assert.Empty(_writer.Index.Subscribers["ann"].Detached);
+        Assert.Empty(_writer.Index.Tips.Subscribers["ann"].Detached);
         File.Delete(first);
         await AssertSameAsync();
     });

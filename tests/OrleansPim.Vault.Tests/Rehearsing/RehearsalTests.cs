@@ -9,6 +9,7 @@ using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;
 using OrleansPim.Tests.Grains.Subscribers;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Rehearsing;
 
@@ -181,6 +182,32 @@ public sealed class RehearsalTests : IDisposable
 
         Assert.Equal(["user-1", "user-3", "user-5", "user-7"], notes.Select(note => note.Last));
     });
+
+    [Fact]
+    public Task A_large_vault_is_tested_in_the_order_of_list_parts_and_a_new_process_goes_on() => GrainScheduler.RunAsync(async () =>
+    {
+        List<string> ids = [.. Enumerable.Range(0, 1_001).Select(index => $"user-{index}")];
+        await _vault.CreateAsync();
+        await _vault.WriteAsync(null, [.. ids.Select(id => (id, VaultSample.NewEntries(id, 1).AsEnumerable()))]);
+        var first = await RehearseAsync();
+        _kept.Reopen();
+
+        var second = await RehearseAsync();
+
+        // No region has these subscribers, so each tested one differs.
+        Assert.Equal(ids.Where(id => PackLists.PartOf(id) == 0).Order(StringComparer.Ordinal).Take(2), second.Differing.Keys);
+        Assert.True(string.CompareOrdinal(first.Reached, "0") < 0, "Version 0.2.0 must see a position before every id.");
+    });
+
+    [Fact]
+    public void A_batch_of_old_subscribers_is_smaller()
+    {
+        var tips = new VaultTips();
+        foreach (var id in (string[])["ann", "bob", "eve"])
+            tips.Load(new SavedTip(id, default, Pieces: 60_000, Keys: [], IsEnded: false));
+
+        Assert.Equal(["ann", "bob"], RehearsalRound.ChooseBatch(["ann", "ann", "bob", "eve"], tips).Order(StringComparer.Ordinal));
+    }
 
     public void Dispose() => _vault.Dispose();
 

@@ -1,0 +1,118 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Vault.Checkpoints;
+
+/// <summary>A stored copy of the <see cref="VaultTips"/> that result from the oldest packs, so that a start reads only the pieces of newer ones.</summary>
+/// <remarks>
+/// It is a cache, whose key is the digest of those packs' names and lengths. If a pack was lost, pruned, found damaged or added among them, the digest
+/// differs and the checkpoint is ignored. The list of packs never comes from a checkpoint, and restores never read one.
+/// </remarks>
+internal sealed class Checkpoint
+{
+    /// <summary>The folder of all checkpoints.</summary>
+    public const string Folder = "checkpoints";
+
+    private const string Suffix = ".checkpoint";
+    private const int CurrentFormat = 1;
+
+    /// <summary>The subscribers and content chunks in one part. Only one part is uncompressed at a time.</summary>
+    private const int PartSize = 10_000;
+
+    private readonly VaultFile _file;
+    private readonly Table _table;
+
+    private Checkpoint(VaultFile file, Table table) => (_file, _table) = (file, table);
+
+    /// <summary>The file's path in the vault.</summary>
+    public string Name => _file.Name;
+
+    /// <summary>When it was written.</summary>
+    public DateTimeOffset WrittenAt => _table.WrittenAt;
+
+    /// <summary>The path of the newest pack that it covers.</summary>
+    public string Through => _table.Through;
+
+    /// <summary>Finds the newest checkpoint whose table is intact, has a valid MAC, and is not dated in the future.</summary>
+    /// <returns><see langword="null"/> if there is none.</returns>
+    /// <exception cref="VaultUnavailableException">The folder cannot be listed.</exception>
+    public static async Task<Checkpoint?> FindAsync(IVaultStore store, VaultSeals seals, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        foreach (var file in (await store.ListAsync(Folder, cancellationToken)).Reverse())
+        {
+            try
+            {
+                if (await TableFile.TryReadTableAsync(store, file, Suffix, cancellationToken) is { } bytes && seals.HasSealed(file.Name, bytes)
+                    && VaultJson.TryRead<Table>(bytes) is { Format: CurrentFormat } table && table.WrittenAt <= now)
+                {
+                    return new Checkpoint(file, table);
+                }
+            }
+            catch (VaultUnavailableException)
+            {
+                // An unreadable checkpoint must not stop backups: the packs have the same information.
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Writes a checkpoint of an index that has at least one pack and exact tips.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public static Task WriteAsync(IVaultStore store, VaultSeals seals, VaultIndex index, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (!index.Tips.IsExact)
+            throw new InvalidOperationException("Inexact tips must not be stored.");
+        var (file, part, size) = (new TableFile(), new List<SavedTip>(), 0);
+        foreach (var tip in index.Tips.Subscribers.Values)
+        {
+            part.Add(tip.Save());
+            size += 1 + tip.Chunks;
+            if (size < PartSize)
+                continue;
+            file.Add(part);
+            (part, size) = ([], 0);
+        }
+
+        file.Add(part);
+        var place = $"{Folder}/{PackName.TextOf(now)}";
+        var table = new Table(CurrentFormat, now, index.Packs[^1].Name.Path, DigestOf(index.Packs), file.Parts);
+        return file.WriteAsync(store, place, Suffix, seals.Seal(place, JsonSerializer.SerializeToUtf8Bytes(table, VaultJson.Options)), cancellationToken);
+    }
+
+    /// <summary>Whether the usable packs up to <see cref="Through"/> are exactly those from which it was computed.</summary>
+    public bool Matches(IReadOnlyList<Pack> packs) => DigestOf(packs.Where(pack => string.CompareOrdinal(pack.Name.Path, Through) <= 0)) == _table.Packs;
+
+    /// <summary>Reads the tips. They are valid only if the checkpoint <see cref="Matches"/> the packs.</summary>
+    /// <returns><see langword="null"/> if a part is damaged or unreadable.</returns>
+    public async Task<VaultTips?> TryLoadAsync(IVaultStore store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var tips = new VaultTips();
+            foreach (var part in _table.Parts)
+                (await TableFile.ReadPartAsync<SavedTip>(store, _file, part, cancellationToken)).ForEach(tips.Load);
+            return tips;
+        }
+        catch (Exception exception) when (exception is InvalidDataException or JsonException or VaultUnavailableException)
+        {
+            return null;
+        }
+    }
+
+    // A pack's name contains the hash of its content.
+    private static string DigestOf(IEnumerable<Pack> packs)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var pack in packs)
+            hash.AppendData(Encoding.ASCII.GetBytes(FormattableString.Invariant($"{pack.Name} {pack.Length}\n")));
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+
+    private sealed record Table(int Format, DateTimeOffset WrittenAt, string Through, string Packs, IReadOnlyList<TablePart> Parts);
+}

@@ -1,0 +1,90 @@
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Keys;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Vault.Checkpoints;
+
+/// <summary>Builds the vault process's index, from a checkpoint where one is valid, and decides when to write the next checkpoint.</summary>
+/// <remarks>Memory use is the same with and without a checkpoint, because pieces are never kept. Not thread-safe.</remarks>
+internal sealed class TipsCache(IVaultStore store, KeyRing keys, TimeProvider time)
+{
+    /// <summary>Fewer new pieces than this are read too quickly to be worth a checkpoint.</summary>
+    public const int MinimumPieces = 2_000;
+
+    /// <summary>
+    /// The new pieces that a checkpoint must cover for each of its subscribers and chunks. It keeps all checkpoints together at a small share of the
+    /// packs' size, even where they can never be deleted.
+    /// </summary>
+    private const int PiecesPerRecord = 4;
+
+    private static readonly TimeSpan MinimumInterval = TimeSpan.FromDays(1);
+
+    private DateTimeOffset _writtenAt = DateTimeOffset.MinValue;
+
+    /// <summary>Reads the index at a start. Packs whose keys are lost count as damaged, so that their data is backed up again.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async Task<VaultIndex> OpenAsync(IReadOnlyCollection<DamagedPackException> known, CancellationToken cancellationToken)
+    {
+        var index = await ReadAsync(known, cancellationToken);
+        await keys.RefreshAsync(cancellationToken);
+        var lost = new HashSet<(string, string)>();
+        foreach (var (subscriber, tip) in index.Tips.Subscribers)
+        {
+            foreach (var key in tip.Keys)
+            {
+                if (await keys.FindAsync(subscriber, key, cancellationToken) is null)
+                    lost.Add((subscriber, key));
+            }
+        }
+
+        return lost.Count == 0 ? index : await ReadAllAsync(known, IndexScope.Names with { LostKeys = lost }, cancellationToken);
+    }
+
+    /// <summary>Reads the index, with exact tips.</summary>
+    /// <param name="known">Packs that are known to be damaged.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="VaultRefusedException">There is no vault, or this version cannot read it.</exception>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async Task<VaultIndex> ReadAsync(IReadOnlyCollection<DamagedPackException> known, CancellationToken cancellationToken) =>
+        await TryResumeAsync(known, cancellationToken) ?? await ReadAllAsync(known, IndexScope.Names, cancellationToken);
+
+    /// <summary>Writes a checkpoint if one is due.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed; the next attempt is a day later.</exception>
+    public async Task SaveAsync(VaultIndex index, CancellationToken cancellationToken)
+    {
+        var (tips, now) = (index.Tips, time.GetUtcNow());
+        if (!tips.IsExact || !keys.Seals.AreThere || (now - _writtenAt).Duration() < MinimumInterval
+            || tips.UnsavedPieces < Math.Max(MinimumPieces, PiecesPerRecord * tips.Subscribers.Values.Sum(tip => 1L + tip.Chunks)))
+        {
+            return;
+        }
+
+        _writtenAt = now;
+        await Checkpoint.WriteAsync(store, keys.Seals, index, now, cancellationToken);
+        tips.UnsavedPieces = 0;
+    }
+
+    private async Task<VaultIndex?> TryResumeAsync(IReadOnlyCollection<DamagedPackException> known, CancellationToken cancellationToken)
+    {
+        if (await Checkpoint.FindAsync(store, keys.Seals, time.GetUtcNow(), cancellationToken) is not { } checkpoint)
+            return null;
+        _writtenAt = checkpoint.WrittenAt;
+        if (await checkpoint.TryLoadAsync(store, cancellationToken) is not { } tips)
+            return null;
+        var scope = IndexScope.Names with { Tips = tips, CoveredThrough = checkpoint.Through };
+        var index = await VaultIndex.ReadScopeAsync(store, known, scope, cancellationToken);
+        return tips.IsExact && checkpoint.Matches(index.Packs) ? index : null;
+    }
+
+    // Each repetition knows more cuts, of which there are at most as many as pieces. Usually none is needed, or one after an interrupted pruning.
+    private async Task<VaultIndex> ReadAllAsync(IReadOnlyCollection<DamagedPackException> known, IndexScope scope, CancellationToken cancellationToken)
+    {
+        for (var tips = new VaultTips(); ; tips = new VaultTips(tips))
+        {
+            var index = await VaultIndex.ReadScopeAsync(store, known, scope with { Tips = tips }, cancellationToken);
+            if (tips.IsExact)
+                return index;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Vault.Packs;
+
+namespace OrleansPim.Vault.Index;
+
+/// <summary>The tips of all subscribers. Its memory grows with subscribers and content chunks, but not with changes.</summary>
+/// <remarks>Not thread-safe.</remarks>
+internal sealed class VaultTips
+{
+    private readonly Dictionary<string, SubscriberTip> _subscribers = new(StringComparer.Ordinal);
+    private readonly HashSet<(LedgerId, long)> _cuts;
+    private readonly int _knownCuts;
+
+    /// <summary>Creates empty tips.</summary>
+    /// <param name="inexact">An earlier attempt on the same packs that was not <see cref="IsExact"/>, or <see langword="null"/>.</param>
+    public VaultTips(VaultTips? inexact = null)
+    {
+        _cuts = inexact?._cuts ?? [];
+        _knownCuts = _cuts.Count;
+    }
+
+    /// <summary>All subscribers that the vault knows, by id.</summary>
+    public IReadOnlyDictionary<string, SubscriberTip> Subscribers => _subscribers;
+
+    /// <summary>
+    /// Whether the tips are those that a restore finds. They may not be if a tip landed inside merged entries, because one of the merged pieces could
+    /// begin there. The packs must then be added again, to new tips that know those places.
+    /// </summary>
+    public bool IsExact => _cuts.Count == _knownCuts;
+
+    /// <summary>The number of pieces that no checkpoint covers.</summary>
+    public long UnsavedPieces { get; set; }
+
+    /// <summary>The keys of accounts that were deleted permanently.</summary>
+    public IEnumerable<string> EndedKeys => _subscribers.Values.SelectMany(tip => tip.EndedKeys);
+
+    /// <summary>The tip of a subscriber, which is empty if the vault has nothing yet.</summary>
+    public SubscriberTip Of(LedgerId subscriber)
+    {
+        if (!_subscribers.TryGetValue(subscriber.Value, out var tip))
+            _subscribers.Add(subscriber.Value, tip = new SubscriberTip(subscriber));
+        return tip;
+    }
+
+    /// <summary>Adds a subscriber from a checkpoint.</summary>
+    public void Load(SavedTip saved) => _subscribers[saved.Subscriber] = SubscriberTip.Load(saved);
+
+    /// <summary>Adds a pack that was written after all others.</summary>
+    public void Add(PackFooter footer)
+    {
+        foreach (var piece in footer.Pieces)
+            Of(new LedgerId(piece.Subscriber)).Add(piece, footer.WrittenAt, _cuts);
+        UnsavedPieces += footer.Pieces.Count;
+    }
+}
