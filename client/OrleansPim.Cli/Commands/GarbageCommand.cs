@@ -9,12 +9,13 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim gc</c>: deletes what nothing inside the retention window names; <c>--dry-run</c> only counts it.</summary>
 internal static class GarbageCommand
 {
-    // A subscriber's whole history is read before the node answers.
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
+    // The node may read the whole histories of a page of subscribers before it answers.
+    private static readonly TimeSpan Timeout = TimeSpan.FromHours(6);
 
     public static Command Create(CommandContext context)
     {
         var dryRun = new Option<bool>("--dry-run") { Description = "Only count the unreferenced blobs." };
+        var all = new Option<bool>("--all") { Description = "Examine every subscriber, not only those that are due. A grace below 10 minutes implies this." };
         var grace = new Option<double>("--grace")
         {
             Description = "How many minutes a blob stays marked before it is deleted, so that uploads in progress can still reference it.",
@@ -33,16 +34,21 @@ internal static class GarbageCommand
         var command = new Command(
             "gc",
             "Collect garbage: mark the blobs that nothing in the 30-day retention window references, and delete those that an earlier run marked. "
-            + "Run it twice, or daily.")
+            + "Run it daily: each subscriber is due at least every 30 days. An interrupted run is resumed.")
         {
-            dryRun, grace,
+            dryRun, all, grace,
         };
         context.SetAction<object>(
             command,
             Timeout,
             async (client, parsed, printer, cancellationToken) => parsed.GetValue(dryRun)
                 ? await CountAsync(client, cancellationToken).ConfigureAwait(false)
-                : await GarbageRun.CollectAsync(client, TimeSpan.FromMinutes(parsed.GetValue(grace)), printer, cancellationToken).ConfigureAwait(false),
+                : await GarbageRun.CollectAsync(
+                    client,
+                    parsed.GetValue(all) || parsed.GetValue(grace) < DefaultGraceMinutes,
+                    TimeSpan.FromMinutes(parsed.GetValue(grace)),
+                    printer,
+                    cancellationToken).ConfigureAwait(false),
             static (printer, result) =>
             {
                 if (result is GarbageCount count)
@@ -104,18 +110,25 @@ internal sealed record GarbageRun(long Subscribers, long Condemned, long Copies,
     /// <summary>Whether every subscriber could be looked at, and every region deleted what it was to.</summary>
     public bool IsComplete => Failures.Count == 0;
 
-    /// <summary>Collects, subscriber by subscriber; one that cannot be collected now does not stop the others.</summary>
+    /// <summary>How many subscribers were due, so that their whole history was read.</summary>
+    public long Examined { get; init; }
+
+    /// <summary>Collects page by page; a subscriber that cannot be collected now does not stop the others.</summary>
     public static async Task<GarbageRun> CollectAsync(
-        AdministrationClient client, TimeSpan grace, Printer? printer, CancellationToken cancellationToken)
+        AdministrationClient client, bool examinesAll, TimeSpan grace, Printer? printer, CancellationToken cancellationToken)
     {
         var run = new GarbageRun(0, 0, 0, 0, 0, []);
-        await foreach (var page in AskEverybodyAsync(client, (id, stop) => CollectAsync(client, id, grace, stop), cancellationToken).ConfigureAwait(false))
+        string? after = null;
+        do
         {
-            run = page.Aggregate(run, Sum);
-            if (page.Length == SubscriberList.MaximumLimit)
+            var page = await client.CollectGarbagePageAsync(after, GarbagePage.DefaultLimit, examinesAll, grace, cancellationToken).ConfigureAwait(false);
+            (run, after) = (run.With(page), page.After);
+            if (page.ResumedAfter is { } resumed)
+                printer?.Line($"Resumed an interrupted run after subscriber {resumed}.");
+            if (after is not null && run.Subscribers % SubscriberList.MaximumLimit == 0)
                 printer?.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers: {run.Subscribers:N0}; copies deleted: {run.Copies:N0} ..."));
         }
-
+        while (after is not null);
         return run;
     }
 
@@ -140,26 +153,16 @@ internal sealed record GarbageRun(long Subscribers, long Condemned, long Copies,
     {
         printer.Line(string.Create(
             CultureInfo.InvariantCulture,
-            $"Subscribers: {Subscribers:N0}; blobs marked: {Condemned:N0}; copies deleted: {Copies:N0} ({Bytes:N0} bytes); "
+            $"Subscribers: {Subscribers:N0}; examined: {Examined:N0}; blobs marked: {Condemned:N0}; copies deleted: {Copies:N0} ({Bytes:N0} bytes); "
             + $"marked blobs left for a later run: {Waiting:N0}."));
         foreach (var failure in Failures)
             printer.Line($"NOT DONE: {failure}");
     }
 
-    private static async Task<GarbageRun> CollectAsync(AdministrationClient client, string id, TimeSpan grace, CancellationToken cancellationToken)
+    private GarbageRun With(GarbagePage page) => new(
+        Subscribers + page.Subscribers, Condemned + page.Condemned, Copies + page.Copies, Bytes + page.Bytes, Waiting + page.Waiting,
+        [.. Failures.Union(page.Failures).Take(MaximumFailures)])
     {
-        try
-        {
-            var report = await client.CollectGarbageAsync(id, grace, cancellationToken).ConfigureAwait(false);
-            return new GarbageRun(1, report.Condemned, report.Copies, report.Bytes, report.Waiting, report.Failures);
-        }
-        catch (AdministrationException exception) when (exception.Error is AdministrationError.Unavailable or AdministrationError.Unexpected)
-        {
-            return new GarbageRun(1, 0, 0, 0, 0, [$"{id}: {exception.Message}"]);
-        }
-    }
-
-    private static GarbageRun Sum(GarbageRun one, GarbageRun other) => new(
-        one.Subscribers + other.Subscribers, one.Condemned + other.Condemned, one.Copies + other.Copies, one.Bytes + other.Bytes, one.Waiting + other.Waiting,
-        [.. one.Failures.Union(other.Failures).Take(MaximumFailures)]);
+        Examined = Examined + page.Examined,
+    };
 }

@@ -24,13 +24,25 @@ internal sealed class HistoryLength(long limit)
     /// <summary>The sum.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>Whether little enough may be written before the limit is exceeded that <see cref="GarbageSchedule"/> has to check every change.</summary>
+    public bool IsNearLimit { get; private set; }
+
+    /// <summary>Whether the account is deleted but still has items, because the deletion was interrupted.</summary>
+    public bool IsLeaving { get; private set; }
+
+    /// <summary>Whether there are entries to drop.</summary>
+    public bool NeedsTruncation => Beginning is { Entry.Sequence: > 0 };
+
+    /// <summary>How much an entry adds to history and state together. The limit can only be exceeded once that sum is over twice the limit.</summary>
+    public static long GrowthBy(Entry entry) => entry.Bytes.Length + BodiesOf(entry).Sum(item => item.Length - item.Body.Length);
+
     /// <summary>Takes the next entry.</summary>
     /// <param name="before">The state before it.</param>
     /// <param name="entry">The entry.</param>
     public void Take(SubscriberState before, Entry entry)
     {
         Complete(before);
-        var bodies = EntryContent.Parser.ParseFrom(entry.Content).Mutations.Select(mutation => mutation.ItemPut?.Item).OfType<StoredItem>().ToList();
+        var bodies = BodiesOf(entry);
         _put = bodies.Sum(item => item.Length);
         Bytes += entry.Bytes.Length - bodies.Sum(item => item.Body.Length);
         if (_last.Entry.Sequence > 0 && entry.Time.UtcDateTime.Date > _last.Time.UtcDateTime.Date)
@@ -55,6 +67,8 @@ internal sealed class HistoryLength(long limit)
     public void End(SubscriberState state)
     {
         Complete(state);
+        IsLeaving = state is { Stored.Deletion: not null, ItemCount: > 0 };
+        IsNearLimit = Bytes + state.Bytes - limit > limit - (limit / GarbageSchedule.MarginsPerLimit);
         if (state is { Stored.Deletion: { } deletion, ItemCount: 0 } && StateViews.ToTime(deletion.AtUnixMs) < GoneBefore)
         {
             (IsGone, Beginning) = (true, _last);
@@ -68,6 +82,9 @@ internal sealed class HistoryLength(long limit)
         if (Bytes - free > limit && _marks.Find(mark => mark.Bytes >= given) is { At.Entry.Sequence: > 0 } mark)
             Beginning = mark.At;
     }
+
+    private static List<StoredItem> BodiesOf(Entry entry) =>
+        [.. EntryContent.Parser.ParseFrom(entry.Content).Mutations.Select(mutation => mutation.ItemPut?.Item).OfType<StoredItem>()];
 
     // What an entry has made the past is known from the state after it.
     private void Complete(SubscriberState after)

@@ -4,7 +4,6 @@ using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Garbage;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Ledger.Salvage;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
 
@@ -30,6 +29,9 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
 
     /// <summary>How much may be kept for going back in time only, in bytes, before a collection gives up the oldest half of it; <see langword="null"/> for no limit.</summary>
     public long? HistoryLimit { get; init; }
+
+    /// <inheritdoc cref="ReplicaVerification.ReadsOneCopy"/>
+    public bool ReadsOneCopy { get; init; }
 
     /// <summary>Finds them.</summary>
     /// <returns>The longest replica of each such blob.</returns>
@@ -65,12 +67,13 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         try
         {
             // Who has none keeps its leader.
-            var history = HistoryLimit is { } limit ? new HistoryLength(limit) { GoneBefore = settings.Time.GetUtcNow() - Retention } : null;
+            var history = NewHistory();
             var hasAny = await HasAnyAsync(id, seen, history, cancellationToken);
-            if (!await ThinAsync(id, history, cancellationToken) && !hasAny)
-                return new CollectedGarbage();
-            var collector = new GarbageCollector(settings, new LedgerId(id.Value));
-            return await collector.RunAsync(token => FindNamedAsync(id, seen, null, token), grace, cancellationToken) ?? throw Unknown();
+            var isThinned = await ThinAsync(id, history, cancellationToken);
+            var collected = isThinned || hasAny ? await RunCollectorAsync(id, seen, grace, cancellationToken) : new CollectedGarbage();
+            collected.IsTruncationPending = !isThinned && history is { NeedsTruncation: true };
+            collected.IsNearLimit = history is { IsNearLimit: true };
+            return collected;
         }
         catch (UnavailableException)
         {
@@ -84,6 +87,40 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
 
         // Once more, without the part that had the gap.
         return await CollectAsync(id, seen, grace, cancellationToken);
+    }
+
+    /// <summary>Collects without looking first whether there is garbage, and without truncating history. Safe even if there is none.</summary>
+    /// <inheritdoc cref="CollectAsync(SubscriberId, long, TimeSpan, CancellationToken)"/>
+    public async Task<CollectedGarbage> CollectFoundAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RunCollectorAsync(id, seen, grace, cancellationToken);
+        }
+        catch (ReplicationException exception)
+        {
+            throw ReplicationErrors.ToPim(exception);
+        }
+    }
+
+    /// <summary>Lists the regions and reads the whole history, to find out what a collection would have to do. Changes nothing.</summary>
+    /// <exception cref="PimException">The subscriber does not exist, or the history cannot be read to its end.</exception>
+    /// <exception cref="ReplicationException">A region cannot be listed.</exception>
+    public async Task<GarbageFinding> ExamineAsync(SubscriberId id, CancellationToken cancellationToken)
+    {
+        var history = NewHistory();
+        var hasAny = await HasAnyAsync(id, seen: 0, history, cancellationToken);
+        if (history is { NeedsTruncation: true } or { IsLeaving: true })
+            return GarbageFinding.Everything;
+        return new GarbageFinding(hasAny ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
+    }
+
+    private HistoryLength? NewHistory() => HistoryLimit is { } limit ? new HistoryLength(limit) { GoneBefore = settings.Time.GetUtcNow() - Retention } : null;
+
+    private async Task<CollectedGarbage> RunCollectorAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
+    {
+        var collector = new GarbageCollector(settings, new LedgerId(id.Value));
+        return await collector.RunAsync(token => FindNamedAsync(id, seen, null, token), grace, cancellationToken) ?? throw Unknown();
     }
 
     private async Task<bool> GiveUpLostAsync(SubscriberId id, CancellationToken cancellationToken)
@@ -124,7 +161,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     private async Task<IReadOnlySet<BlobKey>> FindNamedAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
     {
         var findings = new VerificationFindings();
-        var replicas = new ReplicaVerification(settings, findings);
+        var replicas = new ReplicaVerification(settings, findings) { ReadsOneCopy = ReadsOneCopy };
         var content = new HashSet<BlobHash>();
         var window = new ContentWatch(settings.Time.GetUtcNow() - Retention, content);
         var ledger = new LedgerVerification<SubscriberState>(new LedgerId(id.Value), findings, replicas)
@@ -185,34 +222,5 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
             _isInside = true;
             content.UnionWith(SubscriberState.ContentOf(entry));
         }
-    }
-}
-
-/// <summary>Gives up a history that has lost a part of itself in every region, once nobody could ask for what was before.</summary>
-/// <remarks>Until then nothing of the subscriber can be called garbage: what the lost part named is not known.</remarks>
-internal static class LostHistory
-{
-    /// <summary>Lets the history begin with the first snapshot behind the gap, if that is old enough.</summary>
-    /// <param name="settings">What all ledgers share.</param>
-    /// <param name="id">Which ledger.</param>
-    /// <param name="before">The beginning of the time for which every state can be restored.</param>
-    /// <param name="cancellationToken">Stops it before anything has changed.</param>
-    /// <returns>Whether it was done.</returns>
-    /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
-    public static async Task<bool> GiveUpAsync(LedgerSettings settings, LedgerId id, DateTimeOffset before, CancellationToken cancellationToken)
-    {
-        var blobs = settings.NewBlobs(id);
-        await using var register = settings.NewRegister(blobs.Keys.Head);
-        if (await register.ReadAsync(cancellationToken) is not { } value)
-            return false;
-        var head = LedgerHead.Read(id, value.Payload);
-        var remains = new LedgerRemains(blobs, head);
-        var start = head.Beginning is { } beginning ? new EntryChain(beginning.Sequence, BlobHash.Of(beginning.LastHash)) : EntryChain.Start(id);
-        await remains.AggregateAsync(start, 0, static (count, _) => count, cancellationToken);
-        if (remains.Lost.Count == 0
-            || head.Snapshots.FirstOrDefault(snapshot => snapshot.Sequence >= remains.Lost[^1].Last && snapshot.TimeUnixMs < before.ToUnixTimeMilliseconds()) is not { } first)
-            return false;
-        var mark = new HistoryMark(new EntryChain(first.Sequence, BlobHash.Of(first.LastHash)), DateTimeOffset.FromUnixTimeMilliseconds(first.TimeUnixMs));
-        return await HistoryThinning.RunAsync<SubscriberState>(settings, id, mark, [], cancellationToken);
     }
 }

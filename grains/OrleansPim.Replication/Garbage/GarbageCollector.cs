@@ -175,6 +175,12 @@ internal sealed class CollectedGarbage
     /// <summary>How many condemned blobs are left, to be deleted later.</summary>
     public long Waiting { get; set; }
 
+    /// <summary>Whether history is due to be dropped, but has to wait until no blob is condemned.</summary>
+    public bool IsTruncationPending { get; set; }
+
+    /// <summary>Whether the history is close to its limit.</summary>
+    public bool IsNearLimit { get; set; }
+
     /// <summary>Why a region deleted nothing, or not all.</summary>
     public SortedDictionary<string, string> Failures { get; } = new(StringComparer.Ordinal);
 

@@ -17,6 +17,9 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
     private readonly HashSet<BlobKey> _seen = [];
     private readonly Dictionary<RegionName, int> _unanswered = [];
 
+    /// <summary>Whether only the contents matter: a blob is read until one copy matches its hash, and a register's replicas are not compared.</summary>
+    public bool ReadsOneCopy { get; init; }
+
     /// <summary>The immutable blobs that were named so far.</summary>
     public IReadOnlySet<BlobKey> Named => _seen;
 
@@ -29,7 +32,9 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
     {
         if (!_seen.Add(key))
             return null;
-        var replicas = await Task.WhenAll(settings.Regions.Regions.Select(region => ReadOneAsync(region, key, hash, cancellationToken)));
+        var replicas = ReadsOneCopy
+            ? await ReadUntilIntactAsync(key, hash, cancellationToken)
+            : await Task.WhenAll(settings.Regions.Regions.Select(region => ReadOneAsync(region, key, hash, cancellationToken)));
         ReadOnlyMemory<byte>? good = null;
         foreach (var (region, finding, content) in replicas)
         {
@@ -64,6 +69,8 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
 
         if (!isNothing)
             findings.Count(kind, chosen?.Payload.Length ?? 0);
+        if (ReadsOneCopy)
+            return chosen;
         foreach (var region in settings.Regions.Regions)
         {
             var answer = await ReplicaReader.ReadAsync(region, name, settings.Regions.ConfigurationId, _clock, cancellationToken);
@@ -90,6 +97,20 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
         findings.Count(kind, region.Name, finding);
         if (finding != ReplicaFinding.Intact)
             findings.Report($"{key} is {finding.ToString().ToLowerInvariant()} in region {region.Name}.");
+    }
+
+    private async Task<(Region Region, ReplicaFinding Finding, ReadOnlyMemory<byte>? Content)[]> ReadUntilIntactAsync(
+        BlobKey key, BlobHash hash, CancellationToken cancellationToken)
+    {
+        var replicas = new List<(Region Region, ReplicaFinding Finding, ReadOnlyMemory<byte>? Content)>();
+        foreach (var region in ReadOrder.Of(settings.Regions, settings.Time))
+        {
+            replicas.Add(await ReadOneAsync(region, key, hash, cancellationToken));
+            if (replicas[^1].Finding == ReplicaFinding.Intact)
+                break;
+        }
+
+        return [.. replicas];
     }
 
     private async Task<(Region Region, ReplicaFinding Finding, ReadOnlyMemory<byte>? Content)> ReadOneAsync(

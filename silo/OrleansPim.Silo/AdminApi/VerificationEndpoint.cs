@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
@@ -9,10 +8,11 @@ using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers.Garbage;
 
 namespace OrleansPim.Silo.AdminApi;
 
-/// <summary>Reads one subscriber whole, for operators.</summary>
+/// <summary>Verifies subscribers and collects their garbage.</summary>
 internal static class VerificationEndpoint
 {
     public static void MapVerification(this IEndpointRouteBuilder routes)
@@ -20,29 +20,39 @@ internal static class VerificationEndpoint
         routes.MapGet("/subscribers/{id}/verification", VerifyAsync).Needs(OperatorRole.Support);
         routes.MapGet("/subscribers/{id}/garbage", FindGarbageAsync).Needs(OperatorRole.Operator);
         routes.MapPost("/subscribers/{id}/garbage", CollectGarbageAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/garbage", CollectPageAsync).NeedsToAct(OperatorRole.Operator);
     }
 
-    private static Task<IResult> CollectGarbageAsync(
-        string id, double? grace, SubscriberGarbage garbage, PimClient client, HttpContext http, AdminRequest admin, CancellationToken cancellationToken)
+    // With a short grace period, data that an operator has just made unreachable is deleted for good. The log shows the period as it was typed.
+    private static ActionKind Collection(double? grace, HttpContext http) => new(
+        $"collect garbage {http.Request.Query["grace"]}",
+        AuditRule.LogHourly,
+        grace < SubscriberGarbage.DefaultGrace.TotalSeconds ? ApprovalRule.Always : ApprovalRule.Never);
+
+    private static TimeSpan ToGrace(double? seconds) => seconds switch
     {
-        // With a short grace period, data that an operator has just made unreachable is deleted for good. The log shows the period as it was typed.
-        var approval = grace < SubscriberGarbage.DefaultGrace.TotalSeconds ? ApprovalRule.Always : ApprovalRule.Never;
-        return admin.RunAsync(new ActionKind($"collect garbage {http.Request.Query["grace"]}", AuditRule.LogHourly, approval), [id], async () =>
+        null => SubscriberGarbage.DefaultGrace,
+        >= 0 and <= CollectionReport.MaximumGrace => TimeSpan.FromSeconds(seconds.Value),
+        _ => throw new InvalidException(InvalidReason.Limit, $"The grace period must be 0 to {CollectionReport.MaximumGrace} seconds."),
+    };
+
+    private static Task<IResult> CollectPageAsync(
+        string? after, int? limit, bool? all, double? grace, GarbageSweep sweep, HttpContext http, AdminRequest admin, CancellationToken cancellationToken) =>
+        admin.RunAsync(Collection(grace, http), [], async () =>
+        {
+            if (limit is < 1 or > SubscriberList.MaximumLimit)
+                throw new InvalidException(InvalidReason.Limit, $"limit must be 1 to {SubscriberList.MaximumLimit}.");
+            var start = string.IsNullOrEmpty(after) ? null : SubscriberId.Parse(after).Value;
+            return TypedResults.Ok(await sweep.RunPageAsync(start, limit ?? GarbagePage.DefaultLimit, all ?? false, ToGrace(grace), cancellationToken));
+        });
+
+    private static Task<IResult> CollectGarbageAsync(
+        string id, double? grace, GarbageSweep sweep, HttpContext http, AdminRequest admin, CancellationToken cancellationToken)
+    {
+        return admin.RunAsync(Collection(grace, http), [id], async () =>
         {
             var subscriber = SubscriberId.Parse(id);
-            if (grace is not (null or (>= 0 and <= CollectionReport.MaximumGrace)))
-                throw new InvalidException(InvalidReason.Limit, $"The grace period must be 0 to {CollectionReport.MaximumGrace} seconds.");
-
-            // What only the lost changes name looks like garbage, and is all that could bring them back with their head.
-            var standing = await client.Subscriber(subscriber).GetStandingAsync(cancellationToken);
-            if (standing.Hold is { } hold)
-                throw new UnavailableException(
-                    $"The subscriber is on hold ({hold.Reason}). Garbage is not collected, because it may help to recover the missing data.");
-            if (standing.IsLeaving)
-                await client.Subscriber(subscriber).DeleteAccountAsync(cancellationToken);
-            RegionTraffic.AttributeTo(TrafficCause.Gc);
-            var collected = await garbage.CollectAsync(
-                subscriber, standing.Sequence ?? 0, grace is { } seconds ? TimeSpan.FromSeconds(seconds) : SubscriberGarbage.DefaultGrace, cancellationToken);
+            var collected = await sweep.CollectAsync(subscriber, GarbageWork.Everything, ToGrace(grace), cancellationToken);
             return TypedResults.Ok(new CollectionReport(
                 subscriber.Value,
                 collected.Condemned,

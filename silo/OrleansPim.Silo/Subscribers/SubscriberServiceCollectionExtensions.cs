@@ -8,6 +8,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.Subscribers.Garbage;
 using OrleansPim.Silo.Subscribers.Search;
 
 namespace OrleansPim.Silo.Subscribers;
@@ -33,7 +34,9 @@ internal static class SubscriberServiceCollectionExtensions
         services.AddSingleton(node => new SubscriberGarbage(node.GetRequiredService<LedgerSettings>())
         {
             HistoryLimit = node.GetRequiredService<IOptions<GatewayOptions>>().Value.SubscriberQuota,
+            ReadsOneCopy = true,
         });
+        services.AddSingleton<GarbageSweep>();
     }
 
     /// <summary>Passes on the services that the admin API needs.</summary>
@@ -43,7 +46,7 @@ internal static class SubscriberServiceCollectionExtensions
         if (role != NodeRole.Vault)
             shared.Share<PimClient>().Share<IGrainFactory>().Share<SubscriberListing>().Share<SubscriberSearch>().Share<ImpactSurvey>();
         if (role.HoldsLedgers())
-            shared.Share<RecoveryRound>().Share<SubscriberVerification>().Share<SubscriberGarbage>();
+            shared.Share<RecoveryRound>().Share<SubscriberVerification>().Share<SubscriberGarbage>().Share<GarbageSweep>();
     }
 
     // A gateway holds no ledgers, and has no settings for them. These write none.

@@ -24,6 +24,13 @@ public sealed class PlacementTests
             return await CountSubscribersAsync(second) >= added / 3;
         }, cluster.ToString);
 
+        // Garbage collection is called on the first silo, and reads on both.
+        var page = await first.Administration.CollectGarbagePageAsync(
+            after: null, limit: 1_000, examinesAll: true, TimeSpan.FromMinutes(10), TestContext.Current.CancellationToken);
+        Assert.Equal((added, 0), (page.Examined, page.Failures.Count));
+        await Eventually.HoldsAsync("the second silo has read for the collection", async () => (await second.ReadAsync("metrics")).Split('\n').Any(
+            line => line.Contains("cause=\"gc\"", StringComparison.Ordinal) && line.Split(' ')[1] != "0"), cluster.ToString);
+
         async Task AddAsync(int count)
         {
             for (var end = added + count; added < end; added++)

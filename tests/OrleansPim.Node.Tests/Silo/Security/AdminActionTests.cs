@@ -36,6 +36,7 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("POST /subscribers/{id}/devices/{device}/return", "let the revoked device tablet in again"),
         new("POST /subscribers/{id}/revert", "undo what release 9.9 changed since 2020-01-02", "?release=9.9&since=2020-01-02"),
         new("POST /subscribers/{id}/garbage", "collect garbage 60", "?grace=60"),
+        new("POST /garbage", "collect garbage 601", "?grace=601"),
         new("DELETE /subscribers/{id}", "delete the account"),
         new("POST /subscribers/{id}/return", "bring the deleted account back"),
         new("POST /subscribers/{id}", "add the subscriber"),

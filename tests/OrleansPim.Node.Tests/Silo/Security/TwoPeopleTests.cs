@@ -40,6 +40,7 @@ public sealed class TwoPeopleTests(TwoPeopleTests.Office office) : IClassFixture
     [InlineData("subscribers/s1/garbage?grace=0,0")]
     [InlineData("subscribers/s1/garbage?grace=0&grace=0")]
     [InlineData("subscribers/s1/garbage?grace=%201e-3")]
+    [InlineData("garbage?grace=0")]
     [InlineData("recovery")]
     public async Task What_hurts_many_waits_for_a_second_person_in_each_form(string order) =>
         Assert.Equal(HttpStatusCode.PreconditionFailed, await SendAsync(office.Operator, HttpMethod.Post, order));

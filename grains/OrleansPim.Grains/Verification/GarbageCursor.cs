@@ -1,0 +1,130 @@
+using System.Text.Json;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Grains.Verification;
+
+/// <summary>The progress of <c>pim gc</c>. Only a hint: it selects the subscribers to examine, and the default value selects all of them.</summary>
+internal sealed record GarbageCursor
+{
+    /// <summary>The most subscribers in each list.</summary>
+    public const int MaximumListed = 1_000;
+
+    /// <summary>By how much the clocks of silos may differ before a stored time counts as being in the future.</summary>
+    private static readonly TimeSpan Tolerance = TimeSpan.FromHours(1);
+
+    /// <summary>When the last complete run began; <see langword="null"/> if every subscriber is due.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>When the newest run began.</summary>
+    public DateTimeOffset Started { get; init; }
+
+    /// <summary>The last subscriber that the newest run has handled; <see langword="null"/> between runs.</summary>
+    public string? After { get; init; }
+
+    /// <summary>The history limit of the newest run.</summary>
+    public long HistoryLimit { get; init; }
+
+    /// <summary>Subscribers whose collection failed or has to be continued.</summary>
+    public IReadOnlyList<string> Unfinished { get; init; } = [];
+
+    /// <summary>Whether <see cref="Unfinished"/> had no space for a subscriber, so that the next run has to cover this run's time again.</summary>
+    public bool HasOverflowed { get; init; }
+
+    /// <summary>Subscribers whose history is near its limit. One that does not fit may exceed the limit by a margin until its next examination.</summary>
+    public IReadOnlyList<string> NearLimit { get; init; } = [];
+
+    /// <summary>Whether a run could have stored this value.</summary>
+    public bool IsPlausible(DateTimeOffset now) =>
+        Started - now <= Tolerance && !(Since > Started) && (After is null || SubscriberId.TryParse(After, out _))
+        && Unfinished is { Count: <= MaximumListed } && NearLimit is { Count: <= MaximumListed };
+
+    /// <summary>The run to which the next page belongs: the unfinished one if it covers what is asked for, or else a new one.</summary>
+    /// <param name="after">Where the caller's previous page ended; <see langword="null"/> for its first page.</param>
+    /// <param name="examinesAll">Whether every subscriber is due.</param>
+    /// <param name="historyLimit">The current limit. A lower one than before makes every subscriber due.</param>
+    /// <param name="now">The current time.</param>
+    /// <returns>The run, and whether it may be stored: not if the caller is elsewhere than this cursor, because of another run or a failed write.</returns>
+    public (GarbageCursor Run, bool IsStored) Continue(string? after, bool examinesAll, long historyLimit, DateTimeOffset now)
+    {
+        var since = examinesAll || historyLimit < HistoryLimit ? null : Since;
+        if (After is not null && (after ?? After) == After && since == Since && historyLimit == HistoryLimit)
+            return (this, true);
+        var started = since > now ? since.Value : now;
+        return (this with { Since = since, Started = started, After = after, HistoryLimit = historyLimit, HasOverflowed = false }, after is null);
+    }
+
+    /// <summary>What this run knows about a subscriber.</summary>
+    public GarbageQuestion Ask(string id) => new(Unfinished.Contains(id) ? null : Since, Started, HistoryLimit, NearLimit.Contains(id));
+
+    /// <summary>This run after one more page.</summary>
+    /// <param name="end">The last subscriber of the page; <see langword="null"/> if the run is complete.</param>
+    /// <param name="unfinished">The page's subscribers for <see cref="Unfinished"/>.</param>
+    /// <param name="nearLimit">The page's subscribers for <see cref="NearLimit"/>.</param>
+    public GarbageCursor Advance(string? end, IEnumerable<string> unfinished, IEnumerable<string> nearLimit)
+    {
+        List<string> again = [.. Unfinished.Where(IsOutsidePage), .. unfinished];
+        var hasOverflowed = HasOverflowed || again.Count > MaximumListed;
+        return this with
+        {
+            Since = end is null && !hasOverflowed ? Started : Since,
+            After = end,
+            Unfinished = [.. again.Take(MaximumListed)],
+            HasOverflowed = hasOverflowed,
+            NearLimit = [.. NearLimit.Where(IsOutsidePage).Concat(nearLimit).Take(MaximumListed)],
+        };
+
+        bool IsOutsidePage(string id) =>
+            (After is not null && string.CompareOrdinal(id, After) <= 0) || (end is not null && string.CompareOrdinal(id, end) > 0);
+    }
+}
+
+/// <summary>Keeps the <see cref="GarbageCursor"/> in a register. Thread-safe.</summary>
+internal sealed class GarbageCursorStore(LedgerSettings settings)
+{
+    /// <summary>The register. Older versions know this prefix, so they repair the register like any other.</summary>
+    public static readonly RegisterName Name = new(new BlobKey("trust/garbage"));
+
+    /// <summary>Reads the cursor. One that is lost or implausible is replaced by the default, which makes every subscriber due.</summary>
+    /// <returns>The cursor, and the version of the register; <see langword="null"/> if the register is damaged.</returns>
+    /// <exception cref="QuorumUnavailableException">Too few regions answer.</exception>
+    public async Task<(GarbageCursor Cursor, long? Version)> ReadAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var register = settings.NewRegister(Name);
+            return await register.ReadAsync(cancellationToken) is { } value ? (Parse(value.Payload), value.Version) : (new GarbageCursor(), 0);
+        }
+        catch (CorruptReplicasException)
+        {
+            return (new GarbageCursor(), null);
+        }
+    }
+
+    /// <summary>Stores the cursor, unless another run has stored one since it was read.</summary>
+    /// <exception cref="ReplicationException">The cursor may or may not be stored.</exception>
+    public async Task WriteAsync(GarbageCursor cursor, long? version, CancellationToken cancellationToken)
+    {
+        await using var register = settings.NewRegister(Name);
+        if (version is null)
+            await register.AcquireAfterLossAsync(cancellationToken);
+        else if (((await register.AcquireAsync(cancellationToken))?.Version ?? 0) != version)
+            return;
+        await register.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(cursor), settings.Ids.NextId(), cancellationToken);
+        await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
+    }
+
+    private GarbageCursor Parse(ReadOnlyMemory<byte> payload)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<GarbageCursor>(payload.Span) is { } cursor && cursor.IsPlausible(settings.Time.GetUtcNow()) ? cursor : new();
+        }
+        catch (JsonException)
+        {
+            return new GarbageCursor();
+        }
+    }
+}
