@@ -1,3 +1,4 @@
+using OrleansPim.Benchmarks.Bill;
 using OrleansPim.Benchmarks.Clusters;
 using OrleansPim.Benchmarks.Commit;
 using OrleansPim.Benchmarks.Commit.Bare;
@@ -31,6 +32,7 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["memory"] = MemoryBenchmark.RunAsync,
     ["dav"] = DavBenchmark.RunAsync,
     ["phones"] = stop => PhonesBenchmark.RunAsync(new PhonesOptions(), stop),
+    ["bill"] = stop => BillBenchmark.RunAsync(BillInputs.DefaultPath, stop),
     ["push"] = stop => PushBenchmark.RunAsync(PushBenchmark.Seconds, stop),
     ["subscriber"] = SubscriberBenchmark.RunAsync,
     ["pages"] = PagesBenchmark.RunAsync,
@@ -85,6 +87,10 @@ if (args is ["push", "--seconds", var seconds])
     await PushBenchmark.RunAsync(int.Parse(seconds, System.Globalization.CultureInfo.InvariantCulture), CancellationToken.None);
     return 0;
 }
+
+// The bill may have other prices and another workload.
+if (args is ["bill", "--inputs", var inputs])
+    return await BillBenchmark.RunAsync(inputs, CancellationToken.None);
 
 // That of phones has options of its own.
 if (args is ["phones", ['-', ..], ..])

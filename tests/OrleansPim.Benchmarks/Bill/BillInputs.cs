@@ -1,0 +1,62 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace OrleansPim.Benchmarks.Bill;
+
+/// <summary>The assumptions of the bill. <c>bill.json</c> has the defaults, and explains them.</summary>
+internal sealed record BillInputs(BillPrices Prices, BillWorkload Workload, BillDeployment Deployment)
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        ReadCommentHandling = JsonCommentHandling.Skip,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    };
+
+    /// <summary>The file with the defaults.</summary>
+    public static string DefaultPath { get; } = Path.Combine(AppContext.BaseDirectory, "Bill", "bill.json");
+
+    /// <exception cref="JsonException">An input is missing, unknown or out of range.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static BillInputs Read(string path) => JsonSerializer.Deserialize<BillInputs>(File.ReadAllText(path), Json) is
+    {
+        Workload: { Contacts: > 0, Events: > 0, ChangesPerDay: > 0, AgeInDays: >= SampleMonth.Days },
+        Deployment.Subscribers.Count: > 0,
+    } inputs
+        ? inputs
+        : throw new JsonException($"The bill needs a number of subscribers, contacts, events, changes, and an age of {SampleMonth.Days} days or more.");
+}
+
+internal sealed record BillPrices(
+    double MillionReads,
+    double MillionWrites,
+    double MillionListings,
+    double GigabyteMonth,
+    double GigabyteBetweenRegions,
+    double GigabyteToPhones,
+    double Machine,
+    double VaultMachine,
+    double LoadBalancerAndMonitoring);
+
+internal sealed record BillWorkload(
+    int Contacts,
+    int Events,
+    int AgeInDays,
+    int ChangesPerDay,
+    double PollsPerDay,
+    double PollsThatFindAChangePerDay,
+    double LastUsesPerDay,
+    double BytesToPhonePerRequest,
+    double PhotoBytes);
+
+internal sealed record BillDeployment(
+    IReadOnlyList<int> Subscribers,
+    int Machines,
+    double ComparisonsPerMonth,
+    double LossSearchesPerMonth,
+    double VerificationsPerMonth,
+    double BackupsPerMonth,
+    double RestoreTestsPerMonth,
+    double DaysOfOldVersions,
+    double BytesPerListedBlob);

@@ -1,0 +1,111 @@
+using OrleansPim.Client.Administration;
+using OrleansPim.Replication.Repair.Listing;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Monitoring.Capacity;
+
+namespace OrleansPim.Benchmarks.Bill;
+
+/// <summary>Multiplies measured usage by assumed workloads and prices, for one number of subscribers. Pure.</summary>
+internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, double subscribers)
+{
+    private const int Regions = 3;
+    private const double Days = SampleMonth.Days;
+    private const double Gigabyte = 1e9;
+    private const double PhotoChunk = 1024 * 1024;
+
+    /// <summary>The length of one read when a pack is verified.</summary>
+    private const double PackSlice = 4 * 1024 * 1024;
+
+    /// <summary>A poll is two PROPFINDs and two syncs.</summary>
+    private const int RequestsPerPoll = 4;
+
+    private const string Measured = "measured";
+    private const string Computed = "computed from measured sizes";
+    private const string Assumed = "assumed";
+
+    private readonly BillPrices _prices = inputs.Prices;
+    private readonly BillWorkload _workload = inputs.Workload;
+    private readonly BillDeployment _deployment = inputs.Deployment;
+
+    private double Blobs => subscribers * measured.Blobs;
+
+    private double SubscriberDays => subscribers * Days;
+
+    /// <summary>The lines of the bill, without photos.</summary>
+    public IReadOnlyList<BillLine> Lines => [.. Phones(), .. Background(), .. Fixed()];
+
+    /// <summary>What photos add: storage in the regions and the vault, their verification, and their share of the listings.</summary>
+    public BillLine Photos
+    {
+        get
+        {
+            var (bytes, chunks) = (subscribers * _workload.PhotoBytes, subscribers * _workload.PhotoBytes / PhotoChunk);
+            var verification = new Usage(Reads: (Regions * chunks) + (bytes / PackSlice), RemoteBytes: (Regions - 1) * bytes);
+            var usage = (verification * _deployment.VerificationsPerMonth) + Walks(chunks) + Census(chunks, Blobs + chunks);
+            return new BillLine("photos at rest, in addition", Assumed, Storage((Regions + 1) * bytes) + Price(usage));
+        }
+    }
+
+    private static Usage Listing(double blobs, int pageLength) => new(Listings: Regions * blobs / pageLength, RemoteListed: (Regions - 1) * blobs);
+
+    private BillLine[] Phones()
+    {
+        var (changes, lastUses) = (measured.Change * SubscriberDays * _workload.ChangesPerDay, measured.LastUse * SubscriberDays * _workload.LastUsesPerDay);
+        var requests = SubscriberDays * ((RequestsPerPoll * _workload.PollsPerDay) + _workload.ChangesPerDay);
+        return
+        [
+            new("polls", Measured, Price(measured.Poll * SubscriberDays * (_workload.PollsPerDay - _workload.PollsThatFindAChangePerDay))),
+            new("polls that find a change", Measured, Price(measured.PollWithChange * SubscriberDays * _workload.PollsThatFindAChangePerDay)),
+            new("changes", Measured, Price(changes)),
+            new("last use", Measured, Price(lastUses)),
+            new("old blob versions", Computed, Storage((changes + lastUses).WrittenBytes / Days * _deployment.DaysOfOldVersions)),
+            new("traffic to phones", Assumed, requests * _workload.BytesToPhonePerRequest / Gigabyte * _prices.GigabyteToPhones),
+        ];
+    }
+
+    private BillLine[] Background()
+    {
+        var pages = Days * Math.Ceiling(subscribers / GarbagePage.DefaultLimit);
+        var garbage = (measured.GarbageMonth * subscribers) + (measured.GarbagePage * pages) + new Usage(RemoteListed: (Regions - 1) * SubscriberDays);
+        var backups = (measured.Backup + Listing(subscribers, IRegionStore.MaximumPageSize)) * _deployment.BackupsPerMonth;
+        var backedUp = measured.BackedUpChange * SubscriberDays * (_workload.ChangesPerDay + _workload.LastUsesPerDay);
+        var packs = new Usage(Reads: (subscribers * measured.VaultBytes / PackSlice) + (_deployment.BackupsPerMonth / Days * _workload.AgeInDays));
+        return
+        [
+            new("gc", Measured, Price(garbage)),
+            new("comparison: reads", Measured, Price(measured.Comparison * subscribers * _deployment.ComparisonsPerMonth)),
+            new("loss search", Measured, Price(measured.LossSearch * subscribers * _deployment.LossSearchesPerMonth)),
+            new("deep verification: reads", Measured, Price(measured.Verification * subscribers * _deployment.VerificationsPerMonth)),
+            new("listings of these three", Computed, Price(Walks(Blobs) + (Listing(subscribers, KeyWalk.Length) * _deployment.LossSearchesPerMonth))),
+            new("census", Computed, Price(Census(Blobs, Blobs))),
+            new("vault: backups", Measured, Price(backups + backedUp)),
+            new("vault: restore tests", Measured, Price(measured.RestoreTest * subscribers * _deployment.RestoreTestsPerMonth)),
+            new("vault: verification", Computed, Price(packs * _deployment.VerificationsPerMonth)),
+        ];
+    }
+
+    // Each gateway and the vault process count as a whole idle node, which is an upper bound.
+    private BillLine[] Fixed() =>
+    [
+        new("idle processes", Measured, Price(measured.IdleSecond * TimeSpan.FromDays(Days).TotalSeconds * ((2 * _deployment.Machines) + 1))),
+        new("storage", Measured, Storage(subscribers * ((Regions * measured.Bytes) + measured.VaultBytes))),
+        new("machines and monitoring", Assumed, (_deployment.Machines * _prices.Machine) + _prices.VaultMachine + _prices.LoadBalancerAndMonitoring),
+    ];
+
+    private Usage Walks(double blobs) => Listing(blobs, KeyWalk.Length) * (_deployment.ComparisonsPerMonth + _deployment.VerificationsPerMonth);
+
+    private static Usage Census(double blobs, double allBlobs) =>
+        Listing(blobs, RegionCensus.PageLength) * (TimeSpan.FromDays(Days) / CensusTaker.GapAfter((long)allBlobs, arePaidFor: true));
+
+    private double Storage(double bytes) => bytes / Gigabyte * _prices.GigabyteMonth;
+
+    private double Price(Usage usage) =>
+        (((usage.Reads * _prices.MillionReads) + (usage.Writes * _prices.MillionWrites) + (usage.Listings * _prices.MillionListings)) / 1e6)
+        + ((usage.RemoteBytes + (usage.RemoteListed * _deployment.BytesPerListedBlob)) / Gigabyte * _prices.GigabyteBetweenRegions);
+}
+
+/// <summary>One line of the bill.</summary>
+/// <param name="Name">What is paid for.</param>
+/// <param name="Basis">Where its usage comes from. How often it occurs, and its price, are always assumed.</param>
+/// <param name="Dollars">The cost per month.</param>
+internal sealed record BillLine(string Name, string Basis, double Dollars);
