@@ -70,7 +70,7 @@ internal sealed class Patience(Silence silence)
     }
 
     /// <summary>Whether the same request may succeed a moment later.</summary>
-    private static bool MayPass(Exception failure) => failure is RegionUnavailableException unavailable
+    public static bool MayPass(Exception failure) => failure is RegionUnavailableException unavailable
         ? unavailable.Reason is RegionFailure.Unreachable or RegionFailure.TimedOut or RegionFailure.Busy
         : failure is ReplicationException and not CorruptReplicasException;
 

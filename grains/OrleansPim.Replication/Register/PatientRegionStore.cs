@@ -14,6 +14,7 @@ namespace OrleansPim.Replication.Register;
 /// <para>
 /// A page of a listing may take longer than a replica timeout, where many versions or deleted blobs lie between those that are there: asked for anew it would take as long
 /// again. So it is waited for as long as the store answers a small question beside it. Content is not to be reused, even after a result.
+/// A listing that is interrupted within a run of empty pages resumes from its cursor, for as long as it advances.
 /// </para>
 /// </remarks>
 internal sealed class PatientRegionStore(Region region, RepairContext context) : IRegionStore
@@ -45,8 +46,24 @@ internal sealed class PatientRegionStore(Region region, RepairContext context) :
             || (!isFirst && await store.ReadAsync(key, cancellationToken) is null),
         cancellationToken);
 
-    public ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken) => _patience.AskAsync(
-        attempt => ListOnceAsync(prefix, after, limit, attempt.Timeout / 2, cancellationToken), context, cancellationToken);
+    public async ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken)
+    {
+        var cursor = new ListingCursor();
+        while (true)
+        {
+            var passed = cursor.EmptyPages;
+            try
+            {
+                return await _patience.AskAsync(
+                    attempt => ListOnceAsync(prefix, after, limit, cursor, attempt.Timeout / 2, cancellationToken), context, cancellationToken);
+            }
+            catch (RegionUnavailableException exception) when (cursor.EmptyPages > passed && Patience.MayPass(exception))
+            {
+                // An empty page is a response too. The store limits their number, which ends this loop.
+                region.Silence.End();
+            }
+        }
+    }
 
     public async ValueTask CreateAsync(CancellationToken cancellationToken) => await AskAsync(
         async (store, _) =>
@@ -59,10 +76,11 @@ internal sealed class PatientRegionStore(Region region, RepairContext context) :
     private ValueTask<T> AskAsync<T>(Func<TimedRegionStore, bool, ValueTask<T>> ask, CancellationToken cancellationToken) => _patience.AskAsync(
         attempt => ask(new TimedRegionStore(region.Store, new ReplicaClock(context.Time, attempt.Timeout)), attempt.IsFirst), context, cancellationToken);
 
-    private async ValueTask<BlobPage> ListOnceAsync(string prefix, BlobKey? after, int limit, TimeSpan step, CancellationToken cancellationToken)
+    private async ValueTask<BlobPage> ListOnceAsync(
+        string prefix, BlobKey? after, int limit, ListingCursor cursor, TimeSpan step, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var page = region.Store.ListAsync(prefix, after, limit, stop.Token).AsTask();
+        var page = region.Store.ListAsync(prefix, after, limit, cursor, stop.Token).AsTask();
         await WaitAsync(page, step, cancellationToken);
         try
         {

@@ -57,6 +57,17 @@ public interface IRegionStore
     /// <exception cref="RegionUnavailableException">The store could not determine the result.</exception>
     ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken);
 
+    /// <summary>Lists blobs in key order, and resumes where an interrupted attempt at the same request stopped.</summary>
+    /// <param name="prefix">The prefix of the keys to list. Empty to list all keys.</param>
+    /// <param name="after">The key after which to start, or <see langword="null"/> for the first page.</param>
+    /// <param name="limit">The maximum number of entries, from 1 to <see cref="MaximumPageSize"/>.</param>
+    /// <param name="cursor">The progress of earlier attempts. A store whose provider returns empty pages advances it; by default it is ignored.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>One page. A blob that has existed since before the first attempt is never skipped.</returns>
+    /// <exception cref="RegionUnavailableException">The store could not determine the result.</exception>
+    ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken) =>
+        ListAsync(prefix, after, limit, cancellationToken);
+
     /// <summary>Creates an empty store if none exists. An existing store is left unchanged.</summary>
     /// <remarks>
     /// This is the only call that may recreate a missing store. Every other call on a missing store throws <see cref="RegionUnavailableException"/> with

@@ -9,6 +9,11 @@ namespace OrleansPim.Stores.Azure;
 /// <summary>Creates the client for the container that the options specify.</summary>
 public static class AzureContainer
 {
+    /// <summary>
+    /// The first version whose listings can start at a key. The package defaults to its newest version, which may not have reached every Azure region yet.
+    /// </summary>
+    private const BlobClientOptions.ServiceVersion ApiVersion = BlobClientOptions.ServiceVersion.V2026_02_06;
+
     /// <summary>Returns the address of the account, which is used to detect two regions in the same account. It contains no secret.</summary>
     /// <param name="options">Validated options.</param>
     public static string AccountOf(AzureRegionStoreOptions options)
@@ -52,7 +57,7 @@ public static class AzureContainer
     /// <param name="retries">How often a request is repeated.</param>
     internal static BlobContainerClient Open(AzureRegionStoreOptions options, HttpPipelineTransport transport, int retries = 0)
     {
-        var client = new BlobClientOptions { Transport = transport };
+        var client = new BlobClientOptions(ApiVersion) { Transport = transport };
         // None for a region: a conditional write that succeeded, its answer being lost, would come back as a lost race.
         client.Retry.MaxRetries = retries;
         client.Retry.NetworkTimeout = TimeSpan.FromMilliseconds(options.NetworkTimeoutMilliseconds);

@@ -15,6 +15,9 @@ internal static class AzureLimits
     /// <summary>Lines that Azure gives at once at most.</summary>
     public const int PageSize = 5_000;
 
+    /// <summary>The maximum number of consecutive empty pages in a listing.</summary>
+    public const int EmptyPages = 100_000;
+
     /// <summary>Connections to one region: each carries one request at a time.</summary>
     public const int Connections = 256;
 

@@ -10,27 +10,39 @@ namespace OrleansPim.Stores.Azure;
 /// <param name="container">The container.</param>
 internal sealed class AzureListing(BlobContainerClient container)
 {
-    /// <summary>Reads the page that follows <paramref name="after"/>.</summary>
-    /// <inheritdoc cref="IRegionStore.ListAsync"/>
-    public async Task<BlobPage> ReadAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken)
+    /// <summary>No blob has ever had this prefix, so Azure has no old versions to scan under it.</summary>
+    private const string UnusedPrefix = "probe/";
+
+    /// <summary>Requests a single page. Any page, even an empty one with a continuation, proves that the container exists.</summary>
+    /// <exception cref="RequestFailedException">The container is missing, or could not be listed.</exception>
+    public Task ProbeAsync(CancellationToken cancellationToken) =>
+        ReadPageAsync(new GetBlobsOptions { Prefix = UnusedPrefix }, continuation: null, count: 1, cancellationToken);
+
+    /// <summary>Reads the page that follows <paramref name="after"/>, and records each empty page on the way in <paramref name="cursor"/>.</summary>
+    public async Task<BlobPage> ReadAsync(string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken)
     {
         var options = OptionsFor(prefix, after);
         // The page begins with the key that it is to follow, if that exists.
         var count = Math.Min(limit + (after is null ? 0 : 1), AzureLimits.PageSize);
         var blobs = new List<BlobInfo>();
-        string? continuation = null;
-        do
+        while (cursor.EmptyPages < AzureLimits.EmptyPages)
         {
-            // Azure may give a page of nothing although more follow; one of ours needs a key to go on from.
-            var page = await ReadPageAsync(options, continuation, count, cancellationToken).ConfigureAwait(false);
+            var page = await ReadPageAsync(options, cursor.Continuation, count, cancellationToken).ConfigureAwait(false);
             Take(page.Values, prefix, after, blobs);
-            continuation = page.ContinuationToken;
-        }
-        while (blobs.Count == 0 && !string.IsNullOrEmpty(continuation));
+            if (string.IsNullOrEmpty(page.ContinuationToken) && blobs.Count <= limit)
+                return new BlobPage(blobs, After: null);
+            if (blobs.Count > 0)
+            {
+                var lines = blobs.Count <= limit ? blobs : blobs[..limit];
+                return new BlobPage(lines, lines[^1].Key);
+            }
 
-        var isLast = string.IsNullOrEmpty(continuation) && blobs.Count <= limit;
-        var lines = blobs.Count <= limit ? blobs : blobs[..limit];
-        return new BlobPage(lines, isLast ? null : lines[^1].Key);
+            // Azure returns empty pages while it scans old versions and deleted blobs. A page of ours needs a key to continue from.
+            cursor.Advance(page.ContinuationToken!);
+        }
+
+        throw new RegionUnavailableException(
+            RegionFailure.Unreachable, "The container's listing returns only empty pages. Check the lifecycle rules that delete old versions.");
     }
 
     private static void Take(IEnumerable<BlobItem> items, string prefix, BlobKey? after, List<BlobInfo> blobs)

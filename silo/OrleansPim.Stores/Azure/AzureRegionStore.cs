@@ -114,14 +114,20 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
 
     /// <inheritdoc/>
     /// <exception cref="ArgumentOutOfRangeException">The limit is outside its range.</exception>
-    public async ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken)
+    public ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken) =>
+        ListAsync(prefix, after, limit, new ListingCursor(), cancellationToken);
+
+    /// <inheritdoc/>
+    /// <exception cref="ArgumentOutOfRangeException">The limit is outside its range.</exception>
+    public async ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(prefix);
+        ArgumentNullException.ThrowIfNull(cursor);
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, IRegionStore.MaximumPageSize);
         try
         {
-            return await new AzureListing(_container.Client).ReadAsync(prefix, after, limit, cancellationToken).ConfigureAwait(false);
+            return await new AzureListing(_container.Client).ReadAsync(prefix, after, limit, cursor, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception failure) when (AzureFailure.IsOfStore(failure, cancellationToken))
         {
@@ -161,12 +167,13 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
     {
         try
         {
-            await ListAsync(string.Empty, null, limit: 1, cancellationToken).ConfigureAwait(false);
+            await new AzureListing(_container.Client).ProbeAsync(cancellationToken).ConfigureAwait(false);
             return true;
         }
-        catch (RegionUnavailableException failure) when (failure.Reason == RegionFailure.Missing)
+        catch (Exception failure) when (AzureFailure.IsOfStore(failure, cancellationToken))
         {
-            return false;
+            var told = Describe(failure);
+            return told.Reason == RegionFailure.Missing ? false : throw told;
         }
     }
 

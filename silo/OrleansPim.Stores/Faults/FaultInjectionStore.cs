@@ -111,10 +111,14 @@ public sealed class FaultInjectionStore(IRegionStore inner, TimeProvider time) :
     }
 
     /// <inheritdoc/>
-    public async ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken)
+    public ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken) =>
+        ListAsync(prefix, after, limit, new ListingCursor(), cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken)
     {
         var isAnswerLost = await SetOutAsync(isChange: false, cancellationToken).ConfigureAwait(false);
-        var page = await inner.ListAsync(prefix, after, limit, cancellationToken).ConfigureAwait(false);
+        var page = await inner.ListAsync(prefix, after, limit, cursor, cancellationToken).ConfigureAwait(false);
         foreach (var blob in page.Blobs)
             _rotten.See(blob.Key, blob.Version);
         return isAnswerLost

@@ -100,14 +100,18 @@ public sealed class MeteredRegionStore(IRegionStore inner, RegionName region, Re
     }
 
     /// <inheritdoc/>
+    public ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken) =>
+        ListAsync(prefix, after, limit, new ListingCursor(), cancellationToken);
+
+    /// <inheritdoc/>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken)
+    public async ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken)
     {
         var start = _listings.Start();
         var outcome = ReplicaOutcome.Unavailable;
         try
         {
-            var page = await inner.ListAsync(prefix, after, limit, cancellationToken).ConfigureAwait(false);
+            var page = await inner.ListAsync(prefix, after, limit, cursor, cancellationToken).ConfigureAwait(false);
             outcome = ReplicaOutcome.Ok;
             _bytesListed.Add(prefix, page.Blobs.Sum(blob => blob.Key.Value.Length));
             return page;
