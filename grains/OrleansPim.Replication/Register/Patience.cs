@@ -18,6 +18,15 @@ internal sealed class Patience(Silence silence)
     /// <summary>In replica timeouts: one that was waited for to its end is tried once more.</summary>
     private const double Limit = 1.25;
 
+    /// <summary>How often a throttled request is sent at most while a caller waits.</summary>
+    public const int MaximumBriefTries = 4;
+
+    /// <summary>The upper limit of the first pause after throttling. It doubles with each failure, and a pause takes at least half of it.</summary>
+    private static readonly TimeSpan FirstBriefDelay = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A waiting caller gives up at once if the store asks for a longer pause.</summary>
+    private static readonly TimeSpan LongestBriefRetryAfter = TimeSpan.FromSeconds(1);
+
     /// <summary>Makes one that shares with nobody.</summary>
     public Patience()
         : this(new Silence())
@@ -55,17 +64,24 @@ internal sealed class Patience(Silence silence)
         }
     }
 
-    /// <summary>Asks a store once more, at once, where somebody waits: one request that failed in passing says nothing of a region.</summary>
-    /// <exception cref="RegionUnavailableException">It failed twice, or will not pass.</exception>
-    public static async ValueTask<T> AskTwiceAsync<T>(Func<ValueTask<T>> ask)
+    /// <summary>Retries a request for which a caller waits: once and at once after a transient failure, and after growing pauses while throttled.</summary>
+    /// <param name="ask">Sends the request once.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="cancellationToken">The caller's deadline, which also ends a pause.</param>
+    /// <exception cref="RegionUnavailableException">The last attempt failed, or the failure is not transient.</exception>
+    public static async ValueTask<T> AskBrieflyAsync<T>(Func<ValueTask<T>> ask, TimeProvider time, CancellationToken cancellationToken)
     {
-        try
+        for (var failures = 0; ; failures++)
         {
-            return await ask();
-        }
-        catch (RegionUnavailableException exception) when (MayPass(exception))
-        {
-            return await ask();
+            try
+            {
+                return await ask();
+            }
+            catch (RegionUnavailableException exception) when (MayPass(exception) && BriefDelayAfter(failures, exception, time) is { } delay)
+            {
+                if (delay > TimeSpan.Zero)
+                    await Task.Delay(delay, time, cancellationToken);
+            }
         }
     }
 
@@ -85,6 +101,19 @@ internal sealed class Patience(Silence silence)
         var delay = (context.Options.LaneDelay * (1 << failures) * share) + (failure?.RetryAfter ?? TimeSpan.Zero);
         var longest = IsBusy(failure) ? context.Options.LaneMaximumDelay : context.Clock.ReplicaTimeout / 4;
         return delay < longest ? delay : longest;
+    }
+
+    // Null means that the request is not sent again.
+    private static TimeSpan? BriefDelayAfter(int failures, RegionUnavailableException failure, TimeProvider time)
+    {
+        if (!IsBusy(failure) && failure.RetryAfter is null)
+            return failures == 0 ? TimeSpan.Zero : null;
+        if (failures + 1 == MaximumBriefTries || failure.RetryAfter > LongestBriefRetryAfter)
+            return null;
+
+        // The jitter is a Fibonacci hash of the timestamp (Knuth, TAOCP 6.4): requests that fail microseconds apart get unrelated pauses.
+        var share = unchecked((ulong)time.GetTimestamp() * 0x9E3779B97F4A7C15) / (double)ulong.MaxValue;
+        return (FirstBriefDelay * (1 << failures) * ((1 + share) / 2)) + (failure.RetryAfter ?? TimeSpan.Zero);
     }
 
     private static bool IsBusy(Exception? failure) => failure is RegionUnavailableException { Reason: RegionFailure.Busy };

@@ -12,6 +12,9 @@ internal sealed class ReplicaClock(TimeProvider time, TimeSpan replicaTimeout)
     /// <summary>How fast a replica has to answer that was late before it is waited for again: one that always takes just as long as <see cref="Patience"/> would be waited for in vain every other time.</summary>
     public TimeSpan Promptly { get; } = replicaTimeout / 5;
 
+    /// <summary>The clock.</summary>
+    public TimeProvider Time => time;
+
     /// <summary>Now, as <see cref="TimeProvider.GetTimestamp"/> counts.</summary>
     public long Timestamp => time.GetTimestamp();
 

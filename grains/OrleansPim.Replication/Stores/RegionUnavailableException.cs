@@ -11,5 +11,6 @@ public sealed class RegionUnavailableException(RegionFailure reason, string mess
     public RegionFailure Reason { get; } = reason;
 
     /// <summary>Gets the retry delay that the store requested, or <see langword="null"/> if it specified none.</summary>
+    /// <remarks>Zero means that the store may be overloaded, and leaves the length of the pause to the caller.</remarks>
     public TimeSpan? RetryAfter { get; init; }
 }

@@ -70,11 +70,12 @@ internal static class AzureFailure
     private static RegionUnavailableException Refused(RequestFailedException failure) =>
         new(ReasonOf(failure), $"The account returned {failure.Status}{Named(failure.ErrorCode)}.") { RetryAfter = PauseOf(failure.GetRawResponse()) };
 
+    // An overloaded partition returns 500 as well as 503, so both ask for a pause (Microsoft, "Scalability and performance targets for Blob storage").
     private static TimeSpan? PauseOf(Response? answer) =>
         answer is not null && answer.Headers.TryGetValue("Retry-After", out var text)
         && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             ? TimeSpan.FromSeconds(seconds)
-            : null;
+            : answer?.Status == 500 ? TimeSpan.Zero : null;
 
     /// <summary>A code is a word; anything else in its place is not Azure's and may hold anything.</summary>
     private static string Named(string? code) =>

@@ -51,6 +51,15 @@ public sealed class AzureAnswerTests
         Assert.Single(server.Requests);
     }
 
+    [Theory, InlineData("500 Internal", "", 0), InlineData("503 Busy", "Retry-After: 3\r\n", 3), InlineData("502 Gateway", "", null)]
+    public async Task An_overloaded_account_asks_for_a_pause(string status, string header, int? seconds)
+    {
+        await using var server = new ScriptedServer(ScriptedServer.Answer(status, RequestId + header));
+        using var store = NewStore(server);
+
+        Assert.Equal((double?)seconds, (await FailureOfAsync(async () => await store.ReadAsync(Key, Stop))).RetryAfter?.TotalSeconds);
+    }
+
     [Theory]
     [InlineData("404 Not Found", "BlobNotFound", null)]
     [InlineData("404 Not Found", "ContainerNotFound", RegionFailure.Missing)]

@@ -24,7 +24,7 @@ internal static class WitnessReader
         using var deadline = clock.StartDeadline(cancellationToken);
         try
         {
-            if (await Patience.AskTwiceAsync(() => region.Store.ReadAsync(key, deadline.Token)) is not { } blob)
+            if (await Patience.AskBrieflyAsync(() => region.Store.ReadAsync(key, deadline.Token), clock.Time, deadline.Token) is not { } blob)
                 return new WitnessReading(WitnessState.Absent, null, null);
             var record = WitnessRecord.TryRead(blob.Content.Span, region.Seals, out var isTooNew);
             if (isTooNew)
