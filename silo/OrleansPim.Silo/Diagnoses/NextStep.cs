@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Stores.Azure;
 
 namespace OrleansPim.Silo.Diagnoses;
 
@@ -30,6 +31,8 @@ internal static class NextStep
                 $"Free up disk space for region {name}'s {place}, but do not delete anything in it; the region then catches up automatically.",
             DiagnosisKind.ReadOnly =>
                 $"Make region {name}'s {place} writable again; if the disk became read-only on its own, it is failing and must be replaced.",
+            DiagnosisKind.Denied when region.Trouble is { } trouble && AzureFailure.BlamesClock(trouble.Message) =>
+                $"Synchronize this machine's clock; region {name}'s {place} denies requests with a wrong time, even with a valid credential.",
             DiagnosisKind.Denied => place.IsFolder
                 ? $"Give the node's user read and write access to region {name}'s {place}."
                 : $"Renew region {name}'s own credential for its {place}.",

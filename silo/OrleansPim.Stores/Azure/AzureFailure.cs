@@ -19,6 +19,8 @@ internal static class AzureFailure
     /// <summary>Documented, and not among the client's names.</summary>
     private const string ImmutableDueToLegalHold = "BlobImmutableDueToLegalHold";
 
+    private const string ClockAdvice = "Correct the clock before you replace any credential.";
+
     /// <summary>Tells whether Azure said that the store is there and holds no such blob.</summary>
     public static bool IsAbsent(RequestFailedException failure) =>
         failure.Status == 404 && failure.ErrorCode == BlobErrorCode.BlobNotFound;
@@ -48,17 +50,22 @@ internal static class AzureFailure
     };
 
     /// <summary>The failure that an exception of the client stands for.</summary>
-    public static RegionUnavailableException From(Exception failure) => failure switch
+    /// <param name="failure">The client's exception.</param>
+    /// <param name="now">This machine's time, which is compared with the account's if the request was denied.</param>
+    public static RegionUnavailableException From(Exception failure, DateTimeOffset now) => failure switch
     {
         RequestFailedException { Status: 0 } unsent => Unreachable(unsent.InnerException),
-        RequestFailedException refused => Refused(refused),
+        RequestFailedException refused => Refused(refused, now),
         OperationCanceledException => new(RegionFailure.TimedOut, "The account did not respond within the network timeout."),
         AuthenticationFailedException => new(RegionFailure.Denied, "No Entra ID token could be obtained for the account.", failure),
         HttpRequestException or SocketException or IOException => Unreachable(failure),
         ObjectDisposedException => new(RegionFailure.Unreachable, "The store was closed."),
-        AggregateException { InnerExceptions: [.., var last] } => From(last),
+        AggregateException { InnerExceptions: [.., var last] } => From(last, now),
         _ => Foreign(),
     };
+
+    /// <summary>Tells whether a failure's message names this machine's clock as the likely cause.</summary>
+    public static bool BlamesClock(string message) => message.Contains(ClockAdvice, StringComparison.Ordinal);
 
     /// <summary>An answer that Azure would not give.</summary>
     public static RegionUnavailableException Foreign() =>
@@ -67,8 +74,21 @@ internal static class AzureFailure
     private static RegionUnavailableException Unreachable(Exception? cause) =>
         new(RegionFailure.Unreachable, "The account cannot be reached.", cause);
 
-    private static RegionUnavailableException Refused(RequestFailedException failure) =>
-        new(ReasonOf(failure), $"The account returned {failure.Status}{Named(failure.ErrorCode)}.") { RetryAfter = PauseOf(failure.GetRawResponse()) };
+    private static RegionUnavailableException Refused(RequestFailedException failure, DateTimeOffset now) =>
+        new(ReasonOf(failure), $"The account returned {failure.Status}{Named(failure.ErrorCode)}.{DescribeSkew(failure, now)}")
+        {
+            RetryAfter = PauseOf(failure.GetRawResponse()),
+        };
+
+    private static string DescribeSkew(RequestFailedException failure, DateTimeOffset now)
+    {
+        if (failure.Status != 403 || failure.GetRawResponse() is not { } answer || !answer.Headers.TryGetValue("Date", out var text)
+            || !DateTimeOffset.TryParseExact(text, "R", CultureInfo.InvariantCulture, DateTimeStyles.None, out var theirs)
+            || (now - theirs).Duration() < AzureLimits.ClockSkew)
+            return "";
+        var (minutes, direction) = ((now - theirs).Duration().TotalMinutes, now < theirs ? "behind" : "ahead of");
+        return string.Create(CultureInfo.InvariantCulture, $" This machine's clock is {minutes:N0} minutes {direction} the account's. {ClockAdvice}");
+    }
 
     // An overloaded partition returns 500 as well as 503, so both ask for a pause (Microsoft, "Scalability and performance targets for Blob storage").
     private static TimeSpan? PauseOf(Response? answer) =>

@@ -30,6 +30,9 @@ internal static class AzureLimits
     /// <summary>How long a connection is used, so that a change of the account's address is followed.</summary>
     public static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(5);
 
+    /// <summary>The clock difference that a denial reports. With an account key, Azure denies a request that is 15 minutes old.</summary>
+    public static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(10);
+
     /// <summary>How long making a connection may take.</summary>
     public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 

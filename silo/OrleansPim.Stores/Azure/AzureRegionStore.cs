@@ -179,7 +179,7 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
 
     private RegionUnavailableException Describe(Exception failure)
     {
-        var told = AzureFailure.From(failure);
+        var told = AzureFailure.From(failure, _time.GetUtcNow());
         if (told.Reason != RegionFailure.Denied || _container.State is not { EndsAt: { } end } state || end > _time.GetUtcNow())
             return told;
         return new RegionUnavailableException(

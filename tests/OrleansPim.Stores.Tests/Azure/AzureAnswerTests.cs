@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Azure;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
 
 namespace OrleansPim.Tests.Stores.Azure;
@@ -58,6 +59,24 @@ public sealed class AzureAnswerTests
         using var store = NewStore(server);
 
         Assert.Equal((double?)seconds, (await FailureOfAsync(async () => await store.ReadAsync(Key, Stop))).RetryAfter?.TotalSeconds);
+    }
+
+    [Theory]
+    [InlineData("403 Forbidden", "Sat, 01 Jan 2000 00:20:00 GMT", "20 minutes behind")]
+    [InlineData("403 Forbidden", "Fri, 31 Dec 1999 23:00:00 GMT", "60 minutes ahead of")]
+    [InlineData("403 Forbidden", "Sat, 01 Jan 2000 00:02:00 GMT", null)]
+    [InlineData("403 Forbidden", "yesterday", null)]
+    [InlineData("503 Busy", "Sat, 01 Jan 2000 00:20:00 GMT", null)]
+    public async Task A_denial_names_the_clock_only_if_it_is_far_off(string status, string date, string? skew)
+    {
+        await using var server = new ScriptedServer(ScriptedServer.Answer(status, $"{RequestId}Date: {date}\r\n"));
+        var options = new AzureRegionStoreOptions { ConnectionString = server.ConnectionString, Container = "region" };
+        using var store = new AzureRegionStore(options, AzureTransport.New(), new TestClock());
+
+        var message = (await FailureOfAsync(async () => await store.ReadAsync(Key, Stop))).Message;
+
+        Assert.Equal(skew is not null, AzureFailure.BlamesClock(message));
+        Assert.Contains(skew ?? "The account returned", message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -106,9 +106,14 @@ internal sealed class AzureVaultStore : IPrunableVault, IDisposable
 
     public void Dispose() => (_transport as IDisposable)?.Dispose();
 
-    // Only what is there can be protected.
-    private static bool IsThere(RequestFailedException failure) => failure.Status is 409 or 412
-        && (failure.ErrorCode == BlobErrorCode.BlobAlreadyExists || failure.ErrorCode == BlobErrorCode.ConditionNotMet || AzureFailure.IsImmutable(failure.ErrorCode));
+    // Only an existing blob can be protected. A credential that may only create blobs gets 403 for a name that is taken.
+    private static bool IsThere(RequestFailedException failure) => failure.Status switch
+    {
+        403 => failure.ErrorCode == "UnauthorizedBlobOverwrite",
+        409 or 412 => failure.ErrorCode == BlobErrorCode.BlobAlreadyExists || failure.ErrorCode == BlobErrorCode.ConditionNotMet
+            || AzureFailure.IsImmutable(failure.ErrorCode),
+        _ => false,
+    };
 
     private async Task<T> TryAsync<T>(string what, Func<BlobContainerClient, Task<T>> act, CancellationToken cancellationToken)
     {
@@ -118,17 +123,17 @@ internal sealed class AzureVaultStore : IPrunableVault, IDisposable
         }
         catch (Exception failure) when (failure is RegionUnavailableException || AzureFailure.IsOfStore(failure, cancellationToken))
         {
-            var told = failure as RegionUnavailableException ?? AzureFailure.From(failure);
-            throw new VaultUnavailableException($"The vault {Place} cannot be {what}: {told.Message} {AdviceFor(told.Reason)}".TrimEnd(), failure);
+            var told = failure as RegionUnavailableException ?? AzureFailure.From(failure, _time.GetUtcNow());
+            throw new VaultUnavailableException($"The vault {Place} cannot be {what}: {told.Message} {AdviceFor(told)}".TrimEnd(), failure);
         }
     }
 
-    private string AdviceFor(RegionFailure reason) => reason switch
+    private string AdviceFor(RegionUnavailableException failure) => failure.Reason switch
     {
         RegionFailure.Missing => "Create it, preferably with an immutability policy, or restore it if it was deleted.",
         RegionFailure.Denied when _container.State.EndsAt is { } end && end <= _time.GetUtcNow() =>
             $"Its SAS token expired at {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC: replace it. {_container.State.Failure}",
-        RegionFailure.Denied => "Check the credential in Pim:Vault:Azure and its permissions.",
+        RegionFailure.Denied when !AzureFailure.BlamesClock(failure.Message) => "Check the credential in Pim:Vault:Azure and its permissions.",
         _ => string.Empty,
     };
 }

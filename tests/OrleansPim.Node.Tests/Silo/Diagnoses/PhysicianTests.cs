@@ -82,6 +82,16 @@ public sealed class PhysicianTests
     }
 
     [Fact]
+    public void Denial_with_a_wrong_clock_sends_the_operator_to_the_clock()
+    {
+        var trouble = new StoreTrouble(RegionFailure.Denied, "The account returned 403. Correct the clock before you replace any credential.", 1);
+
+        var step = Physician.Judge([Alpha, Beta with { Trouble = trouble }, Gamma], quorum: 2, Now)[1].Step;
+
+        Assert.StartsWith("Synchronize this machine's clock", step, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Signatures_that_end_are_told_weeks_before_and_in_which_order()
     {
         static AzureCredentialState Ends(double days) => new(HasSignature: true, Now.AddDays(days));
