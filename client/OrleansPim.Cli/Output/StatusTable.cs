@@ -94,6 +94,8 @@ internal static class StatusTable
             printer.Line($"Region {region.Name}: {region.Reason}");
         else if (region.Signature is { } signature)
             printer.Line($"Region {region.Name}: {signature}");
+        foreach (var warning in region.Warnings ?? [])
+            printer.Line($"Warning for region {region.Name}: {warning}");
     }
 
     private static Text State(RegionReport region) => region.Diagnosis switch

@@ -24,6 +24,7 @@ internal static class AdministrationServiceCollectionExtensions
         services.AddSingleton<SignReader>();
         services.AddSingleton<DiagnosisWatch>();
         services.AddHostedService(node => node.GetRequiredService<DiagnosisWatch>());
+        services.AddHostedService<AccountWatch>();
         services.AddSingleton<RegionReporter>();
         services.AddSubscribers(settings.Node.Role);
         services.AddSingleton<DrillRecord>();

@@ -53,6 +53,9 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
     /// <summary>The stores that can be broken on purpose: all, where an operator allowed it, and otherwise none.</summary>
     public IReadOnlyDictionary<RegionName, FaultInjectionStore> Breakable => _breakable;
 
+    /// <summary>The stores that are Azure containers.</summary>
+    public IReadOnlyDictionary<RegionName, AzureRegionStore> Containers => _containers;
+
     /// <summary>How a region's store has failed, and how fast it answers.</summary>
     public StoreHealth HealthOf(RegionName region) => _health[region];
 

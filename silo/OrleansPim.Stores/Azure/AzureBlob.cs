@@ -49,7 +49,9 @@ internal sealed class AzureBlob(BlockBlobClient blob)
 
     /// <summary>Writes it under a condition, which is never left out.</summary>
     /// <exception cref="RequestFailedException">It was not written, or nobody knows.</exception>
-    public async Task<BlobVersion> WriteAsync(ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken)
+    /// <returns>The new token, and whether the account has versioning enabled.</returns>
+    public async Task<(BlobVersion Version, bool IsVersioned)> WriteAsync(
+        ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken)
     {
         var options = new BlobUploadOptions
         {
@@ -62,7 +64,7 @@ internal sealed class AzureBlob(BlockBlobClient blob)
         };
         using var stream = BinaryData.FromBytes(content).ToStream();
         var answer = await blob.UploadAsync(stream, options, cancellationToken).ConfigureAwait(false);
-        return AzureVersion.Of(answer.Value.ETag);
+        return (AzureVersion.Of(answer.Value.ETag), !string.IsNullOrEmpty(answer.Value.VersionId));
     }
 
     /// <summary>Deletes it under a condition.</summary>

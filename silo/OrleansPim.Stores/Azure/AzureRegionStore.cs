@@ -38,7 +38,7 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
     }
 
     /// <inheritdoc/>
-    /// <remarks>Always true, because a silo has no permission to read the account's settings.</remarks>
+    /// <remarks>Always true, because versioning can be enabled at any time.</remarks>
     public bool KeepsVersions => true;
 
     /// <summary>Gets the expiry state of the credential.</summary>
@@ -48,6 +48,9 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
     /// Gets a value indicating whether a container may be created in place of a deleted one, which then can never be restored. The default is false.
     /// </summary>
     public bool MayReplaceDeleted { get; init; }
+
+    /// <summary>What is known about the account's settings.</summary>
+    internal AzureAccountFindings Account { get; } = new();
 
     /// <inheritdoc/>
     public async ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
@@ -79,9 +82,11 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
             throw new ArgumentException($"The content has {content.Length} bytes; the limit is 4 MiB.", nameof(content));
         try
         {
-            return key == IRegionStore.Pulse
-                ? await new AzurePulse(_container.Client).TryWriteAsync(content, expected, cancellationToken).ConfigureAwait(false)
-                : await blob.WriteAsync(content, expected, cancellationToken).ConfigureAwait(false);
+            if (key == IRegionStore.Pulse)
+                return await new AzurePulse(_container.Client).TryWriteAsync(content, expected, cancellationToken).ConfigureAwait(false);
+            var (version, isVersioned) = await blob.WriteAsync(content, expected, cancellationToken).ConfigureAwait(false);
+            Account.SeeWrite(isVersioned);
+            return version;
         }
         catch (RequestFailedException failure) when (AzureFailure.IsLostRace(failure))
         {
@@ -161,6 +166,21 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
 
     /// <summary>Closes the connections.</summary>
     public void Dispose() => (_transport as IDisposable)?.Dispose();
+
+    /// <summary>Reads the account's redundancy into <see cref="Account"/>, with one request.</summary>
+    /// <exception cref="RegionUnavailableException">The account did not report it.</exception>
+    internal async Task InspectAccountAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            Account.SeeSku((await _container.Client.GetAccountInfoAsync(cancellationToken).ConfigureAwait(false)).Value.SkuName);
+        }
+        catch (Exception failure) when (failure is ArgumentOutOfRangeException || AzureFailure.IsOfStore(failure, cancellationToken))
+        {
+            // The client throws the former for a SKU that it does not know.
+            throw Describe(failure);
+        }
+    }
 
     /// <summary>Asks by listing: a right that the silo needs anyway, while asking a container for its properties is none that a signature can give.</summary>
     private async Task<bool> ExistsAsync(CancellationToken cancellationToken)

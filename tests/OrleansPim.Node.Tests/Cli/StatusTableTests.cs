@@ -94,6 +94,14 @@ public sealed class StatusTableTests
         Assert.Contains("Region alpha: Its signature ends on 2027-01-02 03:04 UTC.", output.ToString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Account_settings_that_weaken_the_guarantees_are_printed()
+    {
+        var region = new RegionReport("alpha", true, true, true, null, "", null, null) { Warnings = ["Enable versioning."] };
+
+        Assert.Contains("Warning for region alpha: Enable versioning.", Print(new RegionsReport(3, 2, 3, true, true, [region])), StringComparison.Ordinal);
+    }
+
     private static string Print(RegionsReport report)
     {
         using var output = new StringWriter();

@@ -184,6 +184,34 @@ public sealed class AzureAnswerTests
             Assert.Equal(RegionFailure.Unreachable, (await FailureOfAsync(async () => await store.ReadAsync(Key, Stop))).Reason);
     }
 
+    [Theory]
+    [InlineData("Standard_LRS", false), InlineData("Standard_ZRS", false), InlineData("Premium_LRS", false)]
+    [InlineData("Standard_GRS", true), InlineData("Standard_RAGRS", true), InlineData("Standard_GZRS", true), InlineData("Standard_RAGZRS", true)]
+    public async Task Only_a_geo_redundant_account_causes_a_warning(string sku, bool warns)
+    {
+        await using var server = new ScriptedServer(ScriptedServer.Answer("200 OK", $"{RequestId}x-ms-sku-name: {sku}\r\nx-ms-account-kind: StorageV2\r\n"));
+        using var store = NewStore(server);
+
+        await store.InspectAccountAsync(Stop);
+
+        Assert.Equal(warns, store.Account.Warnings.Any(warning => warning.Contains("geo-redundant", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_write_without_a_version_id_causes_a_warning_until_versioning_is_enabled()
+    {
+        await using var server = new ScriptedServer(
+            ScriptedServer.Answer("201 Created", Stored), ScriptedServer.Answer("201 Created", Stored + "x-ms-version-id: 2026-11-23T00:00:00.0000000Z\r\n"));
+        using var store = NewStore(server);
+        Assert.Empty(store.Account.Warnings);
+
+        var version = await store.TryWriteAsync(Key, "one"u8.ToArray(), null, Stop);
+        Assert.Contains("versioning", Assert.Single(store.Account.Warnings), StringComparison.Ordinal);
+
+        await store.TryWriteAsync(Key, "two"u8.ToArray(), version, Stop);
+        Assert.Empty(store.Account.Warnings);
+    }
+
     private static string Error(string code) => code.Length > 0 ? $"x-ms-error-code: {code}\r\n{RequestId}" : RequestId;
 
     private static AzureRegionStore NewStore(ScriptedServer server) => NewStore(server.ConnectionString);

@@ -21,6 +21,9 @@ public sealed record RegionReport(
     /// <summary>Gets a sentence that says when the SAS token expires, as far as known, or <see langword="null"/> if the region has no SAS token.</summary>
     public string? Signature { get; init; }
 
+    /// <summary>Gets warnings about the settings of the region's storage account, or <see langword="null"/> for a folder or an older node.</summary>
+    public IReadOnlyList<string>? Warnings { get; init; }
+
     /// <summary>Gets the diagnosis and the next step, or <see langword="null"/> if the node runs an older version.</summary>
     public DiagnosisReport? Diagnosis { get; init; }
 }
