@@ -306,7 +306,7 @@ spec:
         # Ignore a region that is only briefly slow or behind.
         - alert: PimRegionSick
           expr: |
-            max by (region, kind) (pim_region_diagnosis{kind=~"malformed|read-only|undecided"}) > 0
+            max by (region, kind) (pim_region_diagnosis{kind=~"malformed|read-only|undecided|archived"}) > 0
             or max by (region, kind) (min_over_time(pim_region_diagnosis{kind=~"slow|behind"}[90s])) > 0
           labels:
             severity: ticket

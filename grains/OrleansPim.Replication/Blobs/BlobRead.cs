@@ -70,7 +70,8 @@ internal sealed class BlobRead(RegionSet regions, LedgerOptions options, TimePro
         }
         catch (RegionUnavailableException exception)
         {
-            ReadOrder.MoveBack(region, time);
+            if (exception.Reason != RegionFailure.Archived)
+                ReadOrder.MoveBack(region, time);
             _unavailable.Add(new RegionAnswer(region.Name, $"{exception.Reason}: {exception.Message}"));
         }
         catch (OperationCanceledException)

@@ -15,6 +15,9 @@ internal sealed record ReplicaAnswer(AnswerKind Kind, RegisterRecord? Record, Bl
     /// <summary>Whether others may read what is no vote here: a process of a newer release, or one that has another record key.</summary>
     public bool IsForOthers { get; init; }
 
+    /// <summary>Whether the store is working, and is unavailable only because this record is in an offline tier.</summary>
+    public bool IsArchived { get; init; }
+
     public static ReplicaAnswer Pending { get; } = new(AnswerKind.Pending, null, null, "has not responded");
 
     public static ReplicaAnswer Absent { get; } = new(AnswerKind.Absent, null, null, "has no record");

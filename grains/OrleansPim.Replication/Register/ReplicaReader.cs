@@ -31,6 +31,10 @@ internal static class ReplicaReader
                 ? answer with { IsForgetful = standing.IsForgetful }
                 : ReplicaAnswer.Unavailable("lost its vote during the request");
         }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived)
+        {
+            return ReplicaAnswer.Unavailable($"{exception.Reason}: {exception.Message}") with { IsArchived = true };
+        }
         catch (RegionUnavailableException exception)
         {
             region.Figures.Latency.Add(clock.ReplicaTimeout);

@@ -82,6 +82,13 @@ internal static partial class RepairLog
         + "pim verify reports that.")]
     public static partial void RebuiltWithout(ILogger logger, RegionName region, BlobKey key, string reason);
 
+    [LoggerMessage(1190, LogLevel.Error,
+        "Region {Region} is being rebuilt without blob {Key}, which is archived. Rehydrate it; the region is incomplete until it is copied. {Reason}")]
+    public static partial void RebuiltWithoutArchived(ILogger logger, RegionName region, BlobKey key, string reason);
+
+    [LoggerMessage(1191, LogLevel.Warning, "The scrub skips blob {Key} in region {Region}, because it is archived. Rehydrate it.")]
+    public static partial void SkippedArchived(ILogger logger, BlobKey key, RegionName region);
+
     [LoggerMessage(1120, LogLevel.Warning,
         "An operator had suspended the vote of {Regions}. "
         + "The vote is reinstated, because so many other regions have since been lost that nothing could be stored without it.")]

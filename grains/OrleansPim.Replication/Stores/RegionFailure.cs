@@ -32,4 +32,7 @@ public enum RegionFailure
 
     /// <summary>The store is working, but is receiving more requests than it accepts.</summary>
     Busy,
+
+    /// <summary>The store is working and has the requested blob, but in an offline tier. Other blobs are not affected.</summary>
+    Archived,
 }

@@ -15,6 +15,9 @@ internal enum DiagnosisKind
     /// <summary>Its credential ends soon, or a newer one cannot be used.</summary>
     Expiring,
 
+    /// <summary>It has blobs in an offline tier, which cannot be read until they are rehydrated.</summary>
+    Archived,
+
     /// <summary>It votes, and lacks records of which the regions cannot tell together what they held.</summary>
     Undecided,
 
@@ -66,5 +69,6 @@ internal static class DiagnosisKinds
 
     /// <summary>Whether it stays so until a person does something.</summary>
     public static bool NeedsPerson(this DiagnosisKind kind) =>
-        kind is DiagnosisKind.Full or DiagnosisKind.Malformed or DiagnosisKind.ReadOnly or DiagnosisKind.Denied or DiagnosisKind.Undecided;
+        kind is DiagnosisKind.Full or DiagnosisKind.Malformed or DiagnosisKind.ReadOnly or DiagnosisKind.Denied or DiagnosisKind.Undecided
+            or DiagnosisKind.Archived;
 }

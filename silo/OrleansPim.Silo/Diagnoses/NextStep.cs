@@ -24,6 +24,9 @@ internal static class NextStep
             DiagnosisKind.Undecided =>
                 $"Leave region {name}'s {place} as it is and run `pim impact` to list the subscribers on hold; "
                 + "`pim subscriber accept-loss ID` continues from the remaining data.",
+            DiagnosisKind.Archived =>
+                $"Remove the lifecycle rule that archives blobs in region {name}'s {place}, and rehydrate them to the hot tier; "
+                + "this state ends an hour after the last failed read.",
             DiagnosisKind.FillingUp => $"Add disk space for region {name}'s {place} before it is full; do not delete anything in it.",
             DiagnosisKind.Expiring =>
                 $"Replace the SAS token for region {name}'s {place}; keep the regions' expiry dates weeks apart, and renew one token at a time.",

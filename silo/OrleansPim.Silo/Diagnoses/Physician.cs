@@ -36,6 +36,7 @@ internal static class Physician
         { Answers: false } => (DiagnosisKind.Unreachable, region.Reason),
         { IsQuarantined: true } => (DiagnosisKind.Quarantined, region.Reason),
         { HasVote: false } => (DiagnosisKind.WithoutVote, region.Reason),
+        { Archived.Length: > 0 } => (DiagnosisKind.Archived, $"{region.Archived} Other blobs may be archived too."),
         _ when IsSlow(region, regions) => (DiagnosisKind.Slow,
             Text($"It answers in {region.Pace!.Value.TotalMilliseconds:N0} ms; the fastest region answers in {Fastest(regions).TotalMilliseconds:N0} ms.")),
         { Missing: > 0 } when region.Lag > LongLag => (DiagnosisKind.Behind,

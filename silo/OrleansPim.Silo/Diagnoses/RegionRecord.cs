@@ -15,6 +15,9 @@ internal sealed class RegionRecord(Region region, StoreHealth health, RegionPlac
     /// <summary>How long a failure tells of the present: what is tried again is tried more often.</summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long an archived blob is reported: it is noticed only when it is read, which may be rare.</summary>
+    private static readonly TimeSpan ArchiveMemory = TimeSpan.FromHours(1);
+
     /// <summary>How long silence does, which is asked for every second.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
 
@@ -52,6 +55,7 @@ internal sealed class RegionRecord(Region region, StoreHealth health, RegionPlac
             Rebuild = status.Rebuild,
             Trouble = FindTrouble(isSilent, status.Rebuild is not null),
             Complaint = health.Troubles.MaxBy(trouble => trouble.At) is { } last && time.GetElapsedTime(last.At) < Memory ? last.Message : string.Empty,
+            Archived = FindArchived(),
             Missing = missed.Count,
             Lag = missed.Oldest is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero,
             Strays = region.Figures.Strays,
@@ -60,6 +64,11 @@ internal sealed class RegionRecord(Region region, StoreHealth health, RegionPlac
             Disk = _disk?.Space,
         };
     }
+
+    private string FindArchived() =>
+        health.Troubles.FirstOrDefault(trouble => trouble.Failure == RegionFailure.Archived) is { } last && time.GetElapsedTime(last.At) < ArchiveMemory
+            ? last.Message
+            : string.Empty;
 
     private StoreTrouble? FindTrouble(bool isSilent, bool isBeingRebuilt)
     {

@@ -38,6 +38,9 @@ internal sealed record RegionSigns(RegionName Name, RegionPlace Place)
     /// <summary>What its store said when it last failed in the last seconds, in whatever way; empty if it did not.</summary>
     public string Complaint { get; init; } = string.Empty;
 
+    /// <summary>The store's description of the last archived blob that was read recently; empty if there was none.</summary>
+    public string Archived { get; init; } = string.Empty;
+
     /// <summary>Whether it was compared with the others since it came back and since it missed a write.</summary>
     public bool IsCompared { get; init; } = true;
 
@@ -63,5 +66,5 @@ internal sealed record RegionSigns(RegionName Name, RegionPlace Place)
     public AzureCredentialState? Credential { get; init; }
 
     /// <summary>Whether it has everything that is known of, so that others may be refilled from it.</summary>
-    public bool IsWhole => Answers && HasVote && Trouble is null && IsCompared && Missing == 0;
+    public bool IsWhole => Answers && HasVote && Trouble is null && Archived.Length == 0 && IsCompared && Missing == 0;
 }

@@ -116,6 +116,7 @@ internal static class Adviser
         DiagnosisKind.Denied => Soon("PimRegionDenied", $"Region {region.Name} rejects this node's credential."),
         DiagnosisKind.Expiring => Soon("PimCredentialEnds", $"The credential for region {region.Name} expires soon, or its replacement is unusable."),
         DiagnosisKind.FillingUp => Soon("PimRegionFillingUp", $"The disk of region {region.Name} is nearly full."),
+        DiagnosisKind.Archived => Soon("PimRegionSick", $"Region {region.Name} has archived blobs, which cannot be read."),
         DiagnosisKind.Malformed or DiagnosisKind.ReadOnly or DiagnosisKind.Undecided or DiagnosisKind.Slow => Soon("PimRegionSick", $"Region {region.Name} is {region.Condition.Name()}."),
 
         // What it lacks is told of the ledgers; without a vote it is one of another configuration, or was not judged yet.

@@ -48,6 +48,7 @@ internal static class RegionSection
         DiagnosisKind.Slow => ("warn", "slow"),
         DiagnosisKind.WithoutVote => ("warn", "has no vote"),
         DiagnosisKind.Unreachable => ("bad", "does not answer"),
+        DiagnosisKind.Archived => ("bad", "has archived blobs"),
         DiagnosisKind.Denied => ("bad", "access denied"),
         _ => ("bad", condition.Name()),
     };

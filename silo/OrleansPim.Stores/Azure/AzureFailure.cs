@@ -106,6 +106,8 @@ internal static class AzureFailure
         var code = failure.ErrorCode ?? "";
         if (code == BlobErrorCode.ContainerNotFound || code == BlobErrorCode.ContainerBeingDeleted)
             return RegionFailure.Missing;
+        if (failure.Status == 409 && (code == BlobErrorCode.BlobArchived || code == BlobErrorCode.BlobBeingRehydrated))
+            return RegionFailure.Archived;
         if (code == BlobErrorCode.OperationTimedOut || failure.Status is 408 or 504)
             return RegionFailure.TimedOut;
         if (code == BlobErrorCode.ServerBusy || failure.Status is 429 or 503)

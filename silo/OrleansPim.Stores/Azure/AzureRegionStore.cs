@@ -68,7 +68,10 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
         }
         catch (Exception failure) when (AzureFailure.IsOfStore(failure, cancellationToken))
         {
-            throw Describe(failure);
+            var told = Describe(failure);
+            throw told.Reason == RegionFailure.Archived
+                ? new RegionUnavailableException(told.Reason, $"Blob {key} is in the archive tier, and cannot be read until it is rehydrated.")
+                : told;
         }
     }
 

@@ -212,6 +212,18 @@ public sealed class AzureAnswerTests
         Assert.Empty(store.Account.Warnings);
     }
 
+    [Theory, InlineData("BlobArchived"), InlineData("BlobBeingRehydrated")]
+    public async Task An_archived_blob_is_reported_by_name_and_is_not_absent(string code)
+    {
+        await using var server = new ScriptedServer(ScriptedServer.Answer("409 Conflict", Error(code)));
+        using var store = NewStore(server);
+
+        var failure = await FailureOfAsync(async () => await store.ReadAsync(Key, Stop));
+
+        Assert.Equal(RegionFailure.Archived, failure.Reason);
+        Assert.Contains(Key.ToString(), failure.Message, StringComparison.Ordinal);
+    }
+
     private static string Error(string code) => code.Length > 0 ? $"x-ms-error-code: {code}\r\n{RequestId}" : RequestId;
 
     private static AzureRegionStore NewStore(ScriptedServer server) => NewStore(server.ConnectionString);

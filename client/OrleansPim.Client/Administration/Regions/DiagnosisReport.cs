@@ -2,7 +2,7 @@ namespace OrleansPim.Client.Administration;
 
 /// <summary>The node's diagnosis of a region.</summary>
 /// <param name="Kind">
-/// <see cref="Healthy"/>, <see cref="FillingUp"/>, <see cref="Expiring"/>, <see cref="Strays"/>, <c>undecided</c>, <c>behind</c>, <c>slow</c>,
+/// <see cref="Healthy"/>, <see cref="FillingUp"/>, <see cref="Expiring"/>, <see cref="Strays"/>, <c>archived</c>, <c>undecided</c>, <c>behind</c>, <c>slow</c>,
 /// <c>without-vote</c>, <c>rebuilding</c>, <c>quarantined</c>, <c>unreachable</c>, <c>missing</c>, <c>denied</c>, <c>read-only</c>, <c>full</c> or
 /// <c>malformed</c>. Later versions may add values.
 /// </param>

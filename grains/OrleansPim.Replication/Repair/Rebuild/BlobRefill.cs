@@ -154,8 +154,9 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         var others = regions.Regions.Where(region => region != target).ToList();
         var answers = await Task.WhenAll(others.Select(
             region => ReplicaReader.ReadAsync(region, name, regions.ConfigurationId, context.Clock, cancellationToken)));
-        var isItsOwnFault = answers.Where((_, index) => !others[index].Standing.IsForgetful)
-            .Any(static answer => answer.Kind is AnswerKind.Damaged or AnswerKind.Foreign or AnswerKind.Undecided);
+        var remembered = answers.Where((_, index) => !others[index].Standing.IsForgetful).ToList();
+        var isItsOwnFault = remembered.Exists(static answer => answer.Kind is AnswerKind.Damaged or AnswerKind.Foreign or AnswerKind.Undecided)
+            || AwaitsRehydration(remembered);
 
         // What nobody here can read in several regions was not damaged: it is this process that lacks a key, or is too old.
         if (!isItsOwnFault || answers.Count(answer => answer.IsForOthers) > 1)
@@ -165,6 +166,11 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         RegisterRecordCodec.TryRead(observed.Content, name, target.Seals, out var former);
         return RegisterRemains.Keep(there ?? NewBlank(name), RegisterRemains.FindNewest(answers.Select(answer => answer.Record).Append(former)));
     }
+
+    // Only if the others will be a quorum of records once rehydrated: with fewer, the undecided mark would need an operator to accept a loss.
+    private bool AwaitsRehydration(List<ReplicaAnswer> answers) =>
+        answers.Exists(static answer => answer.IsArchived)
+        && answers.Count(static answer => answer.IsArchived || answer.Kind == AnswerKind.Record) >= regions.Quorum.Size;
 
     // The others have just said that nothing was ever chosen, so the place was empty after all.
     private async Task DecideBlankAsync(RegisterName name, CancellationToken cancellationToken)
@@ -210,7 +216,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         var good = default(ReadOnlyMemory<byte>?);
         for (var attempt = 1; attempt <= MaximumAttempts; attempt++)
         {
-            var found = await Store.ReadAsync(key, cancellationToken);
+            var found = await ReadOwnCopyAsync(key, cancellationToken);
             if (found is { } there && IsIntact(key, there.Content.Span))
                 return;
             if (found is not null)
@@ -225,14 +231,28 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         throw new QuorumUnavailableException($"Blob {key} could not be written to region {target.Name} in {MaximumAttempts} attempts.");
     }
 
+    private async Task<Blob?> ReadOwnCopyAsync(BlobKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Store.ReadAsync(key, cancellationToken);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived)
+        {
+            throw new ArchivedBlobException($"{target.Name}: {exception.Message}");
+        }
+    }
+
     /// <summary>An immutable blob as any voting region holds it intact, or the one that leaves: its name proves it.</summary>
     /// <returns><see langword="null"/> if none holds it.</returns>
     /// <exception cref="CorruptReplicasException">All that hold it hold it damaged.</exception>
     /// <exception cref="QuorumUnavailableException">None that answered holds it intact; another may.</exception>
+    /// <exception cref="ArchivedBlobException">No copy can be read, and a region that stays has an archived one.</exception>
     public async Task<ReadOnlyMemory<byte>?> ReadIntactAsync(BlobKey key, CancellationToken cancellationToken)
     {
         var damaged = 0;
         string? failure = null;
+        string? archived = null;
         var holders = regions.Regions.Where(region => region.Standing.HasVote).OrderBy(_silent.ContainsKey);
         foreach (var region in Leaving is null ? holders : holders.Append(Leaving))
         {
@@ -245,6 +265,10 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
                 region.Figures.Violations.Add(IntegrityViolation.Blob);
                 damaged++;
             }
+            catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived && region != Leaving)
+            {
+                archived = $"{region.Name}: {exception.Message}";
+            }
             catch (RegionUnavailableException exception)
             {
                 // A region that is silent keeps its vote, for days if need be. The others can complete each other without it.
@@ -253,6 +277,8 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             }
         }
 
+        if (archived is not null)
+            throw new ArchivedBlobException(archived);
         if (failure is not null)
             throw new QuorumUnavailableException($"No region that responded has an intact copy of blob {key}. {failure}");
 

@@ -128,7 +128,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         {
             intact = await refill.ReadIntactAsync(key, cancellationToken);
         }
-        catch (CorruptReplicasException)
+        catch (ReplicationException exception) when (exception is CorruptReplicasException or ArchivedBlobException)
         {
             // One at a time says so, and whether the store itself has had it all along.
             left.Add(key);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
@@ -38,6 +39,7 @@ internal sealed class RegionRebuild(
     private readonly BlobInventory _inventory = new(context);
     private readonly ListingPace _listingPace = new();
     private readonly ConcurrentDictionary<BlobKey, bool> _nowhereIntact = [];
+    private readonly ConcurrentDictionary<BlobKey, bool> _archived = [];
     private readonly DateTimeOffset _startedAt = context.Time.GetUtcNow();
     private readonly long _began = context.Time.GetTimestamp();
     private long _total;
@@ -114,6 +116,8 @@ internal sealed class RegionRebuild(
         }
 
         target.Figures.Missed.ForgetUntil(_began);
+        foreach (var key in _archived.Keys)
+            target.MissWrite(key, context.Time.GetTimestamp());
     }
 
     // Here alone stores that forgot vote under their new incarnations already: with everybody else they have no vote, and a register of
@@ -177,7 +181,9 @@ internal sealed class RegionRebuild(
         (await _inventory.ListBlobsAsync(target, stretch, _listingPace, cancellationToken)).ToDictionary(blob => blob.Key);
 
     private List<BlobKey> FindMissing(KeyStretch stretch, Dictionary<BlobKey, BlobInfo> there, IReadOnlySet<BlobKey> doubtful) =>
-        [.. stretch.Keys.Where(key => IsFilledIn(key) && (doubtful.Contains(key) || !there.ContainsKey(key)) && !_nowhereIntact.ContainsKey(key))];
+        [.. stretch.Keys.Where(key => IsFilledIn(key) && (doubtful.Contains(key) || !there.ContainsKey(key)) && !IsSkipped(key))];
+
+    private bool IsSkipped(BlobKey key) => _nowhereIntact.ContainsKey(key) || _archived.ContainsKey(key);
 
     private static bool IsFilledIn(BlobKey key) => BlobCatalog.MethodOf(key) != RepairMethod.OfTheStore;
 
@@ -243,6 +249,14 @@ internal sealed class RegionRebuild(
         {
             if (_nowhereIntact.TryAdd(key, true))
                 RepairLog.RebuiltWithout(context.Logger, target.Name, key, exception.Message);
+            return false;
+        }
+        catch (ArchivedBlobException exception)
+        {
+            // It carries no vote either, and rehydration takes hours. Beyond the limit, blobs are not remembered and each pass tries them again.
+            if (_archived.Count < MissedWrites.MaximumCount && _archived.TryAdd(key, true))
+                RepairLog.RebuiltWithoutArchived(context.Logger, target.Name, key, exception.Message);
+            target.MissWrite(key, context.Time.GetTimestamp());
             return false;
         }
     }

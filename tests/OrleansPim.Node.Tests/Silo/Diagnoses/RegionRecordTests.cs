@@ -35,6 +35,20 @@ public sealed class RegionRecordTests
         Assert.Equal((true, null), (back.Answers, back.Trouble));
     }
 
+    [Fact]
+    public void Archived_blob_is_reported_by_name_for_an_hour_and_is_no_outage()
+    {
+        var status = new RegionStatus(_region, true, string.Empty, null);
+        _health.Fail(new RegionUnavailableException(RegionFailure.Archived, "Blob content/a/b is in the archive tier."));
+
+        _cluster.Time.Advance(TimeSpan.FromMinutes(59));
+        var signs = _record.Read(status);
+        _cluster.Time.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(("Blob content/a/b is in the archive tier.", true, null), (signs.Archived, signs.Answers, signs.Trouble));
+        Assert.Empty(_record.Read(status).Archived);
+    }
+
     /// <summary>An order takes the vote away between two inspections.</summary>
     [Fact]
     public void Region_without_a_vote_has_a_reason_from_the_first_moment()
