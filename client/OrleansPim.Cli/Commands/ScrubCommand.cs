@@ -39,7 +39,7 @@ internal static class ScrubCommand
                 $"Subscribers with data missing from all regions: {report.Incomplete:N0}. Run pim impact for the list and the next steps."));
         printer.Line(report.IsSound
             ? "All regions are complete and intact."
-            : string.Create(CultureInfo.InvariantCulture, $"UNHEALTHY: replicas are still damaged ({report.Failed:N0}), or a region could not be checked."));
+            : string.Create(CultureInfo.InvariantCulture, $"UNHEALTHY: {report.Failed:N0} replicas are damaged or archived, or a region was not checked."));
         foreach (var region in report.Sick)
             DiagnosisText.Print(printer, region.Name, region.Diagnosis);
     }

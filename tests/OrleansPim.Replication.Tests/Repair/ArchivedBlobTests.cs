@@ -11,7 +11,7 @@ using OrleansPim.Tests.Replication.Repair.Scrubbing;
 
 namespace OrleansPim.Tests.Replication.Repair;
 
-/// <summary>Goal: an archived blob blocks no other blob, and never counts as lost or as copied. Method: stores that list a blob but refuse to read it.</summary>
+/// <summary>Goal: an archived blob blocks no other blob, and never counts as lost or as copied. Method: stores that list it but refuse to read it.</summary>
 public sealed class ArchivedBlobTests
 {
     private const string Head = "heads/s0";
@@ -57,6 +57,7 @@ public sealed class ArchivedBlobTests
 
         await using var register = _cluster.NewRegister(Head, _regions);
         Assert.True(_cluster.RecordAt(0, Head)!.IsUndecided);
+        Assert.False((await ScrubAsync()).IsComplete(_regions.Regions[0]));
         await Assert.ThrowsAsync<QuorumUnavailableException>(() => _cluster.DriveAsync(Task.Run(async () => await register.ReadAsync(Stop))));
         await Assert.ThrowsAsync<QuorumUnavailableException>(() => _cluster.DriveAsync(Task.Run(async () => await register.AcquireAfterLossAsync(Stop))));
 

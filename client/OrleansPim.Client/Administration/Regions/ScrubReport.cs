@@ -6,7 +6,7 @@ namespace OrleansPim.Client.Administration;
 /// <param name="Total">The total number of replicas, as far as the node knows.</param>
 /// <param name="Completed">The number of blobs that were missing or stale in a region.</param>
 /// <param name="Damaged">The number of damaged replicas found.</param>
-/// <param name="Failed">The number of those replicas that are still damaged.</param>
+/// <param name="Failed">The number of those replicas that are still damaged, plus archived replicas that could not be verified.</param>
 /// <param name="Seconds">The elapsed time in seconds.</param>
 public sealed record ScrubReport(string Stage, long Done, long Total, long Completed, long Damaged, long Failed, double Seconds)
 {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
@@ -17,6 +18,9 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
 {
     /// <summary>How many blobs are read at a time: each waits for its store most of the time, and more would make others wait.</summary>
     public const int Lanes = 8;
+
+    // A set, because a page may be read again. Beyond its limit the count is a lower bound.
+    private readonly ConcurrentDictionary<BlobKey, bool> _archived = [];
 
     // Where in a page this process begins: all that are told to verify at once would otherwise repair each blob at the same moment.
     private readonly byte _turn = context.Ids.NextId().ToByteArray()[^1];
@@ -43,8 +47,8 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <summary>How many of them were damaged.</summary>
     public long Damaged => Interlocked.Read(ref _damaged);
 
-    /// <summary>How many of those still are.</summary>
-    public long Failed => Volatile.Read(ref _failures);
+    /// <summary>How many of those still are, plus the archived blobs that could not be verified.</summary>
+    public long Failed => Volatile.Read(ref _failures) + _archived.Count;
 
     /// <summary>Reads the next blobs.</summary>
     /// <param name="limit">At most so many, 1 to <see cref="IRegionStore.MaximumPageSize"/>.</param>
@@ -70,7 +74,7 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         try
         {
             foreach (var together in keys.Skip(first).Concat(keys.Take(first)).Chunk(Lanes))
-                await Task.WhenAll(together.Select(key => VerifyAsync(key, cancellationToken)));
+                await Task.WhenAll(together.Select(key => VerifyUnlessArchivedAsync(key, cancellationToken)));
         }
         catch
         {
@@ -110,6 +114,20 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
             Interlocked.Increment(ref _failures);
             region.Figures.Scrubbed.Add(ScrubOutcome.Failed);
             RepairLog.NotCompleted(context.Logger, key, exception.Message);
+        }
+    }
+
+    private async Task VerifyUnlessArchivedAsync(BlobKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await VerifyAsync(key, cancellationToken);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived)
+        {
+            region.Figures.Scrubbed.Add(ScrubOutcome.Failed);
+            if (_archived.Count < MissedWrites.MaximumCount && _archived.TryAdd(key, true))
+                RepairLog.SkippedArchived(context.Logger, key, region.Name);
         }
     }
 }

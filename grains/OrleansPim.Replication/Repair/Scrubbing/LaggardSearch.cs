@@ -146,6 +146,14 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         await compared.ForEachAsync(keys, async key =>
         {
             var accepted = await ReadAsync(key, cancellationToken);
+            if (accepted.HasArchived)
+            {
+                // It cannot be compared, so only a store that shows the newest readable value counts as having it.
+                foreach (var region in accepted.ByWhetherBehind[true].Union(accepted.Undecided))
+                    compared.Count(region, key, isCompleted: false);
+                return;
+            }
+
             lock (read)
                 read.Add(key, accepted);
         }, cancellationToken);
@@ -159,6 +167,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         {
             Damaged = [.. answers.Where(answer => answer.IsDamaged).Select(answer => answer.Region)],
             Undecided = [.. answers.Where(answer => answer.IsUndecided).Select(answer => answer.Region)],
+            HasArchived = answers.Exists(answer => answer.IsArchived),
         };
     }
 
@@ -169,6 +178,11 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
             return await new PatientRegionStore(region, context).ReadAsync(key, cancellationToken) is { } found
                 ? Judge(found, region, key)
                 : new Answer(region, null, IsDamaged: false, IsUndecided: false);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived)
+        {
+            RepairLog.SkippedArchived(context.Logger, key, region.Name);
+            return new Answer(region, null, IsDamaged: false, IsUndecided: false, IsArchived: true);
         }
         catch (RegionUnavailableException exception)
         {
@@ -187,7 +201,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
     }
 
     /// <summary>What one store holds of a register.</summary>
-    private sealed record Answer(Region Region, AcceptedAt? Accepted, bool IsDamaged, bool IsUndecided);
+    private sealed record Answer(Region Region, AcceptedAt? Accepted, bool IsDamaged, bool IsUndecided, bool IsArchived = false);
 }
 
 /// <summary>What the stores have accepted of one register.</summary>
@@ -208,6 +222,9 @@ internal sealed class AcceptedValues(IReadOnlyDictionary<Region, AcceptedAt?> st
 
     /// <summary>Those that were rebuilt when nobody could tell what they had held.</summary>
     public IReadOnlyCollection<Region> Undecided { get; init; } = [];
+
+    /// <summary>Whether any store's record is in an offline tier, so that its value is unknown.</summary>
+    public bool HasArchived { get; init; }
 
     /// <summary>Those that hold the newest, and those that do not.</summary>
     public ILookup<bool, Region> ByWhetherBehind => stores.ToLookup(store => store.Value is not { } at || at < Newest, store => store.Key);
