@@ -34,6 +34,7 @@ public sealed class Region
         Seals = seals;
         Name = name;
         Store = store;
+        MarkerReads = new MarkerReads(store);
         Figures = figures;
         Silence = silence;
         _distrusted = distrusted;
@@ -54,6 +55,9 @@ public sealed class Region
 
     /// <summary>Gets this process's statistics for the region, shared by all views of it.</summary>
     public RegionFigures Figures { get; }
+
+    /// <summary>The reads of the store's marker that confirm an absence or a first write.</summary>
+    internal MarkerReads MarkerReads { get; }
 
     /// <summary>Since when the store has failed whatever was asked of it, in every view.</summary>
     internal Silence Silence { get; }

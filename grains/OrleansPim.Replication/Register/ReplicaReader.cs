@@ -51,7 +51,7 @@ internal static class ReplicaReader
     /// <exception cref="RegionUnavailableException">The store could not tell.</exception>
     public static async ValueTask<bool> HasMarkerAsync(Region region, RegionStanding standing, CancellationToken cancellationToken)
     {
-        var blob = await region.Store.ReadAsync(StoreMarker.Key, cancellationToken);
+        var blob = await region.MarkerReads.ReadAsync(cancellationToken);
         return blob is { } found
             && StoreMarker.TryRead(found.Content.Span, region.Seals) is { } marker
             && marker.Region == region.Name
