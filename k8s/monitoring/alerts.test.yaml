@@ -329,6 +329,27 @@ tests:
     alert_rule_test:
       - {alertname: PimScrubOverdue, eval_time: 15m, exp_alerts: []}
 
+  - name: PimVerificationOverdue fires
+    interval: 1m
+    input_series:
+      - {series: 'pim_scrub_oldest_unverified_age_seconds{instance="a"}', values: 172800x20}
+      - {series: 'pim_scrub_verification_interval_seconds{instance="a"}', values: 86400x20}
+    alert_rule_test:
+      - alertname: PimVerificationOverdue
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: Some stored data has not been verified for 2d 0h 0m 0s.
+              runbook: runbooks/PimVerificationOverdue.md
+  - name: PimVerificationOverdue is silent within an interval of 30 days
+    interval: 1m
+    input_series:
+      - {series: 'pim_scrub_oldest_unverified_age_seconds{instance="a"}', values: 2500000x20}
+      - {series: 'pim_scrub_verification_interval_seconds{instance="a"}', values: 2592000x20}
+    alert_rule_test:
+      - {alertname: PimVerificationOverdue, eval_time: 15m, exp_alerts: []}
+
   - name: PimRegionQuarantined fires
     interval: 15s
     input_series:

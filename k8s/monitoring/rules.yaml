@@ -250,6 +250,15 @@ spec:
             summary: Region {{ $labels.region }} has not been scrubbed for over two days.
             runbook: runbooks/PimScrubOverdue.md
 
+        - alert: PimVerificationOverdue
+          expr: max(pim_scrub_oldest_unverified_age_seconds) > 1.25 * max(pim_scrub_verification_interval_seconds)
+          for: 10m
+          labels:
+            severity: ticket
+          annotations:
+            summary: Some stored data has not been verified for {{ $value | humanizeDuration }}.
+            runbook: runbooks/PimVerificationOverdue.md
+
     - name: orleanspim-regions
       rules:
         - alert: PimRegionQuarantined

@@ -4,13 +4,16 @@ namespace OrleansPim.Replication.Figures;
 
 /// <summary>Tracks the blobs that one region is known to be missing, and since when.</summary>
 /// <remarks>
-/// These statistics are only for operators. Replication lanes and scrubs decide what to repair by reading the stores. This type is thread-safe. Times are
-/// timestamps of the process's <see cref="TimeProvider"/>.
+/// The scrubber checks these blobs by name, and decides what to repair by reading the stores. This type is thread-safe. Times are timestamps of the process's
+/// <see cref="TimeProvider"/>.
 /// </remarks>
 public sealed class MissedWrites
 {
     /// <summary>The maximum number of blobs tracked. Beyond it, the statistics are lower bounds.</summary>
     public const int MaximumCount = 10_000;
+
+    /// <summary>The key of the scrub's own progress. It holds only hints, so a region that lacks it is not incomplete, and it is never tracked.</summary>
+    internal static readonly BlobKey ScrubProgress = new("cluster/scrub");
 
     private readonly Lock _gate = new();
     private readonly Dictionary<BlobKey, long> _since = [];
@@ -39,6 +42,16 @@ public sealed class MissedWrites
         }
     }
 
+    /// <summary>The keys of the missing blobs.</summary>
+    internal IReadOnlyList<BlobKey> Keys
+    {
+        get
+        {
+            lock (_gate)
+                return [.. _since.Keys];
+        }
+    }
+
     /// <summary>Those of which the same blob has been missing since before a time.</summary>
     /// <param name="timestamp">The time.</param>
     internal IReadOnlySet<string> LedgersBefore(long timestamp)
@@ -52,7 +65,7 @@ public sealed class MissedWrites
     {
         lock (_gate)
         {
-            if (_since.Count < MaximumCount)
+            if (_since.Count < MaximumCount && key != ScrubProgress)
                 _since.TryAdd(key, now);
             _count = _since.Count;
         }

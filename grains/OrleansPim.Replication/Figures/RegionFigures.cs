@@ -29,11 +29,11 @@ public sealed class RegionFigures
     /// <summary>Gets the records that the last scrub found missing or damaged here, and whose value the other regions cannot determine.</summary>
     public BlobSample Undecided { get => _undecided; internal set => _undecided = value; }
 
-    /// <summary>Gets the end time of the last scrub that left nothing missing in this region, or <see langword="null"/> if there has been none.</summary>
+    /// <summary>Gets the time since which all of this region was compared with nothing left missing, or <see langword="null"/> if unknown.</summary>
     public DateTimeOffset? LastScrub => ToTime(ref _lastScrubMilliseconds);
 
     /// <summary>
-    /// Gets the time when every blob in this region was last read in full and verified or repaired, or <see langword="null"/> if that has not happened yet.
+    /// Gets the time since which every blob in this region was read in full and verified or repaired, or <see langword="null"/> if that has not happened yet.
     /// </summary>
     public DateTimeOffset? LastDeepScrub => ToTime(ref _lastDeepScrubMilliseconds);
 
@@ -46,15 +46,11 @@ public sealed class RegionFigures
     /// <summary>How fast promises are given.</summary>
     internal Promptness Promises { get; } = new();
 
-    /// <summary>A comparison left nothing missing here that was missing when it began.</summary>
-    internal void CompleteScrub(long began, DateTimeOffset end)
-    {
-        Missed.ForgetUntil(began);
-        Interlocked.Exchange(ref _lastScrubMilliseconds, end.ToUnixTimeMilliseconds());
-    }
+    /// <summary>Every key here was compared, and nothing was left missing.</summary>
+    internal void CompleteScrub(DateTimeOffset since) => Interlocked.Exchange(ref _lastScrubMilliseconds, since.ToUnixTimeMilliseconds());
 
     /// <summary>Every blob here was read, and proven or repaired.</summary>
-    internal void CompleteDeepScrub(DateTimeOffset end) => Interlocked.Exchange(ref _lastDeepScrubMilliseconds, end.ToUnixTimeMilliseconds());
+    internal void CompleteDeepScrub(DateTimeOffset since) => Interlocked.Exchange(ref _lastDeepScrubMilliseconds, since.ToUnixTimeMilliseconds());
 
     private static DateTimeOffset? ToTime(ref long milliseconds) =>
         Interlocked.Read(ref milliseconds) is > 0 and var time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null;

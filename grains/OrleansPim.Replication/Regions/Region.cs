@@ -10,7 +10,6 @@ public sealed class Region
 {
     private readonly DistrustedIncarnations _distrusted;
     private RegionStanding _standing = RegionStanding.Unknown;
-    private volatile bool _hasMissedWrites;
 
     /// <summary>Initializes a new region whose store has no vote yet.</summary>
     /// <param name="name">The name of the region.</param>
@@ -62,8 +61,11 @@ public sealed class Region
     /// <summary>Since when the store has failed whatever was asked of it, in every view.</summary>
     internal Silence Silence { get; }
 
-    /// <summary>Whether a write may be missing here that lies on a quorum of others, so that the stores have to be compared.</summary>
-    internal bool HasMissedWrites => _hasMissedWrites;
+    /// <summary>Whether a write may be missing here that lies on a quorum of others, and the scrubber has yet to check it.</summary>
+    internal bool HasMissedWrites => !Repairs.IsEmpty;
+
+    /// <summary>The work that waits for the scrubber.</summary>
+    internal RepairQueue Repairs { get; } = new();
 
     /// <summary>Removes the store's vote immediately (rule V3). Only a rebuild restores it.</summary>
     /// <param name="incarnation">
@@ -97,14 +99,15 @@ public sealed class Region
     internal void MissWrite(BlobKey key, long now)
     {
         Figures.Missed.Add(key, now);
-        DoubtWrites();
+        Repairs.Add(key);
     }
 
-    /// <summary>The stores have to be compared, although nothing is known to be missing here.</summary>
-    internal void DoubtWrites() => _hasMissedWrites = true;
-
-    /// <summary>A comparison of the stores begins.</summary>
-    internal void ForgetMissedWrites() => _hasMissedWrites = false;
+    /// <summary>Queues every key that is known to be missing here, including those that a lane is still trying to deliver.</summary>
+    internal void QueueMissedWrites()
+    {
+        foreach (var key in Figures.Missed.Keys)
+            Repairs.Add(key);
+    }
 
     /// <summary>Sets what the configuration and the marker say.</summary>
     internal void Judge(RegionStanding standing)

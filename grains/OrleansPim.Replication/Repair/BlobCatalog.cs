@@ -1,4 +1,5 @@
 using System.Buffers;
+using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair.Standing;
@@ -25,6 +26,9 @@ internal static class BlobCatalog
     private static readonly SearchValues<char> PartCharacters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.@+=~");
 
+    /// <summary>The register in which the silos of a large deployment share their census.</summary>
+    public static BlobKey Census { get; } = new("cluster/census");
+
     /// <summary>How a blob is repaired, if it is no stray.</summary>
     public static RepairMethod MethodOf(BlobKey key)
     {
@@ -37,13 +41,14 @@ internal static class BlobCatalog
     /// <summary>Whether a release gives such a name to a blob.</summary>
     public static bool IsKnown(BlobKey key) =>
         MethodOf(key) != RepairMethod.Register
+        || key == MissedWrites.ScrubProgress || key == Census
         || LedgerOf(key, LedgerKeys.HeadPrefix) is not null
         || LedgerOf(key, LedgerKeys.ExistencePrefix) is not null
         || Array.Exists(Documents, document => key.Value.StartsWith(document.Prefix, StringComparison.Ordinal) && HasParts(key.Value.AsSpan(document.Prefix.Length), document.Parts));
 
-    /// <summary>Whether it is a register that says which silos live: they say so again by themselves, and without it nobody is served.</summary>
+    /// <summary>Whether it is a register that the silos rewrite by themselves, so that a scrub may decide it from what remains.</summary>
     public static bool IsSaidAgain(BlobKey key) =>
-        key.Value.StartsWith("membership/", StringComparison.Ordinal) || key.Value.StartsWith("heartbeats/", StringComparison.Ordinal);
+        key.Value.StartsWith("membership/", StringComparison.Ordinal) || key.Value.StartsWith("heartbeats/", StringComparison.Ordinal) || key == Census;
 
     /// <summary>Whose register it is.</summary>
     /// <param name="key">What a listing shows.</param>

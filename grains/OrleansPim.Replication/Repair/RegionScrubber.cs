@@ -1,39 +1,40 @@
-using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
-using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
-/// <summary>Schedules scrubs, which compare the stores: after startup, after a region returns or misses a write, and periodically.</summary>
+/// <summary>Repairs missed writes, compares the stores after startup, after an outage and periodically, and verifies their contents.</summary>
 /// <remarks>Use one instance per process. Checks run one at a time.</remarks>
 public sealed class RegionScrubber
 {
-    /// <summary>The time between the end of one comparison and the next, whatever happens: a comparison lists everything.</summary>
+    /// <summary>The minimum time between two sweeps of comparisons, because a sweep may list everything.</summary>
     private static readonly TimeSpan MinimumGap = TimeSpan.FromSeconds(10);
 
-    /// <summary>The longest time until the next comparison after one that left something missing.</summary>
-    private static readonly TimeSpan MaximumGap = TimeSpan.FromMinutes(10);
+    /// <summary>How long a silo may take to join its cluster before it compares the stores: the membership register may be what needs repair.</summary>
+    private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(20);
 
     private readonly RegionSet _regions;
-    private readonly RegionSupervisor _supervisor;
     private readonly SupervisorOptions _options;
     private readonly RepairContext _context;
+    private readonly ClusterView? _cluster;
+    private readonly RegionAbsences _absences;
+    private readonly SharedProgress _progress;
+    private readonly MissedWriteRepair _missed;
+    private readonly RangeComparison _comparison;
     private readonly DeepScrubCycle _deep;
-    private volatile HashSet<RegionName> _wereUsable = [];
-    private volatile ImmutableHashSet<RegionName> _compared = [];
-    private volatile bool _isDue = true;
+    private readonly SharedLossSearch? _lossSearch;
+    private readonly RetryGap _gap;
+    private volatile bool _knowsCrashes;
     private volatile ScrubStage _stage;
+    private long? _startedAt;
     private long _requestedAt;
     private long _endedAt;
-    private long _blobs;
     private long _completed;
-    private long? _lastEnd;
-    private TimeSpan _gap = MinimumGap;
 
     /// <summary>Initializes a new instance without accessing any store.</summary>
     /// <param name="regions">The regions to compare.</param>
@@ -45,16 +46,39 @@ public sealed class RegionScrubber
     /// <param name="logger">The logger.</param>
     public RegionScrubber(
         RegionSet regions, RegionSupervisor supervisor, IIdSource ids, TimeProvider time, RegisterOptions registerOptions, SupervisorOptions options, ILogger logger)
+        : this(regions, supervisor, new RepairContext(ids, time, registerOptions, new ReplicaClock(time, registerOptions.ReplicaTimeout), logger), options)
     {
-        _regions = regions;
-        _supervisor = supervisor;
-        _options = options;
-        _context = new RepairContext(ids, time, registerOptions, new ReplicaClock(time, registerOptions.ReplicaTimeout), logger);
-        _deep = new DeepScrubCycle(regions, _context, options.ScrubInterval);
+    }
+
+    /// <summary>Initializes a new instance that can share its work with the other silos of the deployment.</summary>
+    /// <param name="regions">The regions to compare.</param>
+    /// <param name="supervisor">The supervisor that determines which regions are usable.</param>
+    /// <param name="context">The clock, the ids and the limits.</param>
+    /// <param name="options">The intervals and the budget.</param>
+    /// <param name="cluster">Detects crashed silos. Without it, the progress stays in memory and everything is due after each start.</param>
+    /// <param name="losses">Searches for blobs that all regions have lost.</param>
+    internal RegionScrubber(
+        RegionSet regions, RegionSupervisor supervisor, RepairContext context, SupervisorOptions options,
+        ClusterView? cluster = null, LossSearch? losses = null)
+    {
+        (_regions, _options, _context, _cluster, Losses) = (regions, options, context, cluster, losses);
+        _absences = new RegionAbsences(supervisor, context.Clock);
+        _progress = new SharedProgress(regions, context, cluster);
+        _missed = new MissedWriteRepair(regions, context);
+        _comparison = new RangeComparison(regions, context, _progress, options);
+        _deep = new DeepScrubCycle(regions, context, _progress, options);
+        _lossSearch = losses is null ? null : new SharedLossSearch(losses, context.Clock, _progress, options.ScrubInterval);
+        _gap = new RetryGap(context.Clock, MinimumGap);
     }
 
     /// <summary>Looks for what is lost in every region; <see langword="null"/> where nobody knows what ledgers name.</summary>
-    internal LossSearch? Losses { get; init; }
+    internal LossSearch? Losses { get; }
+
+    /// <summary>The time since the contents of the oldest key range were verified, by any silo.</summary>
+    internal TimeSpan OldestUnverifiedAge => _deep.OldestAge;
+
+    /// <summary>The time within which every blob should be verified.</summary>
+    internal TimeSpan VerificationInterval => _deep.Interval;
 
     /// <summary>Gets the progress of the most recently requested scrub.</summary>
     public ScrubProgress Progress
@@ -67,7 +91,7 @@ public sealed class RegionScrubber
             return new ScrubProgress(
                 _stage,
                 hasVerified ? _deep.Done : 0,
-                Interlocked.Read(ref _blobs) * _wereUsable.Count,
+                _comparison.Blobs * _absences.Usable.Count,
                 Interlocked.Read(ref _completed),
                 hasVerified ? _deep.Damaged : 0,
                 hasVerified ? _deep.Failed : 0,
@@ -89,10 +113,11 @@ public sealed class RegionScrubber
     }
 
     /// <summary>
-    /// Determines whether a region has no known missing data: it is readable, and has been scrubbed since it last returned or missed a write.
+    /// Determines whether a region has no known missing data: it is readable, was compared after its last outage, and its missed writes are repaired.
     /// </summary>
     /// <remarks>This method is thread-safe. Each region is evaluated separately, so an unhealthy region does not make the others incomplete.</remarks>
-    public bool IsComplete(Region region) => _compared.Contains(region.Name) && !region.HasMissedWrites && !_deep.HasBrokenOff(region);
+    public bool IsComplete(Region region) =>
+        _knowsCrashes && _absences.Usable.Contains(region) && !region.HasMissedWrites && _comparison.IsCompared(region) && !_deep.HasBrokenOff(region);
 
     /// <summary>Runs scrubs as they become due, until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -102,18 +127,12 @@ public sealed class RegionScrubber
         {
             try
             {
-                if (_stage == ScrubStage.Waiting)
-                    await ScrubNowAsync(cancellationToken);
-                else
-                    await LookAsync(cancellationToken);
-                await _deep.AdvanceAsync(Usable(), Interlocked.Read(ref _blobs), cancellationToken);
-                if (Losses is not null)
-                    await Losses.AdvanceAsync(cancellationToken);
+                await AdvanceAsync(cancellationToken);
                 await _context.Clock.DelayAsync(_options.InspectionInterval, cancellationToken);
             }
             catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
             {
-                return;
+                break;
             }
             catch (Exception exception)
             {
@@ -122,36 +141,33 @@ public sealed class RegionScrubber
                 await Task.Delay(_options.InspectionInterval, _context.Time, CancellationToken.None);
             }
         }
+
+        await LeaveAsync();
     }
 
-    /// <summary>Compares the stores if a scrub is due.</summary>
-    /// <returns>The number of blobs repaired, or <see langword="null"/> if no scrub was due.</returns>
+    /// <summary>Repairs missed writes, and compares the stores if a scrub is due.</summary>
+    /// <returns>The number of blobs repaired, or <see langword="null"/> if nothing was due.</returns>
     public async Task<long?> LookAsync(CancellationToken cancellationToken)
     {
-        var usable = Usable();
-        See(usable);
-        _isDue |= usable.Exists(region => !_compared.Contains(region.Name) || region.HasMissedWrites)
-            || SinceLastEnd >= _options.ScrubInterval;
-        if (!_isDue || usable.Count < _regions.Quorum.Size || SinceLastEnd < _gap)
+        if (await SynchronizeAsync(cancellationToken) is not { } usable)
             return null;
-        return await ScrubAsync(usable, cancellationToken);
+        var repaired = await _missed.RunIfDueAsync(usable, cancellationToken);
+        return _gap.HasPassed ? Add(repaired, await SweepAsync(usable, cancellationToken)) : repaired;
     }
 
     /// <summary>Compares and verifies everything now.</summary>
     internal async Task ScrubNowAsync(CancellationToken cancellationToken)
     {
-        var usable = Usable();
-        See(usable);
         var isComplete = false;
         try
         {
             _stage = ScrubStage.Comparing;
-            var completed = usable.Count < _regions.Quorum.Size ? null : await ScrubAsync(usable, cancellationToken);
-            Interlocked.Exchange(ref _completed, completed ?? 0);
+            var isCompared = await CompareNowAsync(cancellationToken);
+            var usable = _absences.Usable;
             _stage = ScrubStage.Verifying;
             var isVerified = await _deep.RunAsync(usable, cancellationToken);
-            var isNothingLost = Losses is null || await Losses.RunAsync(cancellationToken);
-            isComplete = isNothingLost && isVerified && completed is not null && !_isDue && _deep.Failed == 0 && usable.Count == _regions.Regions.Count;
+            var isNothingLost = _lossSearch is null || await _lossSearch.RunAsync(cancellationToken);
+            isComplete = isNothingLost && isVerified && isCompared && _deep.Failed == 0 && usable.Count == _regions.Regions.Count;
         }
         finally
         {
@@ -160,57 +176,108 @@ public sealed class RegionScrubber
         }
     }
 
-    private List<Region> Usable() =>
-        [.. _supervisor.Statuses.Where(status => status.IsAvailable && status.Region.Standing.HasVote).Select(status => status.Region)];
-
-    private TimeSpan SinceLastEnd => _lastEnd is { } end ? _context.Time.GetElapsedTime(end) : TimeSpan.MaxValue;
-
-    // One that was away may have missed anything.
-    private void See(List<Region> usable)
+    private async Task AdvanceAsync(CancellationToken cancellationToken)
     {
-        _wereUsable = usable.Select(region => region.Name).ToHashSet();
-        _compared = _compared.Intersect(_wereUsable);
+        if (_stage == ScrubStage.Waiting)
+            await ScrubNowAsync(cancellationToken);
+        else
+            await LookAsync(cancellationToken);
+        var usable = _absences.Usable;
+        if (usable.Count < _regions.Quorum.Size)
+            return;
+        await _deep.AdvanceAsync(usable, _comparison.Blobs, cancellationToken);
+        if (_lossSearch is not null)
+            await _lossSearch.AdvanceAsync(usable.Count == _regions.Regions.Count, cancellationToken);
     }
 
-    private async Task<long?> ScrubAsync(List<Region> usable, CancellationToken cancellationToken)
+    // Returns the usable regions, or null if they are fewer than a quorum.
+    private async Task<IReadOnlyList<Region>?> SynchronizeAsync(CancellationToken cancellationToken)
     {
-        // Forgotten before the comparison: what is missed during it makes the next one due.
-        foreach (var region in usable.Where(region => region.HasMissedWrites))
+        var usable = _absences.Observe();
+        if (usable.Count < _regions.Quorum.Size)
+            return null;
+        _startedAt ??= _context.Clock.Timestamp;
+        var hasJoined = _cluster?.HasJoined() ?? true;
+        if (!hasJoined && !_knowsCrashes && _context.Clock.ElapsedSince(_startedAt.Value) >= JoinTime)
         {
-            _compared = _compared.Remove(region.Name);
-            region.ForgetMissedWrites();
+            foreach (var region in _regions.Regions)
+                region.Repairs.RequestComparison();
+            hasJoined = true;
         }
 
-        var scrub = new Scrub(_regions, usable, _context);
+        var poll = usable.All(_comparison.IsCompared) ? SharedProgress.IdlePoll : _options.InspectionInterval;
+        await _progress.SynchronizeAsync(usable, poll, cancellationToken);
+        _comparison.Publish();
+        _deep.Publish();
+        _knowsCrashes |= hasJoined;
+        return usable;
+    }
+
+    // Passes once over the ranges that are due and that no other silo has claimed. Missed writes and requested scrubs wait for one step at most.
+    private async Task<long?> SweepAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken)
+    {
+        await _comparison.ScheduleRequestedAsync(usable, cancellationToken);
+        var (repaired, steps, isComplete, after) = (default(long?), 0, true, default(BlobKey?));
         try
         {
-            var began = _context.Clock.Timestamp;
-            var completed = await scrub.RunAsync(cancellationToken);
-            Interlocked.Exchange(ref _blobs, scrub.Blobs);
-            Conclude(scrub, usable, began);
-            RepairLog.Scrubbed(_context.Logger, usable.Count, completed);
-            return completed;
+            while (await _comparison.StepAsync(usable, after, cancellationToken) is { } step)
+            {
+                (repaired, steps, isComplete, after) = (Add(repaired, step.Repaired), steps + 1, isComplete && step.IsComplete, step.Next);
+                _comparison.Publish();
+                if (after is null || _stage == ScrubStage.Waiting || await SynchronizeAsync(cancellationToken) is not { } stillUsable)
+                    break;
+                usable = stillUsable;
+                repaired = Add(repaired, await _missed.RunIfDueAsync(usable, cancellationToken));
+            }
         }
-        catch (QuorumUnavailableException exception)
+        catch
         {
-            _compared = _compared.Except(usable.Where(region => !scrub.HasCompleted(region)).Select(region => region.Name));
-            RepairLog.ScrubBrokeOff(_context.Logger, exception.Message);
-            return null;
+            _gap.End(hasSucceeded: false);
+            throw;
         }
-        finally
+
+        if (steps > 0)
+            _gap.End(isComplete);
+        if (repaired is { } blobs)
+            RepairLog.Scrubbed(_context.Logger, usable.Count, blobs);
+        return repaired;
+    }
+
+    private async Task<bool> CompareNowAsync(CancellationToken cancellationToken)
+    {
+        Interlocked.Exchange(ref _completed, 0);
+        if (await SynchronizeAsync(cancellationToken) is not { } usable)
+            return false;
+        var byName = await _missed.RunAsync(usable, cancellationToken);
+        await _comparison.ScheduleRequestedAsync(usable, cancellationToken);
+        var step = await _comparison.RunAsync(usable, cancellationToken);
+        _comparison.Publish();
+        _gap.End(step.IsComplete);
+        Interlocked.Exchange(ref _completed, Add(byName, step.Repaired) ?? 0);
+        if (step.Repaired is not null)
+            RepairLog.Scrubbed(_context.Logger, usable.Count, _completed);
+        return step.IsComplete;
+    }
+
+    // A process that knows of anything left to repair stays listed, so that the other silos or its successor treat its end as a crash.
+    private async Task LeaveAsync()
+    {
+        if (_cluster is null || _absences.Observe().Count < _regions.Regions.Count)
+            return;
+        using var limit = new CancellationTokenSource(2 * _context.Clock.ReplicaTimeout, _context.Time);
+        try
         {
-            _lastEnd = _context.Time.GetTimestamp();
+            await _deep.SaveAsync(limit.Token);
+            if (_lossSearch is not null)
+                await _lossSearch.SaveAsync(limit.Token);
+            if (_regions.Regions.All(region => !region.HasMissedWrites && region.Figures.Missed.Count == 0))
+                await _progress.LeaveAsync(limit.Token);
+        }
+        catch (OperationCanceledException exception)
+        {
+            RepairLog.ProgressNotShared(_context.Logger, exception.Message);
         }
     }
 
-    // What could not be completed stays due, ever more rarely: a comparison lists everything.
-    private void Conclude(Scrub scrub, List<Region> usable, long began)
-    {
-        var complete = usable.Where(scrub.HasCompleted).ToList();
-        _compared = _compared.Except(usable.Select(region => region.Name)).Union(complete.Select(region => region.Name));
-        foreach (var region in complete)
-            region.Figures.CompleteScrub(began, _context.Time.GetUtcNow());
-        _isDue = complete.Count < _wereUsable.Count;
-        _gap = !_isDue ? MinimumGap : _gap * 2 < MaximumGap ? _gap * 2 : MaximumGap;
-    }
+    private static long? Add(long? one, long? other) => one is null ? other : one + (other ?? 0);
 }

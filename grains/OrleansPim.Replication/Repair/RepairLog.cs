@@ -46,6 +46,10 @@ internal static partial class RepairLog
         "Region {Region} failed during the scrub. The scrub continues without it, and is repeated for all regions once it responds: {Reason}")]
     public static partial void LeftOut(ILogger logger, RegionName region, string reason);
 
+    [LoggerMessage(1170, LogLevel.Warning,
+        "The scrub's progress cannot be shared with other silos, so this silo continues on its own until it can: {Reason}")]
+    public static partial void ProgressNotShared(ILogger logger, string reason);
+
     [LoggerMessage(1110, LogLevel.Critical, "The scrub failed with an unexpected error and will be retried.")]
     public static partial void ScrubBroke(ILogger logger, Exception exception);
 

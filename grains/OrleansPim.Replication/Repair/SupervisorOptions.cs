@@ -24,6 +24,18 @@ public sealed class SupervisorOptions
     public TimeSpan ScrubInterval { get; set; } = TimeSpan.FromHours(24);
 
     /// <summary>
+    /// Gets or sets the interval within which the content of every blob is read and verified. The range is 1 min to 365 d; the default is
+    /// <see langword="null"/>, which means <see cref="ScrubInterval"/>.
+    /// </summary>
+    public TimeSpan? VerificationInterval { get; set; }
+
+    /// <summary>
+    /// Gets or sets the average number of bytes per second that this process may read for periodic verification, from all regions together. The minimum is 1;
+    /// the default is 64 MiB.
+    /// </summary>
+    public long VerificationBytesPerSecond { get; set; } = 64 * 1024 * 1024;
+
+    /// <summary>
     /// Gets or sets a value indicating whether a new deployment writes the newest format from the start. If not, older versions can use the deployment until it
     /// is finalized.
     /// </summary>

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 
@@ -6,7 +7,7 @@ namespace OrleansPim.Silo.Regions;
 
 /// <summary>Notices when the region stores of a running node are all gone, and stops it.</summary>
 /// <remarks>Judges nothing else: who has a vote is decided by the supervisor, from markers and the configuration.</remarks>
-internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider time) : BackgroundService
+internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider time, RegionSupervisor? supervisor = null) : BackgroundService
 {
     /// <summary>The wait between two looks.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
@@ -23,7 +24,9 @@ internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider t
     /// <summary>Looks once, and stops the node if everything was gone the last time too.</summary>
     public async Task JudgeAsync(CancellationToken cancellationToken)
     {
-        _lost = IsEverythingLost(await LookAsync(cancellationToken)) ? _lost + 1 : 0;
+        // The supervisor reads the markers every second anyway, and a listing costs as much as a write.
+        var hasQuorum = supervisor?.Statuses.Count(status => status.IsAvailable && status.Region.Standing.HasVote) >= regions.Quorum.Size;
+        _lost = !hasQuorum && IsEverythingLost(await LookAsync(cancellationToken)) ? _lost + 1 : 0;
         if (_lost == LooksThatProveLoss)
         {
             stop.Because(

@@ -8,6 +8,7 @@ using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
@@ -77,6 +78,8 @@ internal static class RegionServiceCollectionExtensions
     {
         var supervision = settings.Replication.ToSupervisor();
         supervision.RebuildsByItself &= settings.Node.Role.HoldsLedgers();
+        if (settings.Node.Regions.Any(region => region.Azure is not null))
+            supervision.VerificationInterval ??= ReplicationOptions.CloudVerificationInterval;
         return supervision;
     }
 
@@ -88,24 +91,32 @@ internal static class RegionServiceCollectionExtensions
         node.GetRequiredService<SupervisorOptions>(),
         node.GetRequiredService<ILogger<RegionSupervisor>>());
 
-    private static RegionScrubber NewScrubber(IServiceProvider node) => new(
-        node.GetRequiredService<RegionSet>(),
-        node.GetRequiredService<RegionSupervisor>(),
-        node.GetRequiredService<IIdSource>(),
-        node.GetRequiredService<TimeProvider>(),
-        node.GetRequiredService<IOptions<PimGrainsOptions>>().Value.Register,
-        node.GetRequiredService<SupervisorOptions>(),
-        node.GetRequiredService<ILogger<RegionScrubber>>())
+    private static RegionScrubber NewScrubber(IServiceProvider node)
     {
-        Losses = node.GetRequiredService<IOptions<NodeOptions>>().Value.Role.HoldsLedgers() ? NewLossSearch(node) : null,
-    };
+        var (regions, time) = (node.GetRequiredService<RegionSet>(), node.GetRequiredService<TimeProvider>());
+        var limits = node.GetRequiredService<IOptions<PimGrainsOptions>>().Value.Register;
+        var clock = new ReplicaClock(time, limits.ReplicaTimeout);
+        var context = new RepairContext(node.GetRequiredService<IIdSource>(), time, limits, clock, node.GetRequiredService<ILogger<RegionScrubber>>());
+        var (supervisor, options) = (node.GetRequiredService<RegionSupervisor>(), node.GetRequiredService<SupervisorOptions>());
+        var role = node.GetRequiredService<IOptions<NodeOptions>>().Value.Role;
+        if (!role.HoldsLedgers())
+            return new RegionScrubber(regions, supervisor, context, options);
+        var losses = new LossSearch(regions, context, SubscriberVerification.NewSearch(node.GetRequiredService<LedgerSettings>()));
+        return new RegionScrubber(regions, supervisor, context, options, role == NodeRole.All ? AloneView(context.Ids) : MembershipView(node), losses);
+    }
 
-    private static LossSearch NewLossSearch(IServiceProvider node)
+    // A node that is a cluster of its own has no peers, so any other process that is still listed was its predecessor.
+    private static ClusterView AloneView(IIdSource ids) => new(ids.NextId().ToString("N"), HasJoined: static () => true, IsDead: static _ => true);
+
+    private static ClusterView MembershipView(IServiceProvider node)
     {
-        var settings = node.GetRequiredService<LedgerSettings>();
-        var clock = new ReplicaClock(settings.Time, settings.RegisterOptions.ReplicaTimeout);
-        var context = new RepairContext(settings.Ids, settings.Time, settings.RegisterOptions, clock, node.GetRequiredService<ILogger<RegionScrubber>>());
-        return new LossSearch(settings.Regions, context, node.GetRequiredService<SupervisorOptions>().ScrubInterval, SubscriberVerification.NewSearch(settings));
+        var self = node.GetRequiredService<ILocalSiloDetails>().SiloAddress;
+        var membership = node.GetRequiredService<IClusterMembershipService>();
+        return new ClusterView(
+            self.ToParsableString(),
+            HasJoined: () => membership.CurrentSnapshot.GetSiloStatus(self) == SiloStatus.Active,
+            IsDead: name => membership.CurrentSnapshot.Members.Values.Any(
+                silo => silo.Status == SiloStatus.Dead && silo.SiloAddress.ToParsableString() == name));
     }
 
     private static OlderSilos NewOlderSilos(IServiceProvider node) => new(

@@ -13,6 +13,9 @@ internal sealed class ReplicationOptions
     /// <summary>The section of the configuration.</summary>
     public const string Section = "Pim:Replication";
 
+    /// <summary>The default of <see cref="VerificationInterval"/> if any region is a cloud store, where every read is paid for.</summary>
+    public static readonly TimeSpan CloudVerificationInterval = TimeSpan.FromDays(30);
+
     private static readonly RegisterOptions Register = new();
     private static readonly SupervisorOptions Supervisor = new();
 
@@ -31,6 +34,14 @@ internal sealed class ReplicationOptions
     /// <summary>The time between two comparisons of all stores, besides those that have a cause; 1 min to 30 d, default 24 h.</summary>
     [Duration("00:01:00", "30.00:00:00", ErrorMessage = "Pim:Replication:ScrubInterval must be 00:01:00 to 30.00:00:00.")]
     public TimeSpan ScrubInterval { get; set; } = Supervisor.ScrubInterval;
+
+    /// <summary>The time within which every blob is read in full; 1 min to 365 d. Default <see cref="ScrubInterval"/> for folders, 30 d otherwise.</summary>
+    [Duration("00:01:00", "365.00:00:00", ErrorMessage = "Pim:Replication:VerificationInterval must be 00:01:00 to 365.00:00:00.")]
+    public TimeSpan? VerificationInterval { get; set; }
+
+    /// <summary>How many bytes per second one silo may read for that verification; 1 KiB to 1 GiB, default 64 MiB.</summary>
+    [ByteRate(ErrorMessage = "Pim:Replication:VerificationBytesPerSecond must be 1024 to 1073741824 (1 GiB).")]
+    public int VerificationBytesPerSecond { get; set; } = (int)Supervisor.VerificationBytesPerSecond;
 
     /// <summary>Whether a quarantined store is remade and rebuilt by itself; default true.</summary>
     public bool RebuildsByItself { get; set; } = Supervisor.RebuildsByItself;
@@ -62,6 +73,8 @@ internal sealed class ReplicationOptions
     {
         InspectionInterval = InspectionInterval,
         ScrubInterval = ScrubInterval,
+        VerificationInterval = VerificationInterval,
+        VerificationBytesPerSecond = VerificationBytesPerSecond,
         RebuildsByItself = RebuildsByItself,
         FormsFinalized = FormsFinalized,
     };
@@ -70,6 +83,15 @@ internal sealed class ReplicationOptions
 /// <summary>Checks <see cref="ReplicationOptions"/> at start.</summary>
 [OptionsValidator]
 internal sealed partial class ReplicationOptionsValidator : IValidateOptions<ReplicationOptions>;
+
+/// <summary>A number of bytes per second, from 1 KiB to 1 GiB.</summary>
+/// <remarks>Not <see cref="RangeAttribute"/>: the options generator drops its message, which names the setting.</remarks>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class ByteRateAttribute : ValidationAttribute
+{
+    /// <inheritdoc/>
+    public override bool IsValid(object? value) => value is >= 1024 and <= 1024 * 1024 * 1024;
+}
 
 /// <summary>A list of secrets that are long enough to be record keys.</summary>
 [AttributeUsage(AttributeTargets.Property)]

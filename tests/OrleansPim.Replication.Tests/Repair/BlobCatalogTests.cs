@@ -14,7 +14,7 @@ public sealed class BlobCatalogTests
     [InlineData("heads/ann"), InlineData("existence/49.170-1@x_y+z"), InlineData($"segments/ann/{Hash}"), InlineData($"indexes/ann/{Hash}")]
     [InlineData($"snapshots/ann/{Hash}"), InlineData($"content/ann/{Hash}"), InlineData($"content/-unreadable/{Hash}")]
     [InlineData("states/counter=2fBob/shop/Default/state"), InlineData($"states/~{Hash}/~{Hash}/~{Hash}/~{Hash}"), InlineData("moves/shop/Default")]
-    [InlineData("membership/dev"), InlineData("heartbeats/dev/12"), InlineData("reminders/shop/0f")]
+    [InlineData("membership/dev"), InlineData("heartbeats/dev/12"), InlineData("reminders/shop/0f"), InlineData("cluster/scrub"), InlineData("cluster/census")]
     [InlineData("trust/approvals"), InlineData("trust/operators"), InlineData("trust/accounts/ann"), InlineData("trust/orders/newest"), InlineData("trust/orders/pages/00000001")]
     public void Every_name_that_a_release_writes_is_known(string name) => Assert.True(BlobCatalog.IsKnown(new BlobKey(name)));
 

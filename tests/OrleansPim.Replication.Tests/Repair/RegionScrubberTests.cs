@@ -190,7 +190,7 @@ public sealed class RegionScrubberTests
     }
 
     [Fact]
-    public async Task A_missed_write_makes_a_comparison_due()
+    public async Task A_missed_write_is_checked_at_the_next_look()
     {
         var (cluster, _, scrubber) = await FormAsync(seed: 25);
         await cluster.DriveAsync(scrubber.LookAsync(Stop));

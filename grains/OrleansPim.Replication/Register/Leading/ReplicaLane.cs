@@ -62,7 +62,7 @@ internal sealed class ReplicaLane
         }
     }
 
-    // What a fenced leader did not get chosen was acknowledged to nobody, and its successor writes over it: the stores are compared, and nothing is missing.
+    // What a fenced leader did not get chosen was acknowledged to nobody, and its successor writes over it: the register is checked, and nothing is missing.
     private bool IsOvertaken => _leadership.IsFenced && _leadership.ChosenIndex <= (Volatile.Read(ref _delivered)?.Index ?? 0);
 
     private Region Region => _context.Regions.Regions[_index];
@@ -93,7 +93,7 @@ internal sealed class ReplicaLane
         }
     }
 
-    /// <summary>The leadership has ended: what the replica lacks now, no lane carries any more, so the stores have to be compared.</summary>
+    /// <summary>The leadership has ended: what the replica lacks now, no lane carries any more, so the scrubber has to check the register.</summary>
     public void GiveUp()
     {
         // One that is still on its way may arrive; it is asked again when its loop ends.
@@ -104,7 +104,7 @@ internal sealed class ReplicaLane
         }
 
         if (IsOvertaken)
-            Region.DoubtWrites();
+            Region.Repairs.Add(_context.Name.Key);
         else
             Region.MissWrite(_context.Name.Key, _context.Clock.Timestamp);
     }

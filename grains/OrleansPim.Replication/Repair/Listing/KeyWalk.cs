@@ -33,6 +33,9 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context)
     /// <summary>Those to list, gone through anew for each stretch; without a vote none counts. By default all.</summary>
     public IEnumerable<Region> Stores { get; init; } = regions.Regions;
 
+    /// <summary>The keys to walk over. The default is all of them.</summary>
+    public KeyRange Range { get; init => (field, _after) = (value, value.After); }
+
     /// <summary>What was met in a region so far that is left alone.</summary>
     public BlobSample StraysIn(Region region) => _strays.FoundIn(region);
 
@@ -55,12 +58,12 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context)
         }
 
         // Beyond the end of the shortest page nothing is known of that store yet.
-        var ends = pages.Values.Where(page => page.After is not null).Select(page => page.After!.Value).ToList();
-        var stretch = new KeyStretch(_after, [], ends.Count == 0 ? null : ends.Min());
+        var ends = pages.Values.Where(page => !Range.EndsAt(page.After)).Select(page => page.After!.Value).ToList();
+        var stretch = new KeyStretch(_after, [], ends.Count == 0 ? Range.Last : ends.Min());
         var listings = pages.ToDictionary(page => page.Key, page => page.Value.Blobs);
         var holders = listings.Values.SelectMany(blobs => blobs).Select(blob => blob.Key).Where(stretch.Reaches).CountBy(key => key).ToList();
         var strays = await _strays.FindAsync(holders, listings, cancellationToken);
-        (_after, _isOver) = (stretch.Last, stretch.Last is null);
+        (_after, _isOver) = (stretch.Last, ends.Count == 0);
         return stretch with { Keys = [.. holders.Select(holder => holder.Key).Where(key => !strays.Contains(key)).Order()], Strays = strays, Listings = listings };
     }
 
@@ -109,7 +112,7 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context)
             if (after is not null && rest > TimeSpan.Zero)
                 await context.Clock.DelayAsync(rest, cancellationToken);
         }
-        while (after is not null && blobs.Count < Length);
+        while (!Range.EndsAt(after) && blobs.Count < Length);
         return new BlobPage(blobs, after);
     }
 }

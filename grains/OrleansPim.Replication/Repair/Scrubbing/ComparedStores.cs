@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
@@ -47,6 +49,32 @@ internal sealed class ComparedStores(IReadOnlyList<Region> voters, RepairContext
 
         _incomplete[region] = true;
         region.Figures.Missed.Add(key, context.Clock.Timestamp);
+    }
+
+    /// <summary>Copies an immutable blob to a store that lacks it, and counts the outcome.</summary>
+    public async Task CompleteAsync(RegionSet regions, Region region, BlobKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await new BlobRefill(region, regions, context, RepairReason.Scrub).FillVotingAsync(key, cancellationToken);
+            Count(region, key, isCompleted: true);
+        }
+        catch (RegionUnavailableException exception)
+        {
+            Count(region, key, isCompleted: false);
+            LeaveOut(region, exception.Message);
+        }
+        catch (CorruptReplicasException exception)
+        {
+            // Nobody can complete it, so it makes no comparison due. Whoever names it is told that it is lost.
+            RepairLog.NotCompleted(context.Logger, key, exception.Message);
+        }
+        catch (ReplicationException exception)
+        {
+            // One blob that cannot be completed now must not keep the others from it.
+            Count(region, key, isCompleted: false);
+            RepairLog.NotCompleted(context.Logger, key, exception.Message);
+        }
     }
 
     /// <summary>What lies in a store under the name of a register or of a blob, is none, and is nowhere else.</summary>

@@ -3,18 +3,19 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
-/// <summary>Reads the whole content of every immutable blob of one store, a few at a time, and replaces what its name does not prove.</summary>
+/// <summary>Reads the whole content of every immutable blob in a key range of one store, a few at a time, and replaces what its name does not prove.</summary>
 /// <remarks>
 /// A listing does not show a bit that flipped, and of three rotten copies none is left to repair the others from. Records of
-/// registers are not read here: every comparison reads them all. One cycle goes over the keys once, a page after the other, and
+/// registers are not read here, but by the comparison. One cycle goes over the keys once, a page after the other, and
 /// remembers only where the last one ended; what is written meanwhile behind it belongs to the next cycle. One call at a time.
 /// </remarks>
-internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext context)
+internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext context, KeyRange range = default)
 {
     /// <summary>How many blobs are read at a time: each waits for its store most of the time, and more would make others wait.</summary>
     public const int Lanes = 8;
@@ -26,14 +27,17 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     private readonly byte _turn = context.Ids.NextId().ToByteArray()[^1];
 
     private readonly PatientRegionStore _store = new(region, context);
-    private BlobKey? _after;
+    private BlobKey? _unreadable;
+    private long _bytes;
     private long _done;
     private long _damaged;
     private int _failures;
-    private volatile bool _hasBrokenOff;
 
-    /// <summary>Whether the store failed to answer when it was read last: what it holds from there on is not known.</summary>
-    public bool HasBrokenOff { get => _hasBrokenOff; set => _hasBrokenOff = value; }
+    /// <summary>The key after which the next page starts.</summary>
+    public BlobKey? Cursor { get; private set; } = range.After;
+
+    /// <summary>How many bytes were read.</summary>
+    public long Bytes => Interlocked.Read(ref _bytes);
 
     /// <summary>Whether the cycle has come to its end.</summary>
     public bool IsOver { get; private set; }
@@ -56,15 +60,22 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <exception cref="RegionUnavailableException">The store does not answer; the cycle goes on with the same blobs.</exception>
     public async Task AdvanceAsync(int limit, CancellationToken cancellationToken)
     {
-        var page = await _store.ListAsync(string.Empty, _after, limit, cancellationToken);
-        await VerifyAsync([.. page.Blobs.Select(blob => blob.Key).Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Immutable)], cancellationToken);
-        Interlocked.Add(ref _done, page.Blobs.Count);
-        _after = page.After;
-        if (page.After is not null)
-            return;
-        IsOver = true;
-        if (Failed == 0)
-            region.Figures.CompleteDeepScrub(context.Time.GetUtcNow());
+        _unreadable = null;
+        var page = await _store.ListAsync(string.Empty, Cursor, limit, cancellationToken);
+        var keys = page.Blobs.Select(blob => blob.Key).Where(range.Reaches).ToList();
+        await VerifyAsync(keys.FindAll(key => BlobCatalog.MethodOf(key) == RepairMethod.Immutable), cancellationToken);
+        Interlocked.Add(ref _done, keys.Count);
+        (Cursor, IsOver) = (page.After, range.EndsAt(page.After));
+    }
+
+    /// <summary>Repeats the one request that made <see cref="AdvanceAsync"/> fail.</summary>
+    /// <exception cref="RegionUnavailableException">It still fails.</exception>
+    public async Task ProbeAsync(CancellationToken cancellationToken)
+    {
+        if (_unreadable is { } key)
+            await _store.ReadAsync(key, cancellationToken);
+        else
+            await _store.ListAsync(string.Empty, Cursor, DeepScrubCycle.MaximumBatch, cancellationToken);
     }
 
     private async Task VerifyAsync(List<BlobKey> keys, CancellationToken cancellationToken)
@@ -88,8 +99,9 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     private async Task VerifyAsync(BlobKey key, CancellationToken cancellationToken)
     {
         // Collected meanwhile, or a hole: that is for the comparison to tell.
-        if (await _store.ReadAsync(key, cancellationToken) is not { } blob)
+        if (await ReadAsync(key, cancellationToken) is not { } blob)
             return;
+        Interlocked.Add(ref _bytes, blob.Content.Length);
         if (BlobRefill.IsIntact(key, blob.Content.Span))
         {
             region.Figures.Scrubbed.Add(ScrubOutcome.Verified);
@@ -99,6 +111,19 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         Interlocked.Increment(ref _damaged);
         region.Figures.Scrubbed.Add(ScrubOutcome.Damaged);
         await RepairAsync(key, cancellationToken);
+    }
+
+    private async Task<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _store.ReadAsync(key, cancellationToken);
+        }
+        catch (RegionUnavailableException)
+        {
+            _unreadable = key;
+            throw;
+        }
     }
 
     private async Task RepairAsync(BlobKey key, CancellationToken cancellationToken)

@@ -1,114 +1,197 @@
+using System.Collections.Concurrent;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Listing;
+using OrleansPim.Replication.Repair.Progress;
+using OrleansPim.Replication.Repair.Wire;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
-/// <summary>Paces the deep verification of all stores: a full cycle within the scrub interval, spread evenly, and never in anybody's way.</summary>
-/// <remarks>One call at a time; <see cref="Done"/> and the like from any thread.</remarks>
-internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, TimeSpan interval)
+/// <summary>Verifies the contents of all stores once in every verification interval: oldest range first, at an even pace, and within a budget.</summary>
+/// <remarks>One call at a time; the properties and <see cref="HasBrokenOff"/> may be used from any thread.</remarks>
+internal sealed class DeepScrubCycle(RegionSet regions, RepairContext context, SharedProgress progress, SupervisorOptions options)
 {
-    /// <summary>How many blobs a second are read of each store at least: a small store is done soon, and nobody notices.</summary>
+    /// <summary>The minimum number of blobs per second and store, so that a small store is done soon.</summary>
     public const int MinimumRate = 20;
 
-    /// <summary>How many blobs are read of each store before others have their turn.</summary>
+    /// <summary>How many blobs are read of each store before other work has its turn.</summary>
     public const int MaximumBatch = 250;
 
-    /// <summary>How long <see cref="RunAsync"/> waits for stores that do not answer: one that is damaged never will.</summary>
+    /// <summary>How long <see cref="RunAsync"/> waits for stores that do not respond: a damaged one never will.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 
-    private volatile IReadOnlyList<DeepScrub> _stores = [];
-    private long _began;
-    private long _paidUntil;
-    private double _credit;
+    private readonly ConcurrentDictionary<Region, DeepScrub> _broken = [];
+    private volatile IReadOnlyList<DeepScrub> _requested = [];
+    private Step? _step;
+    private long? _paidUntil;
+    private double _blobCredit = 1;
+    private double _byteCredit = 1;
 
-    /// <summary>How many blobs of all stores were read in this cycle.</summary>
-    public long Done => _stores.Sum(store => store.Done);
+    /// <summary>How many blobs of all stores the last <see cref="RunAsync"/> has read.</summary>
+    public long Done => _requested.Sum(store => store.Done);
 
     /// <summary>How many of them were damaged.</summary>
-    public long Damaged => _stores.Sum(store => store.Damaged);
+    public long Damaged => _requested.Sum(store => store.Damaged);
 
     /// <summary>How many of those still are.</summary>
-    public long Failed => _stores.Sum(store => store.Failed);
+    public long Failed => _requested.Sum(store => store.Failed);
 
-    /// <summary>Whether the store could not be read where the cycle has come to.</summary>
-    public bool HasBrokenOff(Region region) => _stores.Any(store => store.Region == region && store.HasBrokenOff);
+    /// <summary>The time within which every blob is read.</summary>
+    public TimeSpan Interval => options.VerificationInterval ?? options.ScrubInterval;
 
-    // A cycle takes half of the interval and the next begins after half of it, so that each blob is read once in every interval.
-    private TimeSpan Duration => interval / 2;
-
-    /// <summary>Does what is due by now.</summary>
-    /// <param name="usable">The stores that answer and vote.</param>
-    /// <param name="blobs">How many blobs a store holds, as far as anybody knows.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    public async Task AdvanceAsync(IReadOnlyList<Region> usable, long blobs, CancellationToken cancellationToken)
+    /// <summary>The time since the oldest range of any region was read. A range that was never read counts from the creation of the progress.</summary>
+    public TimeSpan OldestAge
     {
-        var now = context.Clock.Timestamp;
-        if (_stores.Count == 0 || (_stores.All(store => store.IsOver) && context.Time.GetElapsedTime(_began) >= Duration))
-            Begin(now);
-        var rate = Math.Max(MinimumRate, blobs / Duration.TotalSeconds);
-        _credit = Math.Min(Math.Max(MaximumBatch, rate), _credit + (rate * context.Time.GetElapsedTime(_paidUntil, now).TotalSeconds));
-        _paidUntil = now;
-        while (_credit >= 1)
+        get
         {
-            var (limit, before) = (Math.Min(MaximumBatch, (int)_credit), Done);
-            await AdvanceAsync(usable, limit, cancellationToken);
-            _credit -= limit;
-
-            // All are over, or nobody answers.
-            if (Done == before)
-                return;
-            if (_credit >= 1)
-                await context.Clock.DelayAsync(Pause, cancellationToken);
+            var state = progress.State;
+            var oldest = state.Verification.Min(range => regions.Regions.Min(
+                region => ResultOf(range, region) is { At: > 0 } result ? result.At : state.CreatedAt));
+            return TimeSpan.FromMilliseconds(Math.Max(0, progress.Now - oldest));
         }
     }
 
-    /// <summary>Goes over everything at once, from the beginning.</summary>
+    /// <summary>Whether the store failed a read, and still does.</summary>
+    public bool HasBrokenOff(Region region) => _broken.ContainsKey(region);
+
+    /// <summary>Does the work that is due by now.</summary>
+    /// <param name="usable">The stores that respond and vote.</param>
+    /// <param name="blobs">The estimated number of blobs in a store.</param>
+    /// <param name="cancellationToken">Cancels the work.</param>
+    public async Task AdvanceAsync(IReadOnlyList<Region> usable, long blobs, CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(usable.Where(HasBrokenOff).Select(region => _broken[region]).Select(store => TryAsync(store, store.ProbeAsync, cancellationToken)));
+        Earn(blobs);
+        while (_blobCredit >= 1 && _byteCredit > 0 && (_step ??= await ClaimAsync(usable, cancellationToken)) is { } step)
+        {
+            var (limit, bytes) = (Math.Min(MaximumBatch, (int)_blobCredit), step.Bytes);
+            step.Stores.RemoveAll(store => !usable.Contains(store.Region));
+            await AdvanceAsync(step.Stores, limit, cancellationToken);
+            _blobCredit -= limit;
+            _byteCredit -= step.Bytes - bytes;
+            step.Stores.RemoveAll(store => HasBrokenOff(store.Region));
+            if (step.Stores.TrueForAll(store => store.IsOver) || IsTimeUp(step))
+                await SaveAsync(cancellationToken);
+            if (_blobCredit >= 1)
+                await context.Clock.DelayAsync(Pause, cancellationToken);
+        }
+
+        if (_step is { } waiting && IsTimeUp(waiting))
+            await SaveAsync(cancellationToken);
+    }
+
+    /// <summary>Verifies everything at once, whatever is due or claimed, and without a budget.</summary>
     /// <returns>Whether every store was read to its end.</returns>
     public async Task<bool> RunAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken)
     {
-        Begin(context.Clock.Timestamp);
-        var mine = _stores.Where(store => usable.Contains(store.Region)).ToList();
-        var lastAnswer = _began;
-        while (mine.Exists(store => !store.IsOver && store.Region.Standing.HasVote) && context.Time.GetElapsedTime(lastAnswer) < Patience)
+        var step = NewStep(KeyRange.Everything, usable);
+        (_requested, _step) = ([.. step.Stores], null);
+        var lastAnswer = step.StartedAt;
+        while (step.Stores.Exists(store => !store.IsOver && store.Region.Standing.HasVote) && context.Clock.ElapsedSince(lastAnswer) < Patience)
         {
             var before = Done;
-            await AdvanceAsync(usable, MaximumBatch, cancellationToken);
+            await AdvanceAsync(step.Stores, MaximumBatch, cancellationToken);
             if (Done != before)
                 lastAnswer = context.Clock.Timestamp;
             await context.Clock.DelayAsync(Done == before ? context.Options.LaneDelay : Pause, cancellationToken);
         }
 
-        return mine.TrueForAll(store => store.IsOver);
+        var unfinished = step.Stores.RemoveAll(store => !store.IsOver);
+        _step = step;
+        await SaveAsync(cancellationToken);
+        return unfinished == 0;
     }
 
-    private void Begin(long now)
+    /// <summary>Records how far the current step has come, and ends it.</summary>
+    public async Task SaveAsync(CancellationToken cancellationToken)
     {
-        _stores = [.. regions.Regions.Select(region => new DeepScrub(region, regions, context))];
-        (_began, _paidUntil, _credit) = (now, now, 1);
+        if (_step is not { } step)
+            return;
+        var cursors = step.Stores.Where(store => !store.IsOver).Select(store => store.Cursor).ToList();
+        var hasAdvanced = !cursors.Contains(step.Keys.After);
+        var done = hasAdvanced && cursors.Count > 0 ? step.Keys with { Last = cursors.Min() } : step.Keys;
+        await progress.RecordAsync(
+            static state => state.Verification,
+            done,
+            ranges =>
+            {
+                foreach (var (range, store) in ranges.SelectMany(range => step.Stores.Where(_ => hasAdvanced).Select(store => (range, store))))
+                    range.Results[store.Region.Name.Value] = new RangeResult { At = step.Began, HasFailures = store.Failed > 0 };
+            },
+            cancellationToken);
+        _step = null;
+        Publish();
     }
 
-    private Task AdvanceAsync(IReadOnlyList<Region> usable, int limit, CancellationToken cancellationToken) => Task.WhenAll(
-        _stores.Where(store => !store.IsOver && usable.Contains(store.Region)).Select(store => TryAdvanceAsync(store, limit, cancellationToken)));
+    /// <summary>Copies the results of all silos to this process's statistics.</summary>
+    public void Publish()
+    {
+        foreach (var region in regions.Regions)
+        {
+            if (progress.State.Verification.Min(range => ResultOf(range, region) is { HasFailures: false } result ? result.At : 0) is > 0 and var oldest)
+                region.Figures.CompleteDeepScrub(DateTimeOffset.FromUnixTimeMilliseconds(oldest));
+        }
+    }
 
-    private async Task TryAdvanceAsync(DeepScrub store, int limit, CancellationToken cancellationToken)
+    // The pace covers a store in half of the interval, which leaves time to catch up after a pause.
+    private void Earn(long blobs)
+    {
+        var now = context.Clock.Timestamp;
+        var seconds = context.Time.GetElapsedTime(_paidUntil ?? now, now).TotalSeconds;
+        var rate = Math.Max(MinimumRate, blobs / (Interval / 2).TotalSeconds);
+        _blobCredit = Math.Min(Math.Max(MaximumBatch, rate), _blobCredit + (rate * seconds));
+        _byteCredit = Math.Min(options.VerificationBytesPerSecond, _byteCredit + (options.VerificationBytesPerSecond * seconds));
+        _paidUntil = now;
+    }
+
+    private async Task<Step?> ClaimAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken)
+    {
+        var claim = await progress.ClaimAsync(
+            static state => state.Verification,
+            (_, _, range) => DueIn(range).Max(region => (TimeSpan?)progress.AgeOf(ResultOf(range, region))),
+            cancellationToken);
+        return claim is var (keys, claimed) ? NewStep(keys, DueIn(claimed)) : null;
+
+        IEnumerable<Region> DueIn(ScrubRange range) => usable.Where(region => !HasBrokenOff(region) && IsDue(ResultOf(range, region)));
+    }
+
+    private bool IsDue(RangeResult? result) =>
+        progress.IsDue(result, Interval) || (result is { HasFailures: true } && progress.IsDue(result, options.ScrubInterval));
+
+    private bool IsTimeUp(Step step) => context.Clock.ElapsedSince(step.StartedAt) >= SharedProgress.Step;
+
+    private Step NewStep(KeyRange keys, IEnumerable<Region> due) =>
+        new(keys, [.. due.Select(region => new DeepScrub(region, regions, context, keys))], progress.Now, context.Clock.Timestamp);
+
+    private async Task AdvanceAsync(List<DeepScrub> stores, int limit, CancellationToken cancellationToken) => await Task.WhenAll(
+        stores.Where(store => !store.IsOver).Select(store => TryAsync(store, token => store.AdvanceAsync(limit, token), cancellationToken)));
+
+    private async Task TryAsync(DeepScrub store, Func<CancellationToken, Task> read, CancellationToken cancellationToken)
     {
         try
         {
-            await store.AdvanceAsync(limit, cancellationToken);
-            store.HasBrokenOff = false;
+            await read(cancellationToken);
+            _broken.TryRemove(store.Region, out _);
         }
-        catch (RegionUnavailableException exception)
+        catch (Exception exception) when (exception is RegionUnavailableException
+            || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            store.HasBrokenOff = true;
+            _broken[store.Region] = store;
             RepairLog.ScrubBrokeOff(context.Logger, exception.Message);
         }
-        catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
-        {
-            store.HasBrokenOff = true;
-            RepairLog.ScrubBrokeOff(context.Logger, exception.Message);
-        }
+    }
+
+    private static RangeResult? ResultOf(ScrubRange range, Region region) => range.Results.TryGetValue(region.Name.Value, out var result) ? result : null;
+
+    /// <summary>The work on one claimed range. <paramref name="Began"/> is in Unix milliseconds, and <paramref name="StartedAt"/> is a timestamp.</summary>
+    private sealed record Step(KeyRange Keys, List<DeepScrub> Stores, long Began, long StartedAt)
+    {
+        private readonly DeepScrub[] _all = [.. Stores];
+
+        /// <summary>The bytes read, also from stores that have dropped out.</summary>
+        public long Bytes => _all.Sum(store => store.Bytes);
     }
 }

@@ -29,9 +29,11 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
     public IReadOnlyDictionary<Region, BlobKey> LastCopies => _lastCopies;
 
     /// <summary>Looks at registers for the first time.</summary>
-    public async Task CompareAsync(IReadOnlyList<BlobKey> registers, CancellationToken cancellationToken)
+    /// <returns>Those that have the same value in all stores that responded.</returns>
+    public async Task<IReadOnlyList<BlobKey>> CompareAsync(IReadOnlyList<BlobKey> registers, CancellationToken cancellationToken)
     {
-        foreach (var (key, accepted) in await ReadAsync(registers, cancellationToken))
+        var read = await ReadAsync(registers, cancellationToken);
+        foreach (var (key, accepted) in read)
         {
             if (!accepted.HaveValue)
                 NoteWithoutValue(key, accepted);
@@ -43,6 +45,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
 
         if (_suspects.Count >= MaximumSuspects)
             await SettleAsync(cancellationToken);
+        return [.. read.Where(register => register.Value is { HaveValue: true, AreEqual: true }).Select(register => register.Key)];
     }
 
     /// <summary>Looks again at those that differed, and brings up to date what nobody else does.</summary>

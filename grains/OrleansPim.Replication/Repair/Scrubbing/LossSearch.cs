@@ -3,17 +3,18 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
-/// <summary>Goes over all ledgers, evenly and never in anybody's way, and remembers which of them name what no region holds any more.</summary>
+/// <summary>Checks the ledgers of a key range at an even pace, and remembers those that reference blobs that no region has.</summary>
 /// <remarks>
 /// What was deleted in every region (by a lifecycle rule, a retention job, a stranger) no comparison of regions shows. One call at a time; <see cref="Found"/>
 /// and the like from any thread.
 /// </remarks>
-internal sealed class LossSearch(RegionSet regions, RepairContext context, TimeSpan interval, Func<LedgerId, CancellationToken, Task<LedgerLoss>> find)
+internal sealed class LossSearch(RegionSet regions, RepairContext context, Func<LedgerId, CancellationToken, Task<LedgerLoss>> find)
 {
     /// <summary>How many ledgers a second are looked at: two million in a day.</summary>
     public const int Rate = 25;
@@ -27,12 +28,13 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, TimeS
     private const int PageLength = 250;
 
     private readonly ConcurrentDictionary<LedgerId, LedgerLoss> _found = [];
+    private readonly ConcurrentDictionary<LedgerId, bool> _verdicts = [];
     private Queue<LedgerId> _next = [];
     private BlobKey? _after;
     private bool _isOver = true;
-    private long? _began;
-    private long _paidUntil;
-    private double _credit;
+    private KeyRange _range;
+    private long? _paidUntil;
+    private double _credit = 1;
     private int _unknown;
     private long _done;
 
@@ -45,19 +47,42 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, TimeS
     /// <summary>How many ledgers were looked at in this cycle.</summary>
     public long Done => Interlocked.Read(ref _done);
 
-    /// <summary>Does what is due by now.</summary>
+    /// <summary>Whether the range has been searched to its end.</summary>
+    public bool IsOver => _isOver;
+
+    /// <summary>The key up to which the range has been searched.</summary>
+    public BlobKey? Cursor { get; private set; }
+
+    /// <summary>Whether a ledger of the range could not be checked.</summary>
+    public bool HasFailures => _unknown > 0;
+
+    /// <summary>Starts on a range of the keys of existence registers.</summary>
+    public void Begin(KeyRange range) => (_range, _next, _after, Cursor, _isOver, _unknown, _done) = (range, [], range.After, range.After, false, 0, 0);
+
+    /// <summary>Checks ledgers again that were found before, by this or another silo.</summary>
+    public async Task RecheckAsync(IEnumerable<LedgerId> ids, CancellationToken cancellationToken)
+    {
+        foreach (var together in ids.Chunk(Lanes))
+        {
+            var areKnown = await Task.WhenAll(together.Select(id => TryLookAsync(id, cancellationToken)));
+            foreach (var id in together.Where((id, index) => areKnown[index] && !_found.ContainsKey(id)))
+                _verdicts[id] = false;
+        }
+    }
+
+    /// <summary>Returns the ledgers that were found to have a loss, or to have none any more, since the last call.</summary>
+    public IReadOnlyList<KeyValuePair<LedgerId, bool>> TakeVerdicts()
+    {
+        var verdicts = _verdicts.ToArray();
+        _verdicts.Clear();
+        return verdicts;
+    }
+
+    /// <summary>Continues in the range as far as the pace allows.</summary>
     public async Task AdvanceAsync(CancellationToken cancellationToken)
     {
         var now = context.Clock.Timestamp;
-        if (_isOver)
-        {
-            // As with the deep verification: each ledger is looked at once in every interval.
-            if (_began is { } began && context.Time.GetElapsedTime(began) < interval / 2)
-                return;
-            Begin(now);
-        }
-
-        _credit = Math.Min(PageLength, _credit + (Rate * context.Time.GetElapsedTime(_paidUntil, now).TotalSeconds));
+        _credit = Math.Min(PageLength, _credit + (Rate * context.Time.GetElapsedTime(_paidUntil ?? now, now).TotalSeconds));
         _paidUntil = now;
         while (_credit >= 1 && !_isOver)
         {
@@ -73,7 +98,7 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, TimeS
     /// <returns>Whether each could be looked at, and lacks nothing that it needs.</returns>
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
-        Begin(context.Clock.Timestamp);
+        Begin(KeyRange.Everything);
         while (!_isOver)
         {
             var before = Done;
@@ -85,8 +110,6 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, TimeS
         return _unknown == 0 && Incomplete == 0;
     }
 
-    private void Begin(long now) => (_began, _paidUntil, _credit, _next, _after, _isOver, _unknown, _done) = (now, now, 1, [], null, false, 0, 0);
-
     private async Task StepAsync(CancellationToken cancellationToken)
     {
         if (_next.Count == 0 && !await ListAsync(cancellationToken))
@@ -94,12 +117,13 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, TimeS
         var together = new List<LedgerId>();
         while (together.Count < Lanes && _next.TryDequeue(out var id))
             together.Add(id);
-        await Task.WhenAll(together.Select(id => LookAsync(id, cancellationToken)));
+        _unknown += (await Task.WhenAll(together.Select(id => TryLookAsync(id, cancellationToken)))).Count(isKnown => !isKnown);
         Interlocked.Add(ref _done, together.Count);
+        Cursor = new LedgerKeys(together[^1]).Existence.Key;
         _isOver = _next.Count == 0 && _after is null;
     }
 
-    private async Task LookAsync(LedgerId id, CancellationToken cancellationToken)
+    private async Task<bool> TryLookAsync(LedgerId id, CancellationToken cancellationToken)
     {
         try
         {
@@ -107,15 +131,15 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, TimeS
             var isReturning = regions.Recovery is { IsFromVault: true };
             var loss = await find(id, cancellationToken);
             if (isReturning && loss.IsAny)
-                Interlocked.Increment(ref _unknown);
-            else
-                Note(id, loss);
+                return false;
+            Note(id, loss);
+            return true;
         }
         catch (ReplicationException exception)
         {
             // What was found before stays true until it is known better.
-            Interlocked.Increment(ref _unknown);
             RepairLog.NotSearched(context.Logger, id, exception.Message);
+            return false;
         }
     }
 
@@ -123,14 +147,15 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, TimeS
     {
         if (!loss.IsAny)
         {
-            _found.TryRemove(id, out _);
+            if (_found.TryRemove(id, out _))
+                _verdicts[id] = false;
             return;
         }
 
         if (!_found.ContainsKey(id))
             RepairLog.LostEverywhere(context.Logger, id, loss.Needed.Count, loss.Past.Count, loss.Needed.Concat(loss.Past).First());
         if (_found.Count < MaximumFound || _found.ContainsKey(id))
-            _found[id] = loss;
+            (_found[id], _verdicts[id]) = (loss, true);
     }
 
     // Over whole pages, too, in which somebody left nothing but strays.
@@ -154,8 +179,10 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, TimeS
             {
                 using var deadline = context.Clock.StartDeadline(cancellationToken);
                 var page = await region.Store.ListAsync(LedgerKeys.ExistencePrefix, _after, PageLength, deadline.Token);
-                _next = new Queue<LedgerId>(page.Blobs.Select(blob => BlobCatalog.LedgerOf(blob.Key, LedgerKeys.ExistencePrefix)).OfType<LedgerId>());
-                (_after, _isOver) = (page.After, _next.Count == 0 && page.After is null);
+                var keys = page.Blobs.Select(blob => blob.Key).Where(_range.Reaches);
+                _next = new Queue<LedgerId>(keys.Select(key => BlobCatalog.LedgerOf(key, LedgerKeys.ExistencePrefix)).OfType<LedgerId>());
+                _after = _range.EndsAt(page.After) ? null : page.After;
+                _isOver = _next.Count == 0 && _after is null;
                 return true;
             }
             catch (Exception exception) when (exception is RegionUnavailableException || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))

@@ -3,12 +3,11 @@ using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
-using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
-/// <summary>One comparison of everything that the voting stores hold, which completes what lies on a quorum only.</summary>
+/// <summary>One comparison of a key range of the voting stores, which completes what lies on a quorum only.</summary>
 /// <remarks>
 /// A process that is killed, or a store that takes no writes for a while, leaves blobs on a quorum and not everywhere: nothing is
 /// lost, but one more loss would be one too many. The keys are gone over a stretch at a time. Immutable blobs are copied after they were
@@ -23,6 +22,21 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
     private readonly ComparedStores _stores = new(voters, context);
     private IReadOnlyDictionary<Region, BlobKey> _lastCopies = new Dictionary<Region, BlobKey>();
     private readonly Dictionary<Region, long> _held = voters.ToDictionary(region => region, _ => 0L);
+
+    /// <summary>The keys to compare. The default is all of them.</summary>
+    public KeyRange Range { get; init; }
+
+    /// <summary>The time after which no further stretch is started.</summary>
+    public TimeSpan TimeLimit { get; init; } = TimeSpan.MaxValue;
+
+    /// <summary>The registers that need not be read; <see langword="null"/> to read all.</summary>
+    public EqualRegisters? Equal { get; init; }
+
+    /// <summary>The part of <see cref="Range"/> that <see cref="RunAsync"/> has compared.</summary>
+    public KeyRange Done { get; private set; }
+
+    /// <summary>The unknown blobs and undecided registers of each store that responded to the end.</summary>
+    public Dictionary<Region, (BlobSample Strays, BlobSample Undecided)> Findings { get; } = [];
 
     /// <summary>How many blobs there are in the store that holds most, of those that were listed.</summary>
     public long Blobs => _held.Values.Max();
@@ -39,22 +53,25 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
     /// <exception cref="QuorumUnavailableException">Fewer stores than a quorum answered to the end: compare again when they do.</exception>
     public async Task<long> RunAsync(CancellationToken cancellationToken)
     {
-        var holes = 0L;
+        var (holes, began) = (0L, context.Clock.Timestamp);
         var laggards = new LaggardSearch(regions, _stores, context);
-        var walk = new KeyWalk(regions, context) { Stores = _stores.Answering };
+        var walk = new KeyWalk(regions, context) { Stores = _stores.Answering, Range = Range };
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {
             var held = Take(stretch);
             var keys = stretch.Keys.ToLookup(BlobCatalog.MethodOf);
             holes += await CompleteAsync([.. keys[RepairMethod.Immutable]], held, cancellationToken);
-            await laggards.CompareAsync([.. keys[RepairMethod.Register]], cancellationToken);
+            await CompareChangedAsync(laggards, stretch, [.. keys[RepairMethod.Register]], cancellationToken);
+            Done = Range with { Last = stretch.Last };
+            if (context.Clock.ElapsedSince(began) >= TimeLimit)
+                break;
             await walk.RestAsync(cancellationToken);
         }
 
         await laggards.SettleAsync(cancellationToken);
         _lastCopies = laggards.LastCopies;
         foreach (var region in _stores.Answering)
-            Tell(region, walk.StraysIn(region).With(_stores.StraysIn(region)), _stores.UndecidedIn(region));
+            Findings[region] = (walk.StraysIn(region).With(_stores.StraysIn(region)), _stores.UndecidedIn(region));
         var answering = _stores.Answering.Count();
         return answering >= regions.Quorum.Size
             ? holes + laggards.Found
@@ -72,11 +89,17 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
         return held;
     }
 
-    private void Tell(Region region, BlobSample strays, BlobSample undecided)
+    private async Task CompareChangedAsync(LaggardSearch laggards, KeyStretch stretch, List<BlobKey> registers, CancellationToken cancellationToken)
     {
-        if (strays.Count > 0 && strays != region.Figures.Strays)
-            RepairLog.Strays(context.Logger, region.Name, strays.Count, strays);
-        (region.Figures.Strays, region.Figures.Undecided) = (strays, undecided);
+        var versions = Equal?.VersionsIn(stretch, regions) ?? [];
+        var unchanged = registers.RemoveAll(key => versions.TryGetValue(key, out var listed) && Equal!.Contains(key, listed));
+        foreach (var region in _stores.Answering)
+            region.Figures.Scrubbed.Add(ScrubOutcome.Present, unchanged);
+        var equal = await laggards.CompareAsync(registers, cancellationToken);
+        if (_stores.Answering.Count() < regions.Regions.Count)
+            return;
+        foreach (var key in equal.Where(versions.ContainsKey))
+            Equal!.Add(key, versions[key]);
     }
 
     private async Task<int> CompleteAsync(List<BlobKey> keys, Dictionary<Region, HashSet<BlobKey>> held, CancellationToken cancellationToken)
@@ -87,33 +110,8 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
         await _stores.ForEachAsync(holes, async key =>
         {
             foreach (var region in _stores.Answering.Where(region => !held[region].Contains(key)))
-                await CompleteAsync(region, key, cancellationToken);
+                await _stores.CompleteAsync(regions, region, key, cancellationToken);
         }, cancellationToken);
         return holes.Count;
-    }
-
-    private async Task CompleteAsync(Region region, BlobKey key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await new BlobRefill(region, regions, context, RepairReason.Scrub).FillVotingAsync(key, cancellationToken);
-            _stores.Count(region, key, isCompleted: true);
-        }
-        catch (RegionUnavailableException exception)
-        {
-            _stores.Count(region, key, isCompleted: false);
-            _stores.LeaveOut(region, exception.Message);
-        }
-        catch (CorruptReplicasException exception)
-        {
-            // Nobody can complete it, so it makes no comparison due. Whoever names it is told that it is lost.
-            RepairLog.NotCompleted(context.Logger, key, exception.Message);
-        }
-        catch (ReplicationException exception)
-        {
-            // One blob that cannot be completed now must not keep the others from it.
-            _stores.Count(region, key, isCompleted: false);
-            RepairLog.NotCompleted(context.Logger, key, exception.Message);
-        }
     }
 }

@@ -9,7 +9,7 @@ internal static class CapacityServiceCollectionExtensions
     public static void AddCapacity(this IServiceCollection services, NodeSettings settings)
     {
         if (settings.Node.Role.HoldsLedgers())
-            services.AddSingleton<CensusTaker>().AddHostedService(node => node.GetRequiredService<CensusTaker>());
+            services.AddSingleton<SharedCensus>().AddSingleton<CensusTaker>().AddHostedService(node => node.GetRequiredService<CensusTaker>());
         else if (!settings.KeepsVault)
             return;
         services.AddSingleton<CapacityGauges>().AddSingleton<CapacityWatch>().AddHostedService(node => node.GetRequiredService<CapacityWatch>());

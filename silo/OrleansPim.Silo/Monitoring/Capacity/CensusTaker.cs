@@ -12,7 +12,8 @@ namespace OrleansPim.Silo.Monitoring.Capacity;
 /// <summary>Counts each region again and again, the more rarely the more it holds, so that whoever looks only reads the last count.</summary>
 /// <remarks>Readers may be many, counts are one at a time.</remarks>
 internal sealed partial class CensusTaker(
-    RegionSet regions, NodeSettings settings, IOptions<GatewayOptions> gateway, TimeProvider time, ILogger<CensusTaker> logger) : BackgroundService
+    RegionSet regions, SharedCensus shared, NodeSettings settings, IOptions<GatewayOptions> gateway, TimeProvider time, ILogger<CensusTaker> logger)
+    : BackgroundService
 {
     /// <summary>So many blobs of a region are listed a second on average, however many there are.</summary>
     private const double BlobsPerSecond = 100;
@@ -24,14 +25,17 @@ internal sealed partial class CensusTaker(
     private static readonly TimeSpan ContainerGap = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan LongestGap = TimeSpan.FromDays(1);
 
-    private readonly ConcurrentDictionary<RegionName, long> _bytes = new();
+    /// <summary>How often the result is read while another silo is counting.</summary>
+    private static readonly TimeSpan SharedPoll = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<string, long> _bytes = new();
     private volatile CensusReport? _report;
 
     /// <summary>Who is in the regions; <see langword="null"/> before the first count.</summary>
     public CensusReport? Report => _report;
 
     /// <summary>What a region held at its last whole count; <see langword="null"/> before the first.</summary>
-    public long? BytesOf(RegionName region) => _bytes.TryGetValue(region, out var bytes) ? bytes : null;
+    public long? BytesOf(RegionName region) => _bytes.TryGetValue(region.Value, out var bytes) ? bytes : null;
 
     /// <summary>The wait after a count of so many blobs.</summary>
     public static TimeSpan GapAfter(long blobs, bool arePaidFor) =>
@@ -40,16 +44,28 @@ internal sealed partial class CensusTaker(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        RegionTraffic.AttributeTo(TrafficCause.Survey);
         for (var gap = FolderGap; ;)
         {
             await Task.Delay(gap, time, stoppingToken);
-            gap = await CountAsync(stoppingToken) is { } fullest ? GapAfter(fullest.Blobs, settings.Node.Regions.Any(region => region.Azure is not null)) : FolderGap;
+            gap = await shared.GetAsync(CountAsync, stoppingToken) is { } result ? Publish(result) : FolderGap;
         }
     }
 
-    private async Task<RegionCensus?> CountAsync(CancellationToken cancellationToken)
+    // Returns the wait until the next count. A result that another silo stored may be old.
+    private TimeSpan Publish(CensusResult result)
     {
-        RegionTraffic.AttributeTo(TrafficCause.Survey);
+        foreach (var region in regions.Regions.Select(region => region.Name.Value).Where(result.Bytes.ContainsKey))
+            _bytes[region] = result.Bytes[region];
+        _report = result.Report;
+        var gap = GapAfter(result.Blobs, settings.Node.Regions.Any(region => region.Azure is not null));
+        var remaining = gap - (time.GetUtcNow() - result.Report.At);
+        return TimeSpan.FromTicks(Math.Clamp(remaining.Ticks, Math.Min(gap.Ticks, SharedPoll.Ticks), gap.Ticks));
+    }
+
+    private async Task<CensusResult?> CountAsync(CancellationToken cancellationToken)
+    {
+        var bytes = new Dictionary<string, long>();
         var (quota, startedAt, counts) = (gateway.Value.SubscriberQuota, time.GetTimestamp(), new List<RegionCensus>());
 
         // One without a vote may hold anything, or nothing.
@@ -59,7 +75,7 @@ internal sealed partial class CensusTaker(
             {
                 var census = new RegionCensus(quota);
                 await census.TakeAsync(region.Store, time, cancellationToken);
-                _bytes[region.Name] = census.Bytes;
+                bytes[region.Name.Value] = census.Bytes;
                 counts.Add(census);
             }
             catch (Exception exception) when (exception is RegionUnavailableException or TimeoutException)
@@ -72,8 +88,8 @@ internal sealed partial class CensusTaker(
         if (counts.MaxBy(census => (census.Subscribers, census.Blobs)) is not { } fullest)
             return null;
         var seconds = Math.Round(time.GetElapsedTime(startedAt).TotalSeconds / counts.Count, 3);
-        _report = new CensusReport(time.GetUtcNow(), seconds, fullest.Subscribers, quota, fullest.NearQuota, fullest.LargestBytes) { Nearest = fullest.Nearest };
-        return fullest;
+        var report = new CensusReport(time.GetUtcNow(), seconds, fullest.Subscribers, quota, fullest.NearQuota, fullest.LargestBytes);
+        return new CensusResult(report with { Nearest = fullest.Nearest }, fullest.Blobs, bytes);
     }
 
     [LoggerMessage(5521, LogLevel.Debug, "The census of region {Region} failed: {Reason}")]

@@ -4,9 +4,23 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
-/// <summary>Shows how many ledgers name what no region holds any more.</summary>
+/// <summary>Reports the ledgers that reference lost blobs, and how long ago the stored data was verified.</summary>
 internal sealed class LossGauges
 {
-    public LossGauges(IMeterFactory meters, RegionScrubber scrubber) => meters.Create(SiloMeter.Name).CreateObservableGauge(
-        "pim.incomplete_ledgers", () => (long)(scrubber.Losses?.Incomplete ?? 0), description: "Ledgers that need blobs that are missing from all regions.");
+    public LossGauges(IMeterFactory meters, RegionScrubber scrubber)
+    {
+        var meter = meters.Create(SiloMeter.Name);
+        meter.CreateObservableGauge(
+            "pim.incomplete_ledgers",
+            () => (long)(scrubber.Losses?.Incomplete ?? 0),
+            description: "Ledgers that need blobs that are missing from all regions.");
+
+        // A process without ledgers verifies nothing, and would report a growing age.
+        if (scrubber.Losses is null)
+            return;
+        meter.CreateObservableGauge(
+            "pim.scrub_oldest_unverified_age", () => scrubber.OldestUnverifiedAge.TotalSeconds, "s", "Time since any silo verified the oldest key range.");
+        meter.CreateObservableGauge(
+            "pim.scrub_verification_interval", () => scrubber.VerificationInterval.TotalSeconds, "s", "Time within which every blob should be verified.");
+    }
 }

@@ -17,7 +17,7 @@ internal sealed class DurationAttribute(string minimum, string maximum) : Valida
     public string Maximum => maximum;
 
     /// <inheritdoc/>
-    public override bool IsValid(object? value) => value is TimeSpan duration
+    public override bool IsValid(object? value) => value is null || (value is TimeSpan duration
         && duration >= TimeSpan.Parse(minimum, CultureInfo.InvariantCulture)
-        && duration <= TimeSpan.Parse(maximum, CultureInfo.InvariantCulture);
+        && duration <= TimeSpan.Parse(maximum, CultureInfo.InvariantCulture));
 }

@@ -68,6 +68,8 @@ public sealed class NodeSettingsTests
     [InlineData("Pim:Replication:LaneMaximumDelay", "Pim:Replication:LaneMaximumDelay=00:00:00")]
     [InlineData("Pim:Replication:InspectionInterval", "Pim:Replication:InspectionInterval=00:00:00")]
     [InlineData("Pim:Replication:ScrubInterval", "Pim:Replication:ScrubInterval=00:00:59")]
+    [InlineData("Pim:Replication:VerificationInterval", "Pim:Replication:VerificationInterval=00:00:59")]
+    [InlineData("Pim:Replication:VerificationBytesPerSecond", "Pim:Replication:VerificationBytesPerSecond=0")]
     [InlineData("Pim:Replication:RebuildsByItself", "Pim:Replication:RebuildsByItself=maybe")]
     [InlineData("Pim:Traces:Endpoint", "Pim:Traces:Endpoint=collector:4318")]
     [InlineData("Pim:Traces:Endpoint", "Pim:Traces:Endpoint=http://user:secret@127.0.0.1:4318")]

@@ -3,7 +3,9 @@ using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Repair.Scrubbing;
+using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Replication.Ledger;
@@ -67,7 +69,7 @@ public sealed class LossSearchTests
     });
 
     [Fact]
-    public async Task Search_takes_its_time_and_begins_anew_in_every_interval()
+    public async Task Search_takes_its_time_and_keeps_to_its_range()
     {
         const int Ledgers = 60;
         var looked = new List<LedgerId>();
@@ -79,6 +81,7 @@ public sealed class LossSearchTests
             return Task.FromResult(LedgerLoss.None);
         });
 
+        search.Begin(KeyRange.Everything);
         await search.AdvanceAsync(CancellationToken.None);
         var first = looked.Count;
         _world.Cluster.Time.Advance(TimeSpan.FromSeconds(1));
@@ -88,13 +91,13 @@ public sealed class LossSearchTests
         await search.AdvanceAsync(CancellationToken.None);
         await search.AdvanceAsync(CancellationToken.None);
         var all = looked.Count;
-        _world.Cluster.Time.Advance(TimeSpan.FromHours(12));
+        search.Begin(new KeyRange(new BlobKey("existence/10"), new BlobKey("existence/13")));
         await search.AdvanceAsync(CancellationToken.None);
 
         Assert.InRange(first, 1, LossSearch.Lanes);
         Assert.InRange(second, LossSearch.Rate, LossSearch.Rate + (2 * LossSearch.Lanes));
         Assert.Equal(Ledgers, all);
-        Assert.True(looked.Count > Ledgers);
+        Assert.Equal(["11", "12", "13"], looked.Skip(Ledgers).Select(id => id.Value));
     }
 
     private async Task<LossSearch> BeginAsync()
@@ -109,6 +112,6 @@ public sealed class LossSearchTests
     {
         var cluster = _world.Cluster;
         var context = new RepairContext(cluster.Ids, cluster.Time, cluster.Options, new ReplicaClock(cluster.Time, cluster.Options.ReplicaTimeout), NullLogger.Instance);
-        return new LossSearch(cluster.Regions, context, TimeSpan.FromHours(24), find);
+        return new LossSearch(cluster.Regions, context, find);
     }
 }

@@ -1,0 +1,117 @@
+using Google.Protobuf;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Figures;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair.Wire;
+
+namespace OrleansPim.Replication.Repair.Progress;
+
+/// <summary>Reads and changes the register that stores the scrub's progress.</summary>
+/// <remarks>An absent or unparsable value is returned as <see langword="null"/>. One call at a time.</remarks>
+internal sealed class ProgressRegister(RegionSet regions, RepairContext context)
+{
+    /// <summary>The name of the register.</summary>
+    public static readonly RegisterName Name = new(MissedWrites.ScrubProgress);
+
+    /// <summary>How often a change is attempted while other silos overtake it.</summary>
+    private const int MaximumRaces = 5;
+
+    /// <summary>Whether the last change did not reach every region. The repair queues ignore this register, so its writer has to write it again.</summary>
+    public bool IsLagging { get; private set; }
+
+    /// <summary>Whether all regions respond and vote, so that a write should reach them all.</summary>
+    public bool AreAllRegionsUsable { get; set; }
+
+    /// <summary>Reads the value.</summary>
+    /// <exception cref="ReplicationException">The value cannot be determined now.</exception>
+    public async Task<ScrubState?> ReadAsync(CancellationToken cancellationToken)
+    {
+        await using var register = NewRegister();
+        return Parse(await register.ReadAsync(cancellationToken));
+    }
+
+    /// <summary>Replaces the value. <paramref name="change"/> may be called more than once, also on its own earlier result.</summary>
+    /// <returns>The stored value.</returns>
+    /// <exception cref="ReplicationException">The change may or may not be stored.</exception>
+    public async Task<ScrubState> ChangeAsync(Func<ScrubState?, ScrubState> change, CancellationToken cancellationToken)
+    {
+        await using var register = NewRegister();
+        for (var race = 1; ; race++)
+        {
+            var state = change(await AcquireAsync(register, cancellationToken));
+            try
+            {
+                IsLagging = true;
+                await register.WriteAsync(Serialize(state), context.Ids.NextId(), cancellationToken);
+                IsLagging = !await register.FlushAsync(AreAllRegionsUsable ? context.Clock.ReplicaTimeout : context.Clock.Patience);
+                return state;
+            }
+            catch (ReplicationException exception) when (exception is FencedException or OutcomeUnknownException && race < MaximumRaces)
+            {
+                // Another silo may have been faster, so the change is applied to its value.
+            }
+        }
+    }
+
+    /// <summary>Returns the regions that lack the newest value. They missed the last write of a process that stopped, or were rolled back since.</summary>
+    public async Task<IReadOnlyList<Region>> FindBehindAsync(IReadOnlyList<Region> usable, CancellationToken cancellationToken)
+    {
+        var accepted = await Task.WhenAll(usable.Select(region => ReadAcceptedAsync(region, cancellationToken)));
+        var newest = accepted.Max();
+        var behind = usable.Where((_, index) => accepted[index] < newest).ToList();
+        if (behind.Count == 0)
+            return behind;
+
+        // A write of another silo may have been on its way.
+        await context.Clock.DelayAsync(context.Clock.Patience, cancellationToken);
+        var again = await Task.WhenAll(behind.Select(region => ReadAcceptedAsync(region, cancellationToken)));
+        return [.. behind.Where((_, index) => again[index] < newest)];
+    }
+
+    private async Task<AcceptedAt> ReadAcceptedAsync(Region region, CancellationToken cancellationToken) =>
+        (await ReplicaReader.ReadAsync(region, Name, regions.ConfigurationId, context.Clock, cancellationToken)).Record?.Accepted ?? AcceptedAt.Nothing;
+
+    private static async Task<ScrubState?> AcquireAsync(QuorumRegister register, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return Parse(await register.AcquireAsync(cancellationToken));
+        }
+        catch (CorruptReplicasException)
+        {
+            // What remains may be old, and would hide a crash. Starting again makes everything due.
+            await register.AcquireAfterLossAsync(cancellationToken);
+            return null;
+        }
+    }
+
+    private static ScrubState? Parse(RegisterValue? value)
+    {
+        try
+        {
+            return value is null ? null : ScrubState.Parser.ParseFrom(value.Payload.Span);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
+
+    // Only the names of unknown blobs can fill the register, and their counts are enough to alert an operator.
+    private static byte[] Serialize(ScrubState state)
+    {
+        if (state.CalculateSize() > RegisterRecord.MaximumPayloadLength / 2)
+        {
+            foreach (var result in state.Comparison.SelectMany(range => range.Results.Values))
+            {
+                result.Strays?.Names.Clear();
+                result.Undecided?.Names.Clear();
+            }
+        }
+
+        return state.ToByteArray();
+    }
+
+    private QuorumRegister NewRegister() => new(Name, regions, context.Ids, context.Time, context.Options, context.Logger);
+}
