@@ -68,8 +68,11 @@ internal static class BatchReader
         var tag = model.IfMatch is { } text ? new ETag(text) : (ETag?)null;
         return model.Op switch
         {
-            "put" => UploadReader.NewPut(collection, name, Limited(BodyOf(model), collection.Kind, options), model.ContentType)
-                with { IfMatch = tag, MustNotExist = model.MustNotExist },
+            "put" => UploadReader.NewPut(collection, name, Limited(BodyOf(model), collection.Kind, options), model.ContentType) with
+            {
+                IfMatch = tag,
+                MustNotExist = model.MustNotExist,
+            },
             "delete" when model is { Body: null, BodyBase64: null, MustNotExist: false } =>
                 new DeleteItem { Collection = collection, Name = name, IfMatch = tag },
             "delete" => throw HttpRefusal.BadRequest("A delete must not have body, bodyBase64 or mustNotExist."),

@@ -46,6 +46,6 @@ internal sealed class MailOptionsValidator : IValidateOptions<MailOptions>
             return "Server must look like smtp://mail.example.org:587 or smtps://mail.example.org:465. Set User and Password separately.";
         if (!MailboxAddress.TryParse(options.From ?? string.Empty, out var from) || from.Domain.Length == 0)
             return "From must look like help@example.org, or Example Cloud <help@example.org>.";
-        return string.IsNullOrEmpty(options.User) == string.IsNullOrEmpty(options.Password) ? null : "Set both User and Password, or neither.";
+        return string.IsNullOrEmpty(options.User) == string.IsNullOrEmpty(options.Password) ? null : "User and Password must be set together.";
     }
 }

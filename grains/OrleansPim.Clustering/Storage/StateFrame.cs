@@ -55,7 +55,8 @@ internal readonly record struct StateFrame(StateKind Kind, ReadOnlyMemory<byte> 
             throw new CorruptReplicasException("The register does not contain a grain state.");
         if (span[4] > Format || span[5] > (byte)StateKind.Came)
             throw new CorruptReplicasException(
-                $"The grain state was written by a newer version (format {span[4]}, kind {span[5]}). Upgrade to read it.") { IsTooNew = true };
+                $"The grain state was written by a newer version (format {span[4]}, kind {span[5]}). Upgrade to read it.")
+            { IsTooNew = true };
         var body = bytes[HeaderLength..];
         return (StateKind)span[5] switch
         {

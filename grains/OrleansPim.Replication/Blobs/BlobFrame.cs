@@ -142,7 +142,8 @@ internal static class BlobFrame
             return blob[Length..];
         if (codec != BlobCodec.Brotli)
             throw new CorruptReplicasException(
-                $"A {kind} blob is too new: this software version does not support its codec {frame[CodecOffset]}.") { IsTooNew = true };
+                $"A {kind} blob is too new: this software version does not support its codec {frame[CodecOffset]}.")
+            { IsTooNew = true };
         return frame.Length >= EncodedLength
             ? Brotli.Inflate(frame[EncodedLength..], BinaryPrimitives.ReadUInt32LittleEndian(frame[Length..]), MaximumLengthOf(kind))
             : throw new CorruptReplicasException($"A compressed {kind} blob is truncated before the end of its length field.");

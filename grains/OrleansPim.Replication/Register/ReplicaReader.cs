@@ -63,7 +63,8 @@ internal static class ReplicaReader
         {
             region.Figures.Violations.Add(IntegrityViolation.Record);
             return new ReplicaAnswer(AnswerKind.Damaged, null, blob.Version,
-                $"has a damaged record ({damage})") { IsForOthers = damage == RecordDamage.UnknownKey };
+                $"has a damaged record ({damage})")
+            { IsForOthers = damage == RecordDamage.UnknownKey };
         }
 
         if (record.ConfigurationId != configurationId)

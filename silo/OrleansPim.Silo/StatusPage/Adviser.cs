@@ -37,8 +37,11 @@ internal static class Adviser
         if (view is { RecoveringSince: not null, Restoring: { } restoring })
             yield return Now("PimRecovering", string.Create(CultureInfo.InvariantCulture,
                 $"A full restore is in progress: {restoring.Back:N0} of {restoring.Total:N0} subscribers are served; "
-                + $"the others get 503 until they are restored."))
-                with { IsMending = true, Step = "Wait. Only if that number stops growing, run `pim vault restore --all` again to resume." };
+                + $"the others get 503 until they are restored.")) with
+            {
+                IsMending = true,
+                Step = "Wait. Only if that number stops growing, run `pim vault restore --all` again to resume.",
+            };
         else if (view.RecoveringSince is { } since)
             yield return Now("PimRecovering",
                 $"A recovery from data loss has been in progress for {Ages.Duration(view.Now - since)}; subscribers get 503 until their hold is lifted.");
@@ -125,8 +128,10 @@ internal static class Adviser
     private static IEnumerable<Advice> JudgeProcesses(StatusView view)
     {
         if (view is { IsStarted: true, Silos: 0 })
-            yield return Now("PimNoGateway", "No silo is connected, so phones get 503.")
-                with { Step = "Check that silos are running and that this gateway can reach them." };
+            yield return Now("PimNoGateway", "No silo is connected, so phones get 503.") with
+            {
+                Step = "Check that silos are running and that this gateway can reach them.",
+            };
         if (view.Cluster is { IsComplete: false } cluster)
             yield return Soon("PimSiloDown", cluster.Describe()) with { Step = SilosReport.Step };
         if (view.Gateways is { IsComplete: false } gateways)

@@ -115,8 +115,12 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
         if (Find(figures, Ready) == 0)
             return (known ?? _last) with { Silence = null, Alert = "PimNotReady", Trouble = "Its process is up but cannot read the regions or is starting." };
         if (known is null)
-            return _last with { Silence = "It responds but reports no vault status: "
-                + "it is waiting for its regions or has no vault.", Alert = null, Trouble = null };
+            return _last with
+            {
+                Silence = "It responds but reports no vault status: it is waiting for its regions or has no vault.",
+                Alert = null,
+                Trouble = null,
+            };
         var (_, alert, trouble) = Array.Find(Troubles, one => Find(figures, one.Figure) > 0);
         return known with { Alert = alert, Trouble = trouble };
     }

@@ -20,7 +20,7 @@ public sealed class OwnPortsTests
 
         var refusal = await Assert.ThrowsAsync<OrleansConfigurationException>(() => second.StartAsync(Stop));
 
-        Assert.Contains($":{(isGateway ? gateway : silo)} ", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($":{(isGateway ? gateway : silo)}. ", refusal.Message, StringComparison.Ordinal);
         await first.StopAsync(Stop);
         using var third = NewHost(silo, gateway);
         await third.StartAsync(Stop);

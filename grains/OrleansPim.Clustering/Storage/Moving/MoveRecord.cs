@@ -66,7 +66,8 @@ internal sealed class MoveRecord(string storage, RegisterName register, Document
         var bytes = value.Payload.Span;
         if (bytes.Length > Magic.Length && bytes[..4].SequenceEqual(Magic) && bytes[4] > Format)
             throw new CorruptReplicasException(
-                $"Register {register} was written by a newer version. Upgrade to determine whether states are still being migrated.") { IsTooNew = true };
+                $"Register {register} was written by a newer version. Upgrade to determine whether states are still being migrated.")
+            { IsTooNew = true };
         return bytes.Length == Length && bytes[..4].SequenceEqual(Magic) && bytes[4] == Format && (MoveStage)bytes[5] is MoveStage.Begun or MoveStage.Done
             ? (value.Version, (MoveStage)bytes[5])
             : throw new CorruptReplicasException($"Register {register} does not contain a valid migration status.");

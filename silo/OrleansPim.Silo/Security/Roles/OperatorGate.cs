@@ -29,8 +29,7 @@ internal sealed partial class OperatorGate(
         }
         catch (ReplicationException exception)
         {
-            await RefuseAsync(
-                context, StatusCodes.Status503ServiceUnavailable,
+            await RefuseAsync(context, StatusCodes.Status503ServiceUnavailable,
                 $"The token cannot be verified because too few regions answer. The node's own token still works; it is in {NodeTokenPlace}. "
                 + $"{exception.Message}");
             return;
@@ -38,8 +37,7 @@ internal sealed partial class OperatorGate(
         catch (SignInUnavailableException exception)
         {
             LogNoProvider(exception.Message);
-            await RefuseAsync(
-                context, StatusCodes.Status503ServiceUnavailable,
+            await RefuseAsync(context, StatusCodes.Status503ServiceUnavailable,
                 $"Your SSO sign-in cannot be verified now. Tokens from pim operator add still work, as does the node's own token, which is in "
                 + $"{NodeTokenPlace}. {exception.Message}");
             return;
@@ -70,10 +68,9 @@ internal sealed partial class OperatorGate(
         if (finding.IsSpare && context.GetEndpoint()?.Metadata.GetMetadata<ActionRoute>() is not null)
         {
             await attempts.AddAsync(name, has, "a spare token gives no orders", context);
-            await RefuseAsync(
-                context, StatusCodes.Status403Forbidden,
-                    $"The break-glass (spare) token {name} can only approve admin actions. "
-                    + "Run this action with your personal token, then approve it with the break-glass token.");
+            await RefuseAsync(context, StatusCodes.Status403Forbidden,
+                $"The break-glass (spare) token {name} can only approve admin actions. "
+                + "Run this action with your personal token, then approve it with the break-glass token.");
             return;
         }
 

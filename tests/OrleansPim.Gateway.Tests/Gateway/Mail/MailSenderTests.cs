@@ -31,7 +31,7 @@ public sealed class MailSenderTests
         Assert.Equal(0, server.Unread);
     }
 
-    [Theory, InlineData(MailServer.Unknown, "550"), InlineData("ann", "none"), InlineData("ann@example.org, eve@example.org", "none")]
+    [Theory, InlineData(MailServer.Unknown, "550"), InlineData("ann", "not valid"), InlineData("ann@example.org, eve@example.org", "not valid")]
     public async Task Refusal_names_its_cause_and_no_person(string to, string cause)
     {
         await using var server = await MailServer.StartAsync();

@@ -14,7 +14,7 @@ public sealed class UndoPropertyTests
 {
     private const int Variants = 40;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 5)];
+    public static TheoryData<int> Seeds => SeedRows.UpTo(5);
 
     [Theory, MemberData(nameof(Seeds))]
     public void Undoing_everything_since_an_entry_leads_to_the_items_and_collections_that_were(int seed)

@@ -19,7 +19,7 @@ public sealed class ReleaseTracePropertyTests
     private static readonly CollectionId[] Books =
         [CollectionId.Contacts, new(CollectionKind.AddressBook, "one"), new(CollectionKind.AddressBook, "two")];
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 10)];
+    public static TheoryData<int> Seeds => SeedRows.UpTo(10);
 
     [Theory, MemberData(nameof(Seeds))]
     public void A_revert_takes_nothing_that_others_did(int seed)

@@ -22,7 +22,7 @@ public sealed class RestorePropertyTests
 
     private static readonly CollectionId[] Folders = [.. new[] { "", "a", "b", "a/a", "a/b", "b/a", "a/a/b" }.Select(name => CollectionId.Photos with { Name = name })];
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 10)];
+    public static TheoryData<int> Seeds => SeedRows.UpTo(10);
 
     [Theory, MemberData(nameof(Seeds))]
     public void A_restore_leads_to_the_state_that_was(int seed)

@@ -12,7 +12,7 @@ public sealed class StatePropertyTests
 {
     private const int Names = 40;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 10)];
+    public static TheoryData<int> Seeds => SeedRows.UpTo(10);
 
     [Theory, MemberData(nameof(Seeds))]
     public void Random_changes_do_what_the_model_does(int seed)

@@ -69,7 +69,7 @@ public sealed class TwoPeopleTests(TwoPeopleTests.Office office) : IClassFixture
         var devices = JsonNode.Parse((await tablet.GetAsync("/api/v1/subscribers/s9/account")).Text)!["devices"]!.AsArray();
 
         Assert.Equal(403, deleted.Code);
-        Assert.Contains("staff", deleted.Text, StringComparison.Ordinal);
+        Assert.Contains("created by an operator", deleted.Text, StringComparison.Ordinal);
         Assert.Equal([("phone", false), ("tablet", true)], devices.Select(device => (device!["name"]!.GetValue<string>(), device["byStaff"]?.GetValue<bool>() == true)).Order());
     }
 
