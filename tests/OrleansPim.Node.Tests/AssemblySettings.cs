@@ -1,3 +1,7 @@
 using OrleansPim.Tests.Browser;
+using Xunit.v3;
 
 [assembly: AssemblyFixture(typeof(ChromiumProcess))]
+
+// Many of these tests start a whole node. More than two at a time would starve each other on a small machine.
+[assembly: Parallelization(MaxThreads = 2)]

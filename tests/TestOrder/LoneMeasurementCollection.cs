@@ -1,6 +1,6 @@
 namespace TestOrder;
 
-/// <summary>Tests that measure the heap of the whole process: nothing else may run beside them.</summary>
+/// <summary>Tests that read the heap or the metrics of the whole process, to which every other running test would add.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class LoneMeasurementCollection
 {

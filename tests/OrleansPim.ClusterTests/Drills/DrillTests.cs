@@ -97,14 +97,20 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
     }
 
-    /// <remarks><c>small-heap</c> keeps its whole crowd: a smaller one fits into the budget, and then nothing has to be evicted.</remarks>
-    [Theory, InlineData("small-heap", 240, null), InlineData("overload", 5, 16)]
-    public async Task Node_survives_more_subscribers_than_it_has_room_for(string drill, int seconds, int? subscribers)
+    /// <remarks>Forty subscribers nearly fit into the default budget of a small heap, 32 MiB. So the budget shrinks with the crowd.</remarks>
+    [Theory, InlineData("small-heap", 240, 40, 14), InlineData("overload", 5, 16, null)]
+    public async Task Node_survives_more_subscribers_than_it_has_room_for(string drill, int seconds, int subscribers, int? budgetMebibytes)
     {
         using var folder = new TemporaryFolder();
+        var variables = Variables(_node).ToDictionary();
+        if (budgetMebibytes is not null)
+            variables["Pim__Silo__MemoryBudgetBytes"] = $"{budgetMebibytes * 1024 * 1024}";
+        var file = ShortDrill.Write(folder, drill, seconds, subscribers);
 
-        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, drill, seconds, subscribers), "--json");
+        var result = await ExternalProgram.Dotnet.RunAsync(
+            folder.Path, variables, Checkout.Pim, "drill", "run", "--file", file, "--json", "--folder", folder.Path);
 
+        Assert.True(result.ExitCode == Ok, result.Output);
         var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, $"{drill}-*.json"))));
         Assert.Equal(DrillOutcome.Passed, report.Outcome);
         Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "the crowd gets no error except 503 with Retry-After" });

@@ -1,9 +1,10 @@
 using OrleansPim.Tests.Silo;
+using TestOrder;
 
 namespace OrleansPim.Tests.Cli;
 
 /// <summary>Goal: an operator hears of what was deleted in all regions, and of whom it concerns. Method: a node, a photo, and every command that tells how things are.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Collection(LoneMeasurementCollection.Name)]
 public sealed class LostPhotoTests
 {
     [Fact]

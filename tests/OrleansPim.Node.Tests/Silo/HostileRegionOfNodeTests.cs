@@ -33,7 +33,8 @@ public sealed class HostileRegionOfNodeTests
         var regions = node.Node.Services.GetRequiredService<RegionSet>().Regions;
         var before = await CountAsync(regions);
 
-        await ForgeAsync(node, regions[0].Store);
+        for (var attempt = 1; !await TryForgeAsync(node, regions[0].Store); attempt++)
+            Assert.True(attempt < 10, "The node keeps writing the head.");
         for (var number = 0; number < 3; number++)
             await phone.PutCardAsync($"new{number}.vcf", Samples.Card($"new{number}"));
         await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
@@ -58,8 +59,8 @@ public sealed class HostileRegionOfNodeTests
         return counts;
     }
 
-    // One read and one write in region alpha, and a read of a segment there.
-    private static async Task ForgeAsync(RunningNode node, IRegionStore alpha)
+    // One read and one write in region alpha, and a read of a segment there. It fails if the node's own upkeep writes the head meanwhile.
+    private static async Task<bool> TryForgeAsync(RunningNode node, IRegionStore alpha)
     {
         var id = new LedgerId("ann");
         var keys = new LedgerKeys(id);
@@ -83,6 +84,6 @@ public sealed class HostileRegionOfNodeTests
             WriteId = Guid.NewGuid(),
             Payload = LedgerHead.Empty(id).With(entries, "0.1.0").Write(),
         };
-        Assert.NotNull(await alpha.TryWriteAsync(keys.Head.Key, RegisterRecordCodec.ToBytes(forged), blob.Version, Stop));
+        return await alpha.TryWriteAsync(keys.Head.Key, RegisterRecordCodec.ToBytes(forged), blob.Version, Stop) is not null;
     }
 }

@@ -1,10 +1,11 @@
 using System.Security.Cryptography;
 using OrleansPim.Tests.Cli;
+using TestOrder;
 
 namespace OrleansPim.Tests.Silo.Monitoring.Capacity;
 
 /// <summary>Goal: room is seen wherever people look. Method: a real node with a small quota and a small capacity, which one photo nearly uses up.</summary>
-[Trait("Category", "Integration")]
+[Trait("Category", "Integration"), Collection(LoneMeasurementCollection.Name)]
 public sealed class RoomOfNodeTests
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
