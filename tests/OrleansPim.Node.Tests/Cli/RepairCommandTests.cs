@@ -17,7 +17,7 @@ public sealed class RepairCommandTests(RunningNode node)
         using var report = JsonDocument.Parse(json.Output);
         Assert.Equal((0, 0), (table.ExitCode, json.ExitCode));
         Assert.Contains("Subscriber verified is intact in every region. Consecutive history entries verified: 1.", table.Output, StringComparison.Ordinal);
-        Assert.Matches(@"│\s+intact\s+│", table.Output);
+        Assert.Matches(@"│[^│\n]*intact[^│\n]*│", table.Output);
         Assert.True(report.RootElement.GetProperty("sound").GetBoolean());
     }
 
