@@ -19,7 +19,7 @@ internal static class NextStep
         return kind switch
         {
             DiagnosisKind.Healthy => string.Empty,
-            DiagnosisKind.Strays => $"Find out what else writes to region {name}'s {place}; delete only blobs that you know are unused.",
+            DiagnosisKind.Strays => $"Find out what else writes to region {name}'s {place}; delete only blobs that you know belong to no subscriber.",
             DiagnosisKind.Undecided =>
                 $"Leave region {name}'s {place} as it is and run `pim impact` to list the subscribers on hold; "
                 + "`pim subscriber accept-loss ID` continues from the remaining data.",

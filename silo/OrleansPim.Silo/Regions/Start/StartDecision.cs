@@ -48,7 +48,7 @@ internal sealed record StartDecision(StartAction Action, string Reason)
             var refusal = Refuse(
                 $"All region stores ({string.Join(", ", regions)}) are missing or empty, but this node has served from them since {memory.FormedAt:u}. "
                 + "It does not start empty, because phones would then delete their own copies. Restore the regions' folders or containers "
-                + "(at least a quorum of them) from their current location or from a backup. Only if you intend to discard all data: "
+                + "(at least a quorum of them) from where they were moved, or from a backup. Only if you intend to discard all data: "
                 + "remove node.json, witness and sync-token.key from the data folder, then start again.");
             return refusal with { IsAllLost = true };
         }
