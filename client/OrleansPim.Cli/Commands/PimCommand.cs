@@ -13,7 +13,7 @@ internal static class PimCommand
             Manage an OrleansPim node or cluster through its admin API.
 
             Exit codes: 0 success, 1 failed or unhealthy, 2 usage error, 3 not found, 4 node unreachable or unavailable,
-            5 token missing or invalid, 6 already exists, 7 drill inconclusive.
+            5 token missing or invalid or role too low, 6 already exists, 7 drill inconclusive.
             """);
         context.AddTo(root);
         root.Subcommands.Add(StatusCommand.Create(context));

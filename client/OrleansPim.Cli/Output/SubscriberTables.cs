@@ -34,7 +34,7 @@ internal static class SubscriberTables
         printer.Line(string.Create(CultureInfo.InvariantCulture, $"Changes     {figures.Sequence:N0}"));
         printer.Line(string.Create(CultureInfo.InvariantCulture, $"Items       {figures.Items:N0}, {figures.Bytes:N0} bytes"));
 
-        var collections = new Table().Border(TableBorder.Rounded).AddColumns("Kind", "Collection", "Items", "Changed at");
+        var collections = new Table().Border(TableBorder.Rounded).AddColumns("Kind", "Collection", "Items", "Last entry");
         foreach (var collection in figures.Collections)
             collections.AddRow(new Text(collection.Kind), new Text(collection.Name), Number(collection.Items), Number(collection.Sequence));
         printer.Show(collections);

@@ -38,6 +38,6 @@ internal static partial class RecoveryLog
     [LoggerMessage(1154, LogLevel.Critical, "Merging the regions failed with an unexpected error; run `pim recover begin` to resume.")]
     public static partial void Broke(ILogger logger, Exception exception);
 
-    [LoggerMessage(1155, LogLevel.Warning, "Recovery {Id} has ended: its hold is lifted, and any subscriber still on hold has a separate reason.")]
+    [LoggerMessage(1155, LogLevel.Warning, "Recovery {Id} has ended: its hold is lifted. Holds for other reasons remain.")]
     public static partial void Ended(ILogger logger, Guid id);
 }
