@@ -49,14 +49,10 @@ public sealed class NodeSettingsTests
     }
 
     [Theory]
-    [InlineData("Pim:DataPath", "Pim:DataPath=")]
-    [InlineData("Pim:Gateway:Url", "Pim:Gateway:Url=8080")]
-    [InlineData("Pim:Gateway:Url", "Pim:Gateway:Url=ftp://127.0.0.1:8080")]
-    [InlineData("Pim:Gateway:Url", "Pim:Gateway:Url=http://127.0.0.1:8080/dav")]
-    [InlineData("Pim:Gateway:Url", "Pim:Gateway:Url=http://example.org:8080")]
-    [InlineData("Pim:Gateway:MaximumItemLength", "Pim:Gateway:MaximumItemLength=1")]
-    [InlineData("Pim:Gateway:SyncTokenKey", "Pim:Gateway:SyncTokenKey=short")]
-    [InlineData("Pim:Admin:Url", "Pim:Admin:Url=")]
+    [InlineData("Pim:DataPath", "Pim:DataPath="), InlineData("Pim:Gateway:Url", "Pim:Gateway:Url=8080")]
+    [InlineData("Pim:Gateway:Url", "Pim:Gateway:Url=ftp://127.0.0.1:8080"), InlineData("Pim:Gateway:Url", "Pim:Gateway:Url=http://127.0.0.1:8080/dav")]
+    [InlineData("Pim:Gateway:Url", "Pim:Gateway:Url=http://example.org:8080"), InlineData("Pim:Gateway:MaximumItemLength", "Pim:Gateway:MaximumItemLength=1")]
+    [InlineData("Pim:Gateway:SyncTokenKey", "Pim:Gateway:SyncTokenKey=short"), InlineData("Pim:Admin:Url", "Pim:Admin:Url=")]
     [InlineData("Pim:Admin:Token", "Pim:Admin:Token=short")]
     [InlineData("Pim:Admin:Token", "Pim:Admin:Token=0123456789 0123456789")]
     [InlineData("Pim:Silo:Port", "Pim:Silo:Port=65536"), InlineData("Pim:Silo:Port", "Pim:Silo:Port=many")]

@@ -2,6 +2,7 @@ using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Tests.Replication.Repair.Progress;
@@ -49,18 +50,18 @@ public sealed class BackgroundCostTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Two_failed_writes_of_one_blob_repair_that_blob_alone()
+    public async Task A_write_that_is_throttled_until_it_gives_up_repairs_that_blob_alone()
     {
         var world = await ScrubWorld.CreateAsync(seed: 3);
         var silo = world.StartAndScrub();
         var (key, failures) = (ScrubWorld.Segment(subscriber: 7, number: 99), 0);
-        silo.Stores[2].BeforeWrite = (written, _, _) => FailIf(written == key && ++failures <= 2);
+        silo.Stores[2].BeforeWrite = (written, _, _) => FailIf(written == key && ++failures <= Patience.MaximumBriefTries);
         var blobs = new ImmutableBlobs(silo.Regions, new LedgerOptions(), silo.Clock, silo);
 
         silo.Begin(() => blobs.WriteAsync(key, ScrubWorld.Content(99), CancellationToken.None));
         var reads = world.CountReads(TimeSpan.FromSeconds(30));
 
-        output.WriteLine($"reads after two failed writes: {reads}");
+        output.WriteLine($"reads after a missed write: {reads}");
         Assert.InRange(reads, 1, 19);
         Assert.True(world.IsIntact(2, key) && silo.IsComplete);
         Assert.Equal((1, 0), (silo.Regions.Regions[2].Figures.Repairs[RepairReason.Scrub], silo.Regions.Figures.UnderReplicated));
