@@ -44,6 +44,8 @@ internal static class NextStep
                 + "the service continues with the other regions, so do not restart anything.",
             DiagnosisKind.Behind when region.Complaint.Length > 0 =>
                 $"Fix the error reported by the store in region {name}'s {place}; the region catches up automatically once it accepts writes.",
+            DiagnosisKind.Behind when region.Pace >= Physician.LongAnswer =>
+                $"Check the storage behind region {name}'s {place} for load, locks or failures; the region catches up automatically once it accepts writes.",
             DiagnosisKind.Behind => $"Wait: region {name}'s {place} is catching up automatically; do not take another region down until it is done.",
             DiagnosisKind.Rebuilding =>
                 $"Wait: region {name}'s {place} is being rebuilt from the other regions; do not take another region down until it is done.",

@@ -11,7 +11,7 @@ internal static class Physician
     private static readonly TimeSpan LongLag = TimeSpan.FromSeconds(5);
 
     /// <summary>Answers that take so long are slow, if the fastest region takes less than a fifth: otherwise it is this node that is busy.</summary>
-    private static readonly TimeSpan LongAnswer = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan LongAnswer = TimeSpan.FromMilliseconds(250);
     private const int SlowFactor = 5;
 
     /// <summary>Judges all regions, since each is safe to touch only if the others are whole.</summary>
@@ -37,10 +37,12 @@ internal static class Physician
         { IsQuarantined: true } => (DiagnosisKind.Quarantined, region.Reason),
         { HasVote: false } => (DiagnosisKind.WithoutVote, region.Reason),
         { Archived.Length: > 0 } => (DiagnosisKind.Archived, $"{region.Archived} Other blobs may be archived too."),
-        _ when IsSlow(region, regions) => (DiagnosisKind.Slow,
-            Text($"It answers in {region.Pace!.Value.TotalMilliseconds:N0} ms; the fastest region answers in {Fastest(regions).TotalMilliseconds:N0} ms.")),
+
+        // Before slow: writes that hang raise the mean latency too, and the diagnosis would alternate with the number of reads.
         { Missing: > 0 } when region.Lag > LongLag => (DiagnosisKind.Behind,
             Text($"It lacks {region.Missing:N0} blobs that other regions have, the oldest for {region.Lag.TotalSeconds:N0} s. {region.Complaint}").TrimEnd()),
+        _ when IsSlow(region, regions) => (DiagnosisKind.Slow,
+            Text($"It answers in {region.Pace!.Value.TotalMilliseconds:N0} ms; the fastest region answers in {Fastest(regions).TotalMilliseconds:N0} ms.")),
         { Undecided.Count: > 0 } => (DiagnosisKind.Undecided,
             Text($"The content of {region.Undecided.Count:N0} of its records cannot be determined: {region.Undecided}. They are not treated as empty.")),
         { Disk: { IsNearlyFull: true } disk } => (DiagnosisKind.FillingUp, $"Only {disk}."),
