@@ -4,6 +4,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Register.Acquiring;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Rebuild;
@@ -160,6 +161,11 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
 
         // What nobody here can read in several regions was not damaged: it is this process that lacks a key, or is too old.
         if (!isItsOwnFault || answers.Count(answer => answer.IsForOthers) > 1)
+            return null;
+
+        // The failure was transient: with this store as one more fault, the regions decide the register (rule V2b). The mark would prevent that for good.
+        var own = new ReplicaAnswer(AnswerKind.Damaged, null, observed.Version, "is being rebuilt");
+        if (new Votes([.. answers, own], regions.Quorum).Acquire is AcquireDecision.Finish)
             return null;
 
         // The store may have kept an older copy of its own, which is written over now.
