@@ -1,3 +1,5 @@
+using OrleansPim.Vault.Storage;
+
 namespace OrleansPim.Vault.Index;
 
 /// <summary>Selects what a <see cref="VaultIndex"/> keeps in memory. The default keeps everything.</summary>
@@ -17,6 +19,9 @@ internal sealed record IndexScope
 
     /// <summary>The path of the last pack that <see cref="Tips"/> already contains, or <see langword="null"/> if it is empty.</summary>
     public string? CoveredThrough { get; init; }
+
+    /// <summary>A view of the vault through which packs and lists are read, if set. Seals need the vault itself, which knows the recovery keys.</summary>
+    public IVaultStore? Via { get; init; }
 
     /// <summary>Keys that no key sheet has. A pack that needs one of them counts as damaged.</summary>
     public IReadOnlySet<(string Subscriber, string Key)>? LostKeys { get; init; }

@@ -88,9 +88,9 @@ internal sealed class VaultIndex
             ?? throw new VaultRefusedException($"{store.Place} is not a backup vault: it has no vault.json.");
         var seals = await VaultSeals.ReadAsync(store, cancellationToken);
         var (index, damaged) = (new VaultIndex(identity, seals, scope), new List<DamagedPackException>(known));
-        var files = await store.ListAsync(PackName.Folder, cancellationToken);
+        var files = await (scope.Via ?? store).ListAsync(PackName.Folder, cancellationToken);
         var excluded = known.Select(damage => $"{PackName.Folder}/{damage.Pack}").ToHashSet(StringComparer.Ordinal);
-        await index.AddAsync(store, files, excluded, damaged, cancellationToken);
+        await index.AddAsync(scope.Via ?? store, files, excluded, damaged, cancellationToken);
 
         // What was replaced may be gone, and nobody misses it.
         index.Damaged = [.. damaged.Where(damage => damage.Claims is null && !index.Replaced.Contains(damage.Pack))];

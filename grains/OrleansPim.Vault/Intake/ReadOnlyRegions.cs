@@ -39,6 +39,9 @@ internal sealed class ReadOnlyRegionStore(IRegionStore store) : IRegionStore
     public ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken) =>
         store.ListAsync(prefix, after, limit, cancellationToken);
 
+    public ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken) =>
+        store.ListAsync(prefix, after, limit, cursor, cancellationToken);
+
     public ValueTask<BlobVersion?> TryWriteAsync(
         BlobKey key, ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken) => throw Refused();
 

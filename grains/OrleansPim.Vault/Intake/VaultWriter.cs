@@ -52,6 +52,9 @@ internal sealed class VaultWriter
     /// <summary>How fast <see cref="VerifyAsync"/> reads the packs.</summary>
     public VerificationPace Pace { get; set; } = new(TimeSpan.FromDays(1), TimeSpan.FromMinutes(5));
 
+    /// <summary>The average number of vault reads a day that <see cref="RehearseAsync"/> may use.</summary>
+    public double RestoreTestReadsPerDay { get; set; } = double.PositiveInfinity;
+
     /// <summary>The time since which every pack has been verified or written.</summary>
     public DateTimeOffset VerifiedSince => _round.FindVerifiedSince(Index.Packs);
 
@@ -151,7 +154,7 @@ internal sealed class VaultWriter
     /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="VaultUnavailableException">The vault cannot be read or written.</exception>
     public Task<RehearsalNote> RehearseAsync(TimeSpan interval, CancellationToken cancellationToken) =>
-        _rehearsals.GoOnAsync(ReadOnlyRegions.Of(_settings), Index, interval, cancellationToken);
+        _rehearsals.GoOnAsync(ReadOnlyRegions.Of(_settings), Index, interval, RestoreTestReadsPerDay, cancellationToken);
 
     /// <summary>Finds where the regions and the vault part.</summary>
     /// <returns><see langword="null"/> if the subscriber's ledger continues what the vault has.</returns>

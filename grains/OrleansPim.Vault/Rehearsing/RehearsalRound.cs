@@ -9,11 +9,12 @@ namespace OrleansPim.Vault.Rehearsing;
 
 /// <summary>Rehearses the restore of everybody, one after the other and all the time: what was never tried does not work on the day it is needed.</summary>
 /// <remarks>
-/// Where pieces lie is known of those only whose turn is near, since knowing it of all would take too much memory. Not thread-safe.
+/// Where pieces lie is known of those only whose turn is near, since knowing it of all would take too much memory. A test reads each piece
+/// separately, so its cost grows with the subscriber's age. A read budget bounds that cost by making the round longer, never a test shorter. Not thread-safe.
 /// </remarks>
 internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvider time)
 {
-    /// <summary>How long a round takes at most. Who came just after one had begun has their turn in the next, and so within twice this time.</summary>
+    /// <summary>How long a round takes if the budget allows. A subscriber who is added during a round may be tested only in the next.</summary>
     private static readonly TimeSpan Length = TimeSpan.FromDays(14);
 
     /// <summary>So many have their turn before the ends of all packs are read again.</summary>
@@ -30,7 +31,7 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
 
     private static readonly TimeSpan BatchAge = TimeSpan.FromDays(1);
 
-    private readonly PackReader _packs = new(store, keys);
+    private readonly ReadBudget _budget = new(store);
     private readonly Queue<string> _left = new();
     private VaultIndex? _batch;
     private HashSet<string> _inBatch = [];
@@ -49,28 +50,19 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
     /// <param name="regions">What all ledgers share; only read.</param>
     /// <param name="vault">Whom the vault knows.</param>
     /// <param name="interval">The time until the next call; at most half of it is used.</param>
+    /// <param name="readsPerDay">The average number of vault reads that the tests and their index may use.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <returns>How far it has come.</returns>
     /// <exception cref="VaultUnavailableException">The vault cannot be read or written.</exception>
-    public async Task<RehearsalNote> GoOnAsync(LedgerSettings regions, VaultIndex vault, TimeSpan interval, CancellationToken cancellationToken)
+    public async Task<RehearsalNote> GoOnAsync(
+        LedgerSettings regions, VaultIndex vault, TimeSpan interval, double readsPerDay, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
         _note ??= await RehearsalNote.ReadAsync(store, keys.Seals, cancellationToken) ?? new RehearsalNote(VaultJson.PlainFormat, now, now);
-        var (before, startedAt) = (_note.Differing, time.GetTimestamp());
-        var known = vault.Tips.Subscribers.Values.Where(tip => tip is { Tip.Sequence: > 0, IsEnded: false }).Select(tip => tip.Subscriber.Value).ToList();
-        var count = Math.Min(known.Count, Math.Max(1, (int)Math.Ceiling(known.Count * (interval / Length))));
-        var rehearsal = new Rehearsal(regions, _packs);
-        foreach (var subscriber in _note.Differing.Keys.Take(TriedAgain).ToList())
-            await RunAsync(rehearsal, await FindAsync(subscriber, vault, known, cancellationToken), cancellationToken);
-        for (var done = 0; done < count && time.GetElapsedTime(startedAt) < interval / 2; done++)
-        {
-            var next = Next(known);
-            var isReadable = await RunAsync(rehearsal, await FindAsync(next, vault, known, cancellationToken), cancellationToken);
-            _note = _note with { Reached = PositionOf(_left.Dequeue()) };
-            if (!isReadable)
-                break;
-        }
-
+        var before = _note.Differing;
+        _budget.Grant(readsPerDay * interval.TotalDays);
+        if (_budget.HasReads)
+            await StepAsync(new Rehearsal(regions, new PackReader(_budget, keys)), vault, interval, cancellationToken);
         if (now - _writtenAt > BatchAge || !before.Keys.SequenceEqual(_note.Differing.Keys))
         {
             _note = _note with { WrittenAt = now };
@@ -90,13 +82,32 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
         return batch;
     }
 
+    private async Task StepAsync(Rehearsal rehearsal, VaultIndex vault, TimeSpan interval, CancellationToken cancellationToken)
+    {
+        var startedAt = time.GetTimestamp();
+        var known = vault.Tips.Subscribers.Values.Where(tip => tip is { Tip.Sequence: > 0, IsEnded: false }).Select(tip => tip.Subscriber.Value).ToList();
+        var count = Math.Min(known.Count, Math.Max(1, (int)Math.Ceiling(known.Count * (interval / Length))));
+        foreach (var subscriber in _note!.Differing.Keys.Take(TriedAgain).ToList())
+            await RunAsync(rehearsal, await FindAsync(subscriber, vault, known, cancellationToken), cancellationToken);
+        for (var done = 0; done < count && time.GetElapsedTime(startedAt) < interval / 2; done++)
+        {
+            var next = Next(known);
+            var isReadable = await RunAsync(rehearsal, await FindAsync(next, vault, known, cancellationToken), cancellationToken);
+            _note = _note with { Reached = PositionOf(_left.Dequeue()) };
+
+            // The budget is checked after the test, so that the retries above cannot stall the round.
+            if (!isReadable || !_budget.HasReads)
+                break;
+        }
+    }
+
     private async Task<VaultHistory> FindAsync(string subscriber, VaultIndex vault, List<string> known, CancellationToken cancellationToken)
     {
         if (_batch is null || !_inBatch.Contains(subscriber) || time.GetUtcNow() - _batchReadAt > BatchAge)
         {
             var candidates = _note!.Differing.Keys.Take(TriedAgain).Concat(_left).Concat(known.Count <= BatchSize ? known : []);
             (_batch, _inBatch) = (null, ChooseBatch(candidates.Prepend(subscriber), vault.Tips));
-            _batch = await VaultIndex.ReadScopeAsync(store, vault.Damaged, IndexScope.Names with { Only = _inBatch }, cancellationToken);
+            _batch = await VaultIndex.ReadScopeAsync(store, vault.Damaged, IndexScope.Names with { Only = _inBatch, Via = _budget }, cancellationToken);
             await keys.RefreshAsync(cancellationToken);
             _batchReadAt = time.GetUtcNow();
         }

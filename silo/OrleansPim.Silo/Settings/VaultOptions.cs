@@ -39,6 +39,12 @@ internal sealed class VaultOptions
     /// <summary>The <see cref="VerificationInterval"/> that applies.</summary>
     public TimeSpan VerificationIntervalOrDefault => VerificationInterval ?? TimeSpan.FromDays(IsFolder ? 1 : 30);
 
+    /// <summary>The vault reads that restore tests may use in a day; 1,000 or more, default no limit for a folder and otherwise 20 million.</summary>
+    public long? RestoreTestReadsPerDay { get; set; }
+
+    /// <summary>The <see cref="RestoreTestReadsPerDay"/> that apply.</summary>
+    public double RestoreTestReadsPerDayOrDefault => RestoreTestReadsPerDay ?? (IsFolder ? double.PositiveInfinity : 20_000_000);
+
     /// <summary>How far back everybody can go to every moment, before a pruning deletes; 30 d to 10 years, default 366 d.</summary>
     [Duration("30.00:00:00", "3660.00:00:00", ErrorMessage = "Pim:Vault:Retention must be 30.00:00:00 to 3660.00:00:00.")]
     public TimeSpan Retention { get; set; } = TimeSpan.FromDays(366);

@@ -19,6 +19,8 @@ internal sealed class VaultPlaceValidator : IValidateOptions<VaultOptions>
             failures.Add($"{VaultOptions.Section} must name one storage location: Path, Azure or S3.");
         if (options.VerificationInterval is { TotalHours: < 1 } or { TotalDays: > 366 })
             failures.Add($"{VaultOptions.Section}:VerificationInterval must be 01:00:00 to 366.00:00:00.");
+        if (options.RestoreTestReadsPerDay < 1_000)
+            failures.Add($"{VaultOptions.Section}:RestoreTestReadsPerDay must be 1000 or more.");
         failures.AddRange(options.RecoveryKeys.Select((key, index) => (key, index)).Where(one => RecoveryKey.TryParse(one.key) is null)
             .Select(one => $"{VaultOptions.Section}:RecoveryKeys:{one.index} is not a recovery key: a key has eight groups of five digits and letters."));
         return failures.Count == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(failures);

@@ -290,6 +290,7 @@ internal sealed partial class VaultKeeper(
             throw new VaultGoneException(Place);
         var vault = await OpenVault.OpenAsync(settings, store, deployment, cancellationToken);
         vault.Writer.Pace = new VerificationPace(VerificationInterval, Interval) { Pause = _stopping.Token };
+        vault.Writer.RestoreTestReadsPerDay = node.Vault.RestoreTestReadsPerDayOrDefault;
         try
         {
             _seen.Remember(Place);

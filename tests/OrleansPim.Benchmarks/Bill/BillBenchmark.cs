@@ -55,5 +55,6 @@ internal static class BillBenchmark
         table.AddRow(["total", "", .. bills.Select(bill => $"{bill.Lines.Sum(line => line.Dollars):N0}")]);
         table.AddRow([bills[0].Photos.Name, bills[0].Photos.Basis, .. bills.Select(bill => $"{bill.Photos.Dollars:N0}")]);
         AnsiConsole.Write(table);
+        AnsiConsole.WriteLine($"A round of restore tests takes {string.Join(", ", bills.Select(bill => $"{bill.DaysOfRestoreTestRound:N0}"))} days.");
     }
 }

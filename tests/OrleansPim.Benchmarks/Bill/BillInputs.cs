@@ -58,5 +58,6 @@ internal sealed record BillDeployment(
     double VerificationsPerMonth,
     double BackupsPerMonth,
     double RestoreTestsPerMonth,
+    double RestoreTestReadsPerDay,
     double DaysOfOldVersions,
     double BytesPerListedBlob);

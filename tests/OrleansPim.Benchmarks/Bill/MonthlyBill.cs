@@ -31,6 +31,12 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
 
     private double SubscriberDays => subscribers * Days;
 
+    private double RestoreTests =>
+        Math.Min(subscribers * _deployment.RestoreTestsPerMonth, Days * _deployment.RestoreTestReadsPerDay / measured.RestoreTest.Reads);
+
+    /// <summary>The days in which the restore of every subscriber is tested once.</summary>
+    public double DaysOfRestoreTestRound => SubscriberDays / RestoreTests;
+
     /// <summary>The lines of the bill, without photos.</summary>
     public IReadOnlyList<BillLine> Lines => [.. Phones(), .. Background(), .. Fixed()];
 
@@ -79,7 +85,7 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
             new("listings of these three", Computed, Price(Walks(Blobs) + (Listing(subscribers, KeyWalk.Length) * _deployment.LossSearchesPerMonth))),
             new("census", Computed, Price(Census(Blobs, Blobs))),
             new("vault: backups", Measured, Price(backups + backedUp)),
-            new("vault: restore tests", Measured, Price(measured.RestoreTest * subscribers * _deployment.RestoreTestsPerMonth)),
+            new("vault: restore tests", Measured, Price(measured.RestoreTest * RestoreTests)),
             new("vault: verification", Computed, Price(packs * _deployment.VerificationsPerMonth)),
         ];
     }
