@@ -8,6 +8,8 @@ internal sealed class WatchedVault(IVaultStore store) : IVaultStore
 {
     public ConcurrentQueue<string> Reads { get; } = [];
 
+    public ConcurrentQueue<int> ReadLengths { get; } = [];
+
     public Predicate<string> IsUnreadable { get; set; } = _ => false;
 
     public string Place => store.Place;
@@ -17,6 +19,7 @@ internal sealed class WatchedVault(IVaultStore store) : IVaultStore
     public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken)
     {
         Reads.Enqueue(name);
+        ReadLengths.Enqueue(length);
         return IsUnreadable(name) ? throw new VaultUnavailableException($"{name} cannot be read.") : store.ReadAsync(name, offset, length, cancellationToken);
     }
 

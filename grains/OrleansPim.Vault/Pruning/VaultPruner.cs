@@ -120,8 +120,8 @@ internal static class PruningClock
         if (newest.Footer.WrittenAt > now + Tolerance)
             throw Refuse(now, newest.Name.Path, newest.Footer.WrittenAt, "The clock is behind. Correct it, and prune again.");
         var (name, writtenAt) = (newest.Name.Path, newest.Footer.WrittenAt);
-        var note = await RehearsalNote.ReadAsync(vault, index.Seals, cancellationToken);
-        if (note is not null && note.WrittenAt > writtenAt && note.WrittenAt <= now + Tolerance)
+        var note = await RehearsalNote.ReadAsync(vault, index.Seals, now + Tolerance, cancellationToken);
+        if (note is not null && note.WrittenAt > writtenAt)
             (name, writtenAt) = (RehearsalNote.Folder, note.WrittenAt);
         foreach (var file in (await vault.ListAsync(KeySheet.Folder, cancellationToken)).Reverse())
         {

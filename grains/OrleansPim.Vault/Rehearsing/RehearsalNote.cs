@@ -33,10 +33,10 @@ internal sealed record RehearsalNote(int Format, DateTimeOffset WrittenAt, DateT
     /// <summary>Who does not come back from the vault as they are in the regions, and what is wrong, as the rest of a sentence.</summary>
     public IReadOnlyDictionary<string, string> Differing { get; init; } = new SortedDictionary<string, string>(StringComparer.Ordinal);
 
-    /// <summary>Reads the newest that is whole and that the vault's own process wrote.</summary>
+    /// <summary>Reads the newest note that is intact, authentic, and dated no later than <paramref name="latest"/>.</summary>
     /// <returns><see langword="null"/> if there is none.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static async Task<RehearsalNote?> ReadAsync(IVaultStore store, VaultSeals seals, CancellationToken cancellationToken)
+    public static async Task<RehearsalNote?> ReadAsync(IVaultStore store, VaultSeals seals, DateTimeOffset latest, CancellationToken cancellationToken)
     {
         var files = await store.ListAsync(Folder, cancellationToken);
         foreach (var file in files.Reverse())
@@ -44,7 +44,7 @@ internal sealed record RehearsalNote(int Format, DateTimeOffset WrittenAt, DateT
             if (await store.ReadAsync(file.Name, 0, MaximumLength, cancellationToken) is { } bytes
                 && file.Name.EndsWith($"-{BlobHash.Of(bytes)}.json", StringComparison.Ordinal)
                 && seals.Prove(file.Name, bytes)
-                && VaultJson.TryRead<RehearsalNote>(bytes) is { Format: VaultJson.PlainFormat } note)
+                && VaultJson.TryRead<RehearsalNote>(bytes) is { Format: VaultJson.PlainFormat } note && note.WrittenAt <= latest)
             {
                 return note;
             }

@@ -30,6 +30,7 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
     private const char ByPart = '!';
 
     private static readonly TimeSpan BatchAge = TimeSpan.FromDays(1);
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromHours(1);
 
     private readonly ReadBudget _budget = new(store);
     private readonly Queue<string> _left = new();
@@ -57,13 +58,21 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
     public async Task<RehearsalNote> GoOnAsync(
         LedgerSettings regions, VaultIndex vault, TimeSpan interval, double readsPerDay, CancellationToken cancellationToken)
     {
+        // A note from a clock that was ahead would stay the newest: every start would resume from it, and overstate the coverage.
         var now = time.GetUtcNow();
-        _note ??= await RehearsalNote.ReadAsync(store, keys.Seals, cancellationToken) ?? new RehearsalNote(VaultJson.PlainFormat, now, now);
+        if (_note?.RoundBegan > now + ClockTolerance)
+        {
+            _note = null;
+            _left.Clear();
+        }
+
+        _note ??= await RehearsalNote.ReadAsync(store, keys.Seals, now + ClockTolerance, cancellationToken)
+            ?? new RehearsalNote(VaultJson.PlainFormat, now, now);
         var before = _note.Differing;
         _budget.Grant(readsPerDay * interval.TotalDays);
         if (_budget.HasReads)
             await StepAsync(new Rehearsal(regions, new PackReader(_budget, keys)), vault, interval, cancellationToken);
-        if (now - _writtenAt > BatchAge || !before.Keys.SequenceEqual(_note.Differing.Keys))
+        if ((now - _writtenAt).Duration() > BatchAge || !before.Keys.SequenceEqual(_note.Differing.Keys))
         {
             _note = _note with { WrittenAt = now };
             await _note.WriteAsync(store, keys.Seals, cancellationToken);

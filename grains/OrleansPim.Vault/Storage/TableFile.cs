@@ -12,6 +12,9 @@ internal sealed class TableFile
 {
     private const int MaximumLength = 256 * 1024 * 1024;
 
+    /// <summary>A table is read before its MAC can be checked, so a forged length must not exhaust the memory.</summary>
+    private const int MaximumTableLength = 16 * 1024 * 1024;
+
     private readonly List<ReadOnlyMemory<byte>> _content = [];
     private readonly List<TablePart> _parts = [];
 
@@ -26,6 +29,8 @@ internal sealed class TableFile
         try
         {
             var length = BinaryPrimitives.ReadInt64BigEndian(await ReadAsync(store, file, file.Length - sizeof(long), sizeof(long), cancellationToken));
+            if (length > MaximumTableLength)
+                return null;
             var table = await ReadAsync(store, file, file.Length - sizeof(long) - length, length, cancellationToken);
             return file.Name.Contains($"-{BlobHash.Of(table)}{suffix}", StringComparison.Ordinal) ? table : null;
         }

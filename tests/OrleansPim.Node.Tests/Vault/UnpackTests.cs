@@ -11,9 +11,12 @@ using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.TestKit.Programs;
 using OrleansPim.Tests.Grains.State;
 using OrleansPim.Tests.Tidy;
+using OrleansPim.Vault.Checkpoints;
+using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Recovery;
+using OrleansPim.Vault.Verifying;
 
 namespace OrleansPim.Tests.Vault;
 
@@ -50,6 +53,25 @@ public sealed class UnpackTests : IDisposable
 
         Assert.True(exitCode == 0, output);
         Assert.Equal(ExpectedOf(world.State, photo), Unpacked());
+    }
+
+    [Fact]
+    public async Task A_vault_with_a_checkpoint_and_a_verification_note_is_read_before_and_after_the_checkpoint()
+    {
+        var world = new StateWorld(seed: 87);
+        foreach (var name in new[] { "bob", "eve" })
+            world.Change(StateWorld.NewContact(name));
+        var covered = await KeepAsync([], world.Entries.Take(2), previous: null);
+        var index = await VaultIndex.ReadScopeAsync(_vault.Store, [], IndexScope.Names with { Tips = new VaultTips() }, Stop);
+        await Checkpoint.WriteAsync(_vault.Store, index.Seals, index, VaultSample.Noon, Stop);
+        await VerificationNote.Begin(VaultSample.Noon).WriteAsync(_vault.Store, index.Seals, Stop);
+        await KeepAsync([], world.Entries.Skip(2), covered);
+
+        var (exitCode, output) = await UnpackAsync();
+
+        Assert.NotNull(await Checkpoint.FindAsync(_vault.Store, index.Seals, VaultSample.Noon, Stop));
+        Assert.True(exitCode == 0, output);
+        Assert.Equal(ExpectedOf(world.State, photo: []), Unpacked());
     }
 
     [Fact]

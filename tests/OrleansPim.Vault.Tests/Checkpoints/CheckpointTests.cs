@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
@@ -9,6 +10,7 @@ using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Recovery;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Storage;
 
@@ -79,6 +81,54 @@ public sealed class CheckpointTests : IDisposable
         await Checkpoint.WriteAsync(_vault.Store, hasOtherKey ? await VaultSeals.OpenAsync(other.Store, Now, Stop) : VaultSeals.None, index, Now, Stop);
 
         await AssertCompleteAsync();
+    });
+
+    /// <summary>The setting for files of older versions does not extend to checkpoints, which those versions never wrote.</summary>
+    [Fact]
+    public Task An_unsealed_checkpoint_is_ignored_even_if_unsealed_files_are_included() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAsync();
+        var index = (await OpenAsync()).Index;
+        await Checkpoint.WriteAsync(_vault.Store, VaultSeals.None, index, Now, Stop);
+        using var store = new LockedVault(_vault.Store, []) { IncludesUnsealed = true };
+
+        Assert.Equal(index.Tips.UnsavedPieces, (await OpenAsync(store)).Index.Tips.UnsavedPieces);
+    });
+
+    /// <summary>The checkpoint says that the account has ended. Pruning and restores must ignore it, even with a valid MAC.</summary>
+    [Theory, InlineData(false), InlineData(true)]
+    public Task A_false_checkpoint_makes_a_pruning_delete_no_data_and_a_restore_lose_none(bool isSealed) => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAsync();
+        var index = (await OpenAsync()).Index;
+        var tip = index.Tips.Subscribers["ann"].Save();
+        index.Tips.Load(tip with { IsEnded = true, EndedKeys = tip.Keys, Keys = [], Content = null });
+        await Checkpoint.WriteAsync(_vault.Store, isSealed ? index.Seals : VaultSeals.None, index, Now, Stop);
+        var store = new WatchedVault(_vault.Store);
+
+        await new RestoredRegions(store).RunAsync();
+        var pruned = await PruneAsync(_vault.Store);
+        var restored = await new RestoredRegions(store).RunAsync();
+
+        Assert.Equal((0, 0), (pruned.Packs, pruned.Sheets));
+        Assert.DoesNotContain(store.Reads, name => name.StartsWith(Checkpoint.Folder, StringComparison.Ordinal));
+        Assert.Equal(await _ann.ReadContentsAsync(), await restored.ReadContentsAsync());
+        await restored.AssertWholeAsync();
+    });
+
+    [Fact]
+    public Task A_huge_forged_checkpoint_is_not_read_into_memory_and_the_valid_one_is_used() => GrainScheduler.RunAsync(async () =>
+    {
+        const long Length = 200_000_000;
+        await LiveAsync();
+        var trailer = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(trailer, Length);
+        using (var sparse = File.OpenHandle($"{await CheckpointAsync()}2", FileMode.CreateNew, FileAccess.Write))
+            await RandomAccess.WriteAsync(sparse, trailer, Length, Stop);
+        var store = new WatchedVault(_vault.Store);
+
+        Assert.Equal(0, (await OpenAsync(store)).Index.Tips.UnsavedPieces);
+        Assert.DoesNotContain(store.ReadLengths, length => length >= Length);
     });
 
     [Theory, InlineData(0, false), InlineData(1, false), InlineData(2, false), InlineData(1, true)]

@@ -2,7 +2,10 @@ using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Rehearsing;
+using OrleansPim.Vault.Seals;
 
 namespace OrleansPim.Tests.Vault.Pruning;
 
@@ -28,6 +31,18 @@ public sealed class PruningClockTests : IDisposable
 
         Assert.Contains($"{clock.GetUtcNow():yyyy-MM-dd}", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(newest, refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(3, (await _vault.ReadIndexAsync()).Packs.Count);
+    });
+
+    [Fact]
+    public Task A_forged_note_does_not_confirm_a_wrong_clock() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAsync();
+        var later = _ann.World.Cluster.Time.GetUtcNow().AddDays(800);
+        await new RehearsalNote(VaultJson.PlainFormat, later, later).WriteAsync(_vault.Store, VaultSeals.None, Stop);
+
+        await Assert.ThrowsAsync<VaultRefusedException>(() => PruneAsync(new TestClock(later)));
+
         Assert.Equal(3, (await _vault.ReadIndexAsync()).Packs.Count);
     });
 

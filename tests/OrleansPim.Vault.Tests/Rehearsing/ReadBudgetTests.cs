@@ -9,7 +9,7 @@ using OrleansPim.Vault.Rehearsing;
 namespace OrleansPim.Tests.Vault.Rehearsing;
 
 /// <summary>Goal: restore tests keep their read budget, and skip no subscriber. Method: count the pack reads of daily steps.</summary>
-/// <remarks>No region has these subscribers, so each tested one is listed as differing, and the retries compete with the round for the budget.</remarks>
+/// <remarks>The changes cannot be applied, so each tested subscriber is listed as differing, and its retries compete with the round for the budget.</remarks>
 public sealed class ReadBudgetTests : IDisposable
 {
     private const int Pieces = 30;
@@ -64,10 +64,20 @@ public sealed class ReadBudgetTests : IDisposable
         Assert.False(budget.HasReads);
     }
 
+    private static IEnumerable<(string Subscriber, IEnumerable<Entry> Entries)> NewPieces(string id)
+    {
+        for (var chain = EntryChain.Start(new LedgerId(id)); chain.Sequence < Pieces;)
+        {
+            var entry = VaultSample.NewFaultyEntry(chain);
+            chain = entry.Chain;
+            yield return (id, [entry]);
+        }
+    }
+
     private async Task<VaultWriter> OpenAsync(double readsPerDay)
     {
         await _vault.CreateAsync();
-        await _vault.WriteAsync(null, [.. Ids.SelectMany(id => VaultSample.NewEntries(id, Pieces).Select(entry => (id, (IEnumerable<Entry>)[entry])))]);
+        await _vault.WriteAsync(null, [.. Ids.SelectMany(NewPieces)]);
         var writer = await VaultWriter.OpenAsync(new SubscriberWorld(_cluster).Ledger.Settings, _store, VaultSample.Deployment, Stop);
         writer.RestoreTestReadsPerDay = readsPerDay;
         _store.Reads.Clear();

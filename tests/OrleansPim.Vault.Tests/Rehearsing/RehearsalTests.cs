@@ -12,6 +12,7 @@ using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Rehearsing;
+using OrleansPim.Vault.Seals;
 
 namespace OrleansPim.Tests.Vault.Rehearsing;
 
@@ -166,6 +167,26 @@ public sealed class RehearsalTests : IDisposable
         Assert.Equal(["ann", "bob", "eve", "ann"], new[] { first, second, third, fourth }.Select(note => note.Last));
         Assert.Null(third.CompleteSince);
         Assert.Equal(first.RoundBegan, fourth.CompleteSince);
+    });
+
+    /// <summary>The note claims that Ann was tested, and that a round has just been completed.</summary>
+    [Theory, InlineData("forged"), InlineData("damaged"), InlineData("from the future")]
+    public Task An_invalid_note_skips_no_subscriber_and_claims_no_coverage(string fault) => GrainScheduler.RunAsync(async () =>
+    {
+        foreach (var id in (string[])["ann", "bob"])
+            await new SubscriberWorld(_cluster, _cluster.NewProcess(), id: id).ProvisionAsync();
+        await _kept.RunAsync();
+        var at = _cluster.Time.GetUtcNow().AddDays(fault == "from the future" ? 400 : 0);
+        var seals = fault == "forged" ? VaultSeals.None : await VaultSeals.ReadAsync(_vault.Store, Stop);
+        await new RehearsalNote(VaultJson.PlainFormat, at, at) { Reached = "ann", CompleteSince = at }.WriteAsync(_vault.Store, seals, Stop);
+        var path = Assert.Single(Directory.GetFiles(Path.Combine(_vault.Root, RehearsalNote.Folder)));
+        if (fault == "damaged")
+            await File.WriteAllTextAsync(path, (await File.ReadAllTextAsync(path, Stop)).Replace("ann", "anx", StringComparison.Ordinal), Stop);
+
+        var note = await RehearseAsync();
+
+        Assert.Equal("ann", note.Last);
+        Assert.Null(note.CompleteSince);
     });
 
     /// <summary>With an interval of a quarter of a round, four calls are enough for everybody.</summary>
