@@ -1,7 +1,11 @@
 using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Benchmarks.Nodes;
 using OrleansPim.Benchmarks.Vaults;
 using OrleansPim.Client.Administration;
+using OrleansPim.Drills.Targets;
+using OrleansPim.Vault.Checkpoints;
+using OrleansPim.Vault.Storage;
 using Spectre.Console;
 
 namespace OrleansPim.Benchmarks.Scale;
@@ -32,6 +36,8 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
     }
 
     /// <summary>Runs only the vault, under a heap limit: the first backup, and two starts with ten times the packs.</summary>
+    /// <remarks>It uses the workstation collector, as the vault process must: the server collector fills the limit, and then refuses large arrays.</remarks>
+    /// <exception cref="InvalidOperationException">A backup or a restore test failed.</exception>
     public static async Task RunVaultAsync(int size, CancellationToken cancellationToken)
     {
         AnsiConsole.MarkupLineInterpolated($"[bold]vault-memory[/]: one node with a heap limit of {HeapLimit >> 20} MiB; memory is the peak of the process");
@@ -45,15 +51,26 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
 
         async Task MeasureAsync(string what)
         {
-            await node.RestartAsync(cancellationToken, ("Pim__Vault__Path", vault), ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"));
+            await node.RestartAsync(cancellationToken, ("Pim__Vault__Path", vault), ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"));
             await benchmark.MeasureAsync(what, size, size, ["vault", "run"], isCold: false);
             await benchmark.MeasureAsync("  then a restore test and another run", size, size, ["vault", "run"], isCold: false);
-            using var http = new HttpClient { BaseAddress = node.Administration };
-            var report = await new AdministrationClient(http, node.Token).GetVaultAsync(cancellationToken);
-            var metrics = await http.GetStringAsync(new Uri("metrics", UriKind.Relative), cancellationToken);
-            var failures = metrics.Split('\n').Single(line => line.StartsWith("pim_vault_failures_total", StringComparison.Ordinal));
-            AnsiConsole.WriteLine($"    {report.Subscribers} subscribers in {report.Packs} packs; last restore test: {report.Rehearsed}; {failures}");
+            await benchmark.CheckVaultAsync(vault, size);
         }
+    }
+
+    private async Task CheckVaultAsync(string vault, int size)
+    {
+        using var http = new HttpClient { BaseAddress = node.Administration };
+        var report = await new AdministrationClient(http, node.Token).GetVaultAsync(cancellationToken);
+        using var client = await BenchmarkNode.ConnectAsync(node.SiloGatewayPort, cancellationToken);
+        await client.Services.GetRequiredService<IGrainFactory>().GetGrain<IManagementGrain>(0).ForceGarbageCollection([], cancellationToken);
+        await client.StopAsync(cancellationToken);
+        var metrics = await MetricSamples.ReadAsync(http, node.Administration, TimeProvider.System, cancellationToken);
+        var heap = metrics.Sum("dotnet_gc_last_collection_heap_size_bytes") - metrics.Sum("dotnet_gc_last_collection_heap_fragmentation_size_bytes");
+        var checkpoints = await new VaultFolder(vault).ListAsync(Checkpoint.Folder, cancellationToken);
+        AnsiConsole.WriteLine($"    {report.Subscribers} subscribers, {report.Packs} packs, {checkpoints.Count} checkpoints, {(long)heap >> 20} MiB live");
+        if (metrics.Sum("pim_vault_failures_total") is var failures && (failures > 0 || report.Subscribers != size || report.Rehearsed is null))
+            throw new InvalidOperationException($"{failures} backup runs failed; last restore test: {report.Rehearsed ?? "none"}. {report.Error}");
     }
 
     private async Task AddAsync(int before, int size)
