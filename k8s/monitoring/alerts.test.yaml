@@ -1,4 +1,4 @@
-# promtool test rules *.test.yaml: one firing and one silent case for each alert. Cases of six hours or more are in hours.test.yaml.
+# promtool test rules *.test.yaml: one firing and one silent case for each alert. Cases of hours are in hours.test.yaml.
 rule_files:
   - alerts.yaml
 
@@ -18,6 +18,7 @@ tests:
             exp_annotations:
               summary: Stored data failed an integrity check (blob); none of it was served.
               runbook: runbooks/PimIntegrityViolation.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimIntegrityViolation.md
   - name: PimIntegrityViolation is silent
     interval: 1m
     input_series:
@@ -39,6 +40,7 @@ tests:
             exp_annotations:
               summary: 3 ledgers are in fewer regions than a quorum.
               runbook: runbooks/PimBelowQuorum.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimBelowQuorum.md
   - name: PimBelowQuorum is silent
     interval: 1m
     input_series:
@@ -59,6 +61,7 @@ tests:
             exp_annotations:
               summary: A forced recovery or full restore is in progress; subscribers get 503 until their hold is lifted.
               runbook: runbooks/PimRecovering.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRecovering.md
   - name: PimRecovering is silent
     interval: 1m
     input_series:
@@ -79,6 +82,7 @@ tests:
             exp_annotations:
               summary: 1 subscribers are on hold; their phones get 503 so that no copy is wiped.
               runbook: runbooks/PimSubscribersHeld.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSubscribersHeld.md
   - name: PimSubscribersHeld is silent
     interval: 15s
     input_series:
@@ -98,6 +102,7 @@ tests:
             exp_annotations:
               summary: A phone or a store has seen a newer state than the ledger has (token_ahead).
               runbook: runbooks/PimAmnesiaGuardTripped.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimAmnesiaGuardTripped.md
   - name: PimAmnesiaGuardTripped is silent
     interval: 1m
     input_series:
@@ -118,6 +123,7 @@ tests:
             exp_annotations:
               summary: Devices deleted much of 240 collections within 15 minutes.
               runbook: runbooks/PimMassDeletions.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimMassDeletions.md
   - name: PimMassDeletions is silent while single people clean up
     interval: 1m
     input_series:
@@ -138,6 +144,7 @@ tests:
             exp_annotations:
               summary: 3 ledgers need blobs that are missing from all regions; find out what deletes them.
               runbook: runbooks/PimLostEverywhere.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimLostEverywhere.md
   - name: PimLostEverywhere is silent while everything is somewhere
     interval: 1m
     input_series:
@@ -157,6 +164,7 @@ tests:
             exp_annotations:
               summary: 2 ledgers have diverged from their history in the backup vault.
               runbook: runbooks/PimVaultForked.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultForked.md
   - name: PimVaultForked is silent
     interval: 1m
     input_series:
@@ -176,6 +184,7 @@ tests:
             exp_annotations:
               summary: 3 files in the backup vault have no valid MAC (seal).
               runbook: runbooks/PimVaultUnsealed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultUnsealed.md
 
   - name: PimVaultDamaged fires
     interval: 1m
@@ -189,6 +198,7 @@ tests:
             exp_annotations:
               summary: 2 packs in the backup vault are damaged or missing.
               runbook: runbooks/PimVaultDamaged.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultDamaged.md
 
   - name: PimVaultDiffers fires
     interval: 1m
@@ -202,6 +212,7 @@ tests:
             exp_annotations:
               summary: Restore tests of 3 subscribers do not match their data in the regions.
               runbook: runbooks/PimVaultDiffers.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultDiffers.md
   - name: PimVaultDiffers is silent once the next try succeeds
     interval: 1m
     input_series:
@@ -221,6 +232,7 @@ tests:
             exp_annotations:
               summary: The backup vault of a is missing; its disk may not be mounted.
               runbook: runbooks/PimVaultGone.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultGone.md
   - name: PimVaultGone is silent while it is there
     interval: 1m
     input_series:
@@ -241,6 +253,7 @@ tests:
             exp_annotations:
               summary: The backup on a has missed three runs.
               runbook: runbooks/PimVaultBehind.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
   - name: PimVaultBehind is silent between two runs
     interval: 1m
     input_series:
@@ -264,6 +277,7 @@ tests:
             exp_annotations:
               summary: No backup metrics are reported; the vault process is down or was never deployed.
               runbook: runbooks/PimVaultSilent.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultSilent.md
   - name: PimVaultSilent is silent while its process is replaced
     interval: 1m
     input_series:
@@ -284,6 +298,7 @@ tests:
             exp_annotations:
               summary: 7 ledgers have not been in every region for over a minute.
               runbook: runbooks/PimUnderReplicated.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimUnderReplicated.md
   - name: PimUnderReplicated is silent while laggards catch up
     interval: 15s
     input_series:
@@ -303,6 +318,7 @@ tests:
             exp_annotations:
               summary: Some data has lacked a replica for 22m 0s.
               runbook: runbooks/PimRepairStuck.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRepairStuck.md
   - name: PimRepairStuck is silent
     interval: 1m
     input_series:
@@ -322,6 +338,7 @@ tests:
             exp_annotations:
               summary: Region beta has not been scrubbed for over two days.
               runbook: runbooks/PimScrubOverdue.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimScrubOverdue.md
   - name: PimScrubOverdue is silent
     interval: 1m
     input_series:
@@ -342,6 +359,7 @@ tests:
             exp_annotations:
               summary: Some stored data has not been verified for 2d 0h 0m 0s.
               runbook: runbooks/PimVerificationOverdue.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVerificationOverdue.md
   - name: PimVerificationOverdue is silent within an interval of 30 days
     interval: 1m
     input_series:
@@ -363,6 +381,7 @@ tests:
             exp_annotations:
               summary: Region beta is quarantined and has no vote until it is rebuilt.
               runbook: runbooks/PimRegionQuarantined.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionQuarantined.md
   - name: PimRegionQuarantined is silent
     interval: 15s
     input_series:
@@ -385,6 +404,7 @@ tests:
             exp_annotations:
               summary: Region beta does not answer; the service continues without it.
               runbook: runbooks/PimRegionUnavailable.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionUnavailable.md
       - {alertname: PimNoQuorum, eval_time: 90s, exp_alerts: []}
       - {alertname: PimNotScraped, eval_time: 90s, exp_alerts: []}
   - name: PimRegionUnavailable is silent
@@ -409,6 +429,7 @@ tests:
             exp_annotations:
               summary: No process reports metrics for region beta any more.
               runbook: runbooks/PimRegionUnreported.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionUnreported.md
   - name: PimRegionUnreported is silent while one process tells of it, and when PimNotScraped fires for all
     interval: 1m
     input_series:
@@ -432,6 +453,7 @@ tests:
             exp_annotations:
               summary: Region beta is out of space and rejects writes.
               runbook: runbooks/PimRegionFull.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionFull.md
   - name: PimRegionFull is silent
     interval: 15s
     input_series:
@@ -453,6 +475,7 @@ tests:
             exp_annotations:
               summary: Region beta rejects the nodes' credential.
               runbook: runbooks/PimRegionDenied.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionDenied.md
   - name: PimRegionDenied is silent
     interval: 15s
     input_series:
@@ -474,6 +497,7 @@ tests:
             exp_annotations:
               summary: Region beta is out of space and rejects writes.
               runbook: runbooks/PimRegionFull.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionFull.md
       - {alertname: PimRegionFull, eval_time: 2m30s, exp_alerts: []}
 
   - name: PimRegionSick fires
@@ -490,6 +514,7 @@ tests:
             exp_annotations:
               summary: Region beta is malformed; pim status shows the cause and the next step.
               runbook: runbooks/PimRegionSick.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionSick.md
       - alertname: PimRegionSick
         eval_time: 4m
         exp_alerts:
@@ -497,6 +522,7 @@ tests:
             exp_annotations:
               summary: Region gamma is slow; pim status shows the cause and the next step.
               runbook: runbooks/PimRegionSick.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionSick.md
   - name: PimRegionSick is silent while a region catches up
     interval: 15s
     input_series:
@@ -518,6 +544,7 @@ tests:
             exp_annotations:
               summary: The credential for region beta expires within three weeks; pim status shows when, and which to renew first.
               runbook: runbooks/PimCredentialEnds.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimCredentialEnds.md
   - name: PimCredentialEnds fires for a certificate
     interval: 1m
     input_series:
@@ -530,6 +557,7 @@ tests:
             exp_annotations:
               summary: The certificate for phones expires soon, or its replacement is unusable; see the status page.
               runbook: runbooks/PimCredentialEnds.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimCredentialEnds.md
   - name: PimCredentialEnds is silent
     interval: 1m
     input_series:
@@ -550,6 +578,7 @@ tests:
             exp_annotations:
               summary: The disk of region beta is nearly full.
               runbook: runbooks/PimRegionFillingUp.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionFillingUp.md
   - name: PimRegionFillingUp is silent
     interval: 1m
     input_series:
@@ -572,6 +601,7 @@ tests:
             exp_annotations:
               summary: Every commit in the last minutes failed.
               runbook: runbooks/PimNothingCommits.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNothingCommits.md
       - {alertname: PimNothingCommits, eval_time: 15m30s, exp_alerts: *nothing}
       - alertname: PimRegionFull
         eval_time: 10m
@@ -580,6 +610,7 @@ tests:
             exp_annotations:
               summary: Region beta is out of space and rejects writes.
               runbook: runbooks/PimRegionFull.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionFull.md
       - {alertname: PimRegionFull, eval_time: 15m30s, exp_alerts: *full}
       - alertname: PimRegionDenied
         eval_time: 10m30s
@@ -588,6 +619,7 @@ tests:
             exp_annotations:
               summary: Region beta rejects the nodes' credential.
               runbook: runbooks/PimRegionDenied.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionDenied.md
 
   - name: PimNoQuorum fires with two of three away
     interval: 15s
@@ -603,6 +635,7 @@ tests:
             exp_annotations:
               summary: Fewer regions than a quorum are available and voting; all writes fail until one returns.
               runbook: runbooks/PimNoQuorum.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNoQuorum.md
   - name: PimNoQuorum fires with two of three emptied, although they answer
     interval: 15s
     input_series:
@@ -620,6 +653,7 @@ tests:
             exp_annotations:
               summary: Fewer regions than a quorum are available and voting; all writes fail until one returns.
               runbook: runbooks/PimNoQuorum.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNoQuorum.md
   - name: PimNoQuorum is silent
     interval: 15s
     input_series:
@@ -646,6 +680,7 @@ tests:
             exp_annotations:
               summary: Every commit in the last minutes failed.
               runbook: runbooks/PimNothingCommits.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNothingCommits.md
       - {alertname: PimNoQuorum, eval_time: 3m, exp_alerts: []}
   - name: PimNothingCommits is silent at night, when nobody changes anything, and while one silo of two commits
     interval: 15s
@@ -671,6 +706,7 @@ tests:
             exp_annotations:
               summary: 1% of commits failed in the last hour; each such hour spends at least 2 % of the monthly error budget.
               runbook: runbooks/PimCommitBudgetFastBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimCommitBudgetFastBurn.md
   - name: PimCommitBudgetFastBurn is silent after the trouble, and lost races are no trouble
     interval: 1m
     input_series:
@@ -692,8 +728,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, job: orleanspim, instance: b}
             exp_annotations:
-              summary: b does not answer; the other processes have taken over.
+              summary: b does not answer.
               runbook: runbooks/PimSiloDown.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md
   - name: PimSiloDown fires for the vault's process, whose work nobody else does
     interval: 15s
     input_series:
@@ -706,6 +743,7 @@ tests:
             exp_annotations:
               summary: v does not answer; backups have stopped.
               runbook: runbooks/PimSiloDown.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md
   - name: PimSiloDown is silent
     interval: 15s
     input_series:
@@ -730,10 +768,12 @@ tests:
             exp_annotations:
               summary: orleanspim-silo has fewer processes than the usual 2.
               runbook: runbooks/PimProcessMissing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimProcessMissing.md
           - exp_labels: {severity: ticket, job: orleanspim-gateway}
             exp_annotations:
               summary: orleanspim-gateway has fewer processes than the usual 1.
               runbook: runbooks/PimProcessMissing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimProcessMissing.md
   - name: PimProcessMissing is silent while one pod after the other is replaced
     interval: 1m
     input_series:
@@ -759,6 +799,7 @@ tests:
             exp_annotations:
               summary: No gateway answers, so no phone is served.
               runbook: runbooks/PimNoGateway.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNoGateway.md
       - {alertname: PimNoGateway, eval_time: 8m, exp_alerts: *none}
   - name: PimNoGateway is silent while one answers, and for a node that is everything in one process
     interval: 15s
@@ -784,6 +825,7 @@ tests:
             exp_annotations:
               summary: No silo reports metrics.
               runbook: runbooks/PimNotScraped.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNotScraped.md
   - name: PimNotScraped is silent
     interval: 15s
     input_series:
@@ -804,12 +846,7 @@ tests:
             exp_annotations:
               summary: Admin actions affected more than 100 accounts within 15 minutes.
               runbook: runbooks/PimManyAccountsTouched.md
-  - name: PimManyAccountsTouched is silent on a day of support
-    interval: 1m
-    input_series:
-      - {series: 'pim_orders_accounts_total{instance="a"}', values: 0+1x120}
-    alert_rule_test:
-      - {alertname: PimManyAccountsTouched, eval_time: 2h, exp_alerts: []}
+              runbook_url: http://127.0.0.1:8081/runbooks/PimManyAccountsTouched.md
 
   - name: PimOrdersCut fires
     interval: 1m
@@ -823,6 +860,7 @@ tests:
             exp_annotations:
               summary: The audit log was truncated or altered.
               runbook: runbooks/PimOrdersCut.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimOrdersCut.md
   - name: PimOrdersCut is silent
     interval: 1m
     input_series:
@@ -842,6 +880,7 @@ tests:
             exp_annotations:
               summary: An operator tried to exceed the hourly limit on account changes.
               runbook: runbooks/PimOperatorBeyondLimit.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimOperatorBeyondLimit.md
   - name: PimOperatorBeyondLimit is silent
     interval: 1m
     input_series:
@@ -862,6 +901,7 @@ tests:
             exp_annotations:
               summary: 2 admin actions are waiting for two-person approval.
               runbook: runbooks/PimOrderUnapproved.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimOrderUnapproved.md
   - name: PimOrderUnapproved is silent
     interval: 1m
     input_series:
@@ -882,6 +922,7 @@ tests:
             exp_annotations:
               summary: A break-glass (spare) token was used.
               runbook: runbooks/PimSpareTokenUsed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSpareTokenUsed.md
   - name: PimSpareTokenUsed is silent
     interval: 1m
     input_series:
@@ -902,6 +943,7 @@ tests:
             exp_annotations:
               summary: The last backup run on v failed.
               runbook: runbooks/PimVaultFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultFailing.md
   - name: PimVaultFailing is silent for a vault that is well, and for one that is gone
     interval: 1m
     input_series:
@@ -924,47 +966,13 @@ tests:
             exp_annotations:
               summary: Storage is running low for region alpha; pim status shows the free space and the forecast.
               runbook: runbooks/PimRoomShort.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRoomShort.md
   - name: PimRoomShort is silent for a moment
     interval: 1m
     input_series:
       - {series: 'pim_room_short{place="vault"}', values: 0 1 1 0x8}
     alert_rule_test:
       - {alertname: PimRoomShort, eval_time: 7m, exp_alerts: []}
-
-  - name: PimRoomUnreported fires for a place whose figure is gone
-    interval: 1m
-    input_series:
-      - {series: 'pim_commits_total{outcome="committed"}', values: 0x300}
-      - {series: 'pim_room_used_bytes{place="region alpha"}', values: 5x300}
-      - {series: 'pim_room_used_bytes{place="vault"}', values: 5x10 stale}
-    alert_rule_test:
-      - {alertname: PimRoomUnreported, eval_time: 3h, exp_alerts: []}
-      - alertname: PimRoomUnreported
-        eval_time: 3h20m
-        exp_alerts:
-          - exp_labels: {severity: ticket, place: vault}
-            exp_annotations:
-              summary: Storage use of vault has not been reported for three hours.
-              runbook: runbooks/PimRoomUnreported.md
-  - name: PimRoomUnreported fires where there never was one
-    interval: 1m
-    input_series:
-      - {series: 'pim_commits_total{outcome="committed"}', values: 0x300}
-    alert_rule_test:
-      - alertname: PimRoomUnreported
-        eval_time: 3h20m
-        exp_alerts:
-          - exp_labels: {severity: ticket}
-            exp_annotations:
-              summary: Storage use of all locations has not been reported for three hours.
-              runbook: runbooks/PimRoomUnreported.md
-  - name: PimRoomUnreported is silent while all are counted
-    interval: 1m
-    input_series:
-      - {series: 'pim_commits_total{outcome="committed"}', values: 0x300}
-      - {series: 'pim_room_used_bytes{place="region alpha"}', values: 5x300}
-    alert_rule_test:
-      - {alertname: PimRoomUnreported, eval_time: 4h, exp_alerts: []}
 
   - name: PimNotReady fires for a process that waits
     interval: 1m
@@ -979,6 +987,7 @@ tests:
             exp_annotations:
               summary: v is running, but has not finished starting or cannot use its regions.
               runbook: runbooks/PimNotReady.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNotReady.md
   - name: PimNotReady is silent for a start
     interval: 1m
     input_series:
@@ -999,10 +1008,12 @@ tests:
             exp_annotations:
               summary: The silos report a missing silo; pim status shows which, and since when.
               runbook: runbooks/PimProcessSilent.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimProcessSilent.md
           - exp_labels: {severity: ticket, role: gateway}
             exp_annotations:
               summary: The silos report a missing gateway; pim status shows which, and since when.
               runbook: runbooks/PimProcessSilent.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimProcessSilent.md
   - name: PimProcessSilent is silent for one that is replaced at once
     interval: 1m
     input_series:
@@ -1025,6 +1036,7 @@ tests:
             exp_annotations:
               summary: "No gateway answers, so no phone is served."
               runbook: runbooks/PimNoGateway.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNoGateway.md
 
   - name: PimOverloaded fires
     interval: 1m
@@ -1038,6 +1050,7 @@ tests:
             exp_annotations:
               summary: Silo a is overloaded and answers phones with 503.
               runbook: runbooks/PimOverloaded.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimOverloaded.md
   - name: PimOverloaded is silent for a burst and for background work
     interval: 1m
     input_series:
@@ -1058,6 +1071,7 @@ tests:
             exp_annotations:
               summary: Subscribers are waiting to be loaded on silo a.
               runbook: runbooks/PimOpenQueueLong.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimOpenQueueLong.md
   - name: PimOpenQueueLong is silent for a burst
     interval: 1m
     input_series:
@@ -1078,6 +1092,7 @@ tests:
             exp_annotations:
               summary: Silo a cannot get back within its memory budget.
               runbook: runbooks/PimMemoryOverBudget.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimMemoryOverBudget.md
   - name: PimMemoryOverBudget is silent for a full budget
     interval: 1m
     input_series:
@@ -1099,6 +1114,7 @@ tests:
             exp_annotations:
               summary: Silo a evicts subscribers within ten seconds of loading them.
               runbook: runbooks/PimEvictingEarly.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimEvictingEarly.md
   - name: PimEvictingEarly is silent for ordinary evictions
     interval: 1m
     input_series:
@@ -1107,22 +1123,138 @@ tests:
     alert_rule_test:
       - {alertname: PimEvictingEarly, eval_time: 20m, exp_alerts: []}
 
-  - name: PimBackgroundTrafficHigh fires
-    interval: 5m
+  - name: PimNoPhoneServed fires within a minute when all requests fail, although challenges are still answered
+    interval: 15s
     input_series:
-      - {series: 'pim_replica_bytes_total{region="beta",op="read",cause="scrub"}', values: 0+9000000000x44}
+      - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+100x8 800x8 900+100x8}
+      - {series: 'pim_slo_requests_total{kind="read",outcome="failed",instance="g"}', values: 0x8 100+100x7 800x9}
+      - {series: 'pim_slo_requests_total{kind="read",outcome="excluded",instance="g"}', values: 0+100x26}
     alert_rule_test:
-      - alertname: PimBackgroundTrafficHigh
-        eval_time: 3h35m
+      - {alertname: PimNoPhoneServed, eval_time: 2m, exp_alerts: []}
+      - alertname: PimNoPhoneServed
+        eval_time: 3m
         exp_alerts:
-          - exp_labels: {severity: ticket, region: beta}
+          - exp_labels: {severity: page}
             exp_annotations:
-              summary: Background jobs have moved over 20 MB a second to or from region beta for three hours.
-              runbook: runbooks/PimBackgroundTrafficHigh.md
-  - name: PimBackgroundTrafficHigh is silent for the traffic of phones
-    interval: 5m
+              summary: "No phone is served: over 90 % of requests fail."
+              runbook: runbooks/PimNoPhoneServed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNoPhoneServed.md
+      - {alertname: PimNoPhoneServed, eval_time: 4m45s, exp_alerts: []}
+  - name: PimNoPhoneServed fires within a minute for the cluster that has no silo, and the ticket promises nothing
+    interval: 15s
     input_series:
-      - {series: 'pim_replica_bytes_total{region="beta",op="read",cause="phone"}', values: 0+9000000000x44}
-      - {series: 'pim_replica_bytes_total{region="beta",op="read",cause="scrub"}', values: 0+300000000x44}
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="a"}', values: 1x8 0x8}
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="b"}', values: 1x8 stale}
+      - {series: 'up{job="orleanspim-gateway",namespace="east",instance="g"}', values: 1x16}
+      - {series: 'up{job="orleanspim-silo",namespace="west",instance="a"}', values: 1x16}
+      - {series: 'up{job="orleanspim-gateway",namespace="west",instance="g"}', values: 1x16}
     alert_rule_test:
-      - {alertname: PimBackgroundTrafficHigh, eval_time: 3h35m, exp_alerts: []}
+      - alertname: PimNoPhoneServed
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: page, namespace: east}
+            exp_annotations:
+              summary: "east: No phone is served: no silo is up and ready."
+              runbook: runbooks/PimNoPhoneServed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNoPhoneServed.md
+      - alertname: PimSiloDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east, job: orleanspim-silo, instance: a}
+            exp_annotations:
+              summary: "east: a does not answer."
+              runbook: runbooks/PimSiloDown.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md
+  - name: PimNoPhoneServed fires within a minute when no gateway is ready, when all pods are deleted, and for a single node
+    interval: 15s
+    input_series:
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="a"}', values: 1x16}
+      - {series: 'up{job="orleanspim-gateway",namespace="east",instance="g"}', values: 1x8 stale}
+      - {series: 'up{job="orleanspim-gateway",namespace="east",instance="h"}', values: _x9 1x8}
+      - {series: 'pim_ready{job="orleanspim-gateway",namespace="east",instance="h"}', values: _x9 0x8}
+      - {series: 'up{job="orleanspim-silo",namespace="west",instance="a"}', values: 1x8 stale}
+      - {series: 'up{job="orleanspim-gateway",namespace="west",instance="g"}', values: 1x8 stale}
+      - {series: 'up{job="orleanspim",instance="n"}', values: 1x8 0x8}
+    alert_rule_test:
+      - alertname: PimNoPhoneServed
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: page, namespace: east}
+            exp_annotations:
+              summary: "east: No phone is served: no gateway is up and ready."
+              runbook: runbooks/PimNoPhoneServed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNoPhoneServed.md
+          - exp_labels: {severity: page, namespace: west}
+            exp_annotations:
+              summary: "west: No phone is served: no silo is up and ready."
+              runbook: runbooks/PimNoPhoneServed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNoPhoneServed.md
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: "No phone is served: no silo is up and ready."
+              runbook: runbooks/PimNoPhoneServed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimNoPhoneServed.md
+  - name: PimNoPhoneServed is silent for a first start, one missed scrape, and one dead silo of two
+    interval: 15s
+    input_series:
+      - {series: 'up{job="orleanspim-silo",namespace="new",instance="a"}', values: 0x8 1x8}
+      - {series: 'up{job="orleanspim-gateway",namespace="new",instance="g"}', values: 0x12 1x4}
+      - {series: 'up{job="orleanspim",instance="n"}', values: 1x4 0 1x10}
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="a"}', values: 1x4 0x12}
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="b"}', values: 1x16}
+    promql_expr_test:
+      - expr: 'max_over_time(ALERTS{alertname="PimNoPhoneServed",alertstate="firing"}[4m])'
+        eval_time: 4m
+        exp_samples: []
+  - name: No page for one failed request and its three attempts in an idle deployment
+    interval: 15s
+    input_series:
+      - {series: 'pim_slo_requests_total{kind="write",outcome="fast",instance="g"}', values: 0x24}
+      - {series: 'pim_slo_requests_total{kind="write",outcome="failed",instance="g"}', values: 0x4 1x20}
+      - {series: 'pim_commits_total{outcome="committed",instance="s"}', values: 0x24}
+      - {series: 'pim_commits_total{outcome="unavailable",instance="s"}', values: 0x4 3x20}
+      - {series: 'pim_vault_behind_seconds{instance="v"}', values: 10x500}
+    promql_expr_test:
+      - expr: 'max_over_time(ALERTS{severity="page"}[6m])'
+        eval_time: 6m
+        exp_samples: []
+
+  - name: PimSiloDown is silent for pods that are starting, stopping or replaced
+    interval: 15s
+    input_series:
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="old"}', values: 1x16 0x4 stale}
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="new"}', values: _x8 0x6 1x10}
+      - {series: 'up{job="orleanspim-vault",namespace="vault",instance="v"}', values: 1x16 0x4 stale}
+      - {series: 'pim_ready{job="orleanspim-vault",namespace="vault",instance="v"}', values: 1x15 0 stale}
+    promql_expr_test:
+      - expr: 'max_over_time(ALERTS{alertname="PimSiloDown"}[6m])'
+        eval_time: 6m
+        exp_samples: []
+  - name: PimSiloDown fires for a pod that never starts
+    interval: 15s
+    input_series:
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="new"}', values: 0x44}
+    alert_rule_test:
+      - {alertname: PimSiloDown, eval_time: 9m, exp_alerts: []}
+      - alertname: PimSiloDown
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east, job: orleanspim-silo, instance: new}
+            exp_annotations:
+              summary: "east: new does not answer."
+              runbook: runbooks/PimSiloDown.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md
+  - name: PimSiloDown fires at once for a crash in a cluster that has run for a while
+    interval: 15s
+    input_series:
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="a"}', values: 1x16 0x4}
+      - {series: 'up{job="orleanspim-silo",namespace="east",instance="b"}', values: 1x20}
+    alert_rule_test:
+      - alertname: PimSiloDown
+        eval_time: 4m45s
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east, job: orleanspim-silo, instance: a}
+            exp_annotations:
+              summary: "east: a does not answer."
+              runbook: runbooks/PimSiloDown.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md

@@ -1,401 +1,665 @@
-# Prometheus rules. Each alert has a firing and a silent case in a *.test.yaml, and a runbook that its annotation names.
+# Prometheus rules. Each alert has a firing and a silent case in a *.test.yaml, and a runbook that its annotations name.
 #
 # severity: page    needs action now: a guarantee is violated or about to be.
 # severity: ticket  can wait for working hours: the service continues with less redundancy.
+#
+# The label `namespace` names the cluster, and every rule keeps it. Targets without that label, such as a single node, form one cluster.
+# The external label `runbook_base` of your Prometheus sets where `runbook_url` points.
 groups:
   - name: orleanspim-recording
     rules:
       # Conflicts (the caller lost a race) do not count as failures.
       - record: pim:commit_failures:ratio_rate5m
         expr: |
-          (sum(rate(pim_commits_total{outcome!~"committed|conflict"}[5m])) or vector(0))
-          / (sum(rate(pim_commits_total{outcome!="conflict"}[5m])) > 0)
-      - record: pim:commit_failures:ratio_rate1h
-        expr: |
-          (sum(rate(pim_commits_total{outcome!~"committed|conflict"}[1h])) or vector(0))
-          / (sum(rate(pim_commits_total{outcome!="conflict"}[1h])) > 0)
+          sum by (namespace) (rate(pim_commits_total{outcome!~"committed|conflict"}[5m]))
+          / (sum by (namespace) (rate(pim_commits_total{outcome!="conflict"}[5m])) > 0)
       - record: pim:commit_failures:ratio_rate30m
         expr: |
-          (sum(rate(pim_commits_total{outcome!~"committed|conflict"}[30m])) or vector(0))
-          / (sum(rate(pim_commits_total{outcome!="conflict"}[30m])) > 0)
+          sum by (namespace) (rate(pim_commits_total{outcome!~"committed|conflict"}[30m]))
+          / (sum by (namespace) (rate(pim_commits_total{outcome!="conflict"}[30m])) > 0)
+      - record: pim:commit_failures:ratio_rate1h
+        expr: |
+          sum by (namespace) (rate(pim_commits_total{outcome!~"committed|conflict"}[1h]))
+          / (sum by (namespace) (rate(pim_commits_total{outcome!="conflict"}[1h])) > 0)
       - record: pim:commit_failures:ratio_rate6h
         expr: |
-          (sum(rate(pim_commits_total{outcome!~"committed|conflict"}[6h])) or vector(0))
-          / (sum(rate(pim_commits_total{outcome!="conflict"}[6h])) > 0)
+          sum by (namespace) (rate(pim_commits_total{outcome!~"committed|conflict"}[6h]))
+          / (sum by (namespace) (rate(pim_commits_total{outcome!="conflict"}[6h])) > 0)
       # The number of scrape targets, up or down.
       - record: pim:processes:count
-        expr: count by (job) (up{job=~".*orleanspim.*"})
+        expr: count by (namespace, job) (up{job=~".*orleanspim.*"})
+
+  # The short interval keeps the page within a minute of the outage, with a scrape every 15 s.
+  - name: orleanspim-outage
+    interval: 5s
+    rules:
+      # The processes that answer and are ready. A job without any has no series.
+      - record: pim:serving:count
+        expr: count by (namespace, job) (up{job=~".*orleanspim.*"} == 1 unless on (namespace, job, instance) pim_ready == 0)
+      # For gateways older than 0.3.0, the status class takes the place of the outcome.
+      - record: pim:requests_failed:increase35s
+        expr: |
+          sum by (namespace) (increase(pim_slo_requests_total{outcome="failed"}[35s]))
+          or sum by (namespace) (increase(pim_dav_requests_total{class="5xx"}[35s]))
+      - record: pim:requests_served:increase35s
+        expr: |
+          sum by (namespace) (increase(pim_slo_requests_total{outcome=~"fast|slow|untimed"}[35s]))
+          or sum by (namespace) (increase(pim_dav_requests_total{class="2xx"}[35s]))
+      - record: pim:requests_failed:increase3m
+        expr: |
+          sum by (namespace) (increase(pim_slo_requests_total{outcome="failed"}[3m]))
+          or sum by (namespace) (increase(pim_dav_requests_total{class="5xx"}[3m]))
+      - record: pim:requests_served:increase3m
+        expr: |
+          sum by (namespace) (increase(pim_slo_requests_total{outcome=~"fast|slow|untimed"}[3m]))
+          or sum by (namespace) (increase(pim_dav_requests_total{class="2xx"}[3m]))
+
+      # The value is the cause, not a label, so that one outage stays one alert: 1 is no silo, 2 is no gateway, and 3 is that over 90 % of requests fail.
+      # A cluster that has never served is still starting. The window of 3 minutes is for little traffic, and for a scrape interval of one minute.
+      - alert: PimNoPhoneServed
+        expr: |
+          (group by (namespace) (last_over_time(pim:serving:count{job=~".*orleanspim(-silo.*)?"}[6h]))
+            unless on (namespace) pim:serving:count{job=~".*orleanspim(-silo.*)?"})
+          or (2 * group by (namespace) (last_over_time(pim:serving:count{job=~".*orleanspim-gateway.*"}[6h]))
+            unless on (namespace) pim:serving:count{job=~".*orleanspim(-gateway.*)?"})
+          or 3 * group by (namespace) (
+            (pim:requests_failed:increase35s >= 5 unless 9 * pim:requests_served:increase35s >= pim:requests_failed:increase35s)
+            or (pim:requests_failed:increase3m >= 5 unless 9 * pim:requests_served:increase3m >= pim:requests_failed:increase3m))
+        for: 20s
+        labels:
+          severity: page
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}No phone is served: {{ if eq $value 1.0 }}no silo is up and ready{{ else if eq $value 2.0 }}no
+            gateway is up and ready{{ else }}over 90 % of requests fail{{ end }}.
+          runbook: runbooks/PimNoPhoneServed.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNoPhoneServed.md'
+
+  # The SLOs of docs/slos.md, for each `kind` (read, write): 99.95 % of requests are served, and 99 % of the timed ones are fast.
+  # The burn rates are from the SRE Workbook, chapter 5. The minimum counts keep a few bad requests from alerting where there is little traffic.
+  - name: orleanspim-slo
+    rules:
+      - record: pim:slo_requests:increase5m
+        expr: sum by (namespace, kind, outcome) (increase(pim_slo_requests_total{outcome!="excluded"}[5m]))
+      - record: pim:slo_errors:ratio_rate5m
+        expr: sum without (outcome) (pim:slo_requests:increase5m{outcome="failed"}) / (sum without (outcome) (pim:slo_requests:increase5m) > 0)
+      - record: pim:slo_slow:ratio_rate5m
+        expr: |
+          sum without (outcome) (pim:slo_requests:increase5m{outcome="slow"})
+          / (sum without (outcome) (pim:slo_requests:increase5m{outcome=~"fast|slow"}) > 0)
+      - record: pim:slo_requests:increase30m
+        expr: sum by (namespace, kind, outcome) (increase(pim_slo_requests_total{outcome!="excluded"}[30m]))
+      - record: pim:slo_errors:ratio_rate30m
+        expr: sum without (outcome) (pim:slo_requests:increase30m{outcome="failed"}) / (sum without (outcome) (pim:slo_requests:increase30m) > 0)
+      - record: pim:slo_slow:ratio_rate30m
+        expr: |
+          sum without (outcome) (pim:slo_requests:increase30m{outcome="slow"})
+          / (sum without (outcome) (pim:slo_requests:increase30m{outcome=~"fast|slow"}) > 0)
+      - record: pim:slo_requests:increase1h
+        expr: sum by (namespace, kind, outcome) (increase(pim_slo_requests_total{outcome!="excluded"}[1h]))
+      - record: pim:slo_errors:ratio_rate1h
+        expr: sum without (outcome) (pim:slo_requests:increase1h{outcome="failed"}) / (sum without (outcome) (pim:slo_requests:increase1h) > 0)
+      - record: pim:slo_slow:ratio_rate1h
+        expr: |
+          sum without (outcome) (pim:slo_requests:increase1h{outcome="slow"})
+          / (sum without (outcome) (pim:slo_requests:increase1h{outcome=~"fast|slow"}) > 0)
+      - record: pim:slo_requests:increase6h
+        expr: sum by (namespace, kind, outcome) (increase(pim_slo_requests_total{outcome!="excluded"}[6h]))
+      - record: pim:slo_errors:ratio_rate6h
+        expr: sum without (outcome) (pim:slo_requests:increase6h{outcome="failed"}) / (sum without (outcome) (pim:slo_requests:increase6h) > 0)
+      - record: pim:slo_slow:ratio_rate6h
+        expr: |
+          sum without (outcome) (pim:slo_requests:increase6h{outcome="slow"})
+          / (sum without (outcome) (pim:slo_requests:increase6h{outcome=~"fast|slow"}) > 0)
+      - record: pim:slo_requests:increase3d
+        expr: sum by (namespace, kind, outcome) (increase(pim_slo_requests_total{outcome!="excluded"}[3d]))
+      - record: pim:slo_errors:ratio_rate3d
+        expr: sum without (outcome) (pim:slo_requests:increase3d{outcome="failed"}) / (sum without (outcome) (pim:slo_requests:increase3d) > 0)
+      - record: pim:slo_slow:ratio_rate3d
+        expr: |
+          sum without (outcome) (pim:slo_requests:increase3d{outcome="slow"})
+          / (sum without (outcome) (pim:slo_requests:increase3d{outcome=~"fast|slow"}) > 0)
+
+      - alert: PimErrorBudgetFastBurn
+        expr: |
+          (pim:slo_errors:ratio_rate1h > 14.4 * 0.0005 and pim:slo_errors:ratio_rate5m > 14.4 * 0.0005
+            and on (namespace, kind) pim:slo_requests:increase1h{outcome="failed"} >= 10)
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of {{ $labels.kind }}s failed in the last hour.
+          runbook: runbooks/PimErrorBudgetFastBurn.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimErrorBudgetFastBurn.md'
+
+      - alert: PimErrorBudgetSlowBurn
+        expr: |
+          (pim:slo_errors:ratio_rate6h > 6 * 0.0005 and pim:slo_errors:ratio_rate30m > 6 * 0.0005
+            and on (namespace, kind) pim:slo_requests:increase6h{outcome="failed"} >= 10)
+          or (pim:slo_errors:ratio_rate3d > 0.0005 and pim:slo_errors:ratio_rate6h > 0.0005
+            and on (namespace, kind) pim:slo_requests:increase3d{outcome="failed"} >= 10)
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of {{ $labels.kind }}s have been failing for hours; the error
+            budget will not last.
+          runbook: runbooks/PimErrorBudgetSlowBurn.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimErrorBudgetSlowBurn.md'
+
+      # Even if every request is slow, the window of an hour needs nine minutes. The last condition is sooner.
+      - alert: PimLatencyBudgetFastBurn
+        expr: |
+          (pim:slo_slow:ratio_rate1h > 14.4 * 0.01 and pim:slo_slow:ratio_rate5m > 14.4 * 0.01
+            and on (namespace, kind) pim:slo_requests:increase1h{outcome="slow"} >= 30)
+          or (pim:slo_slow:ratio_rate5m > 0.5 and on (namespace, kind) pim:slo_requests:increase5m{outcome="slow"} >= 30)
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of {{ $labels.kind }}s are slow.
+          runbook: runbooks/PimLatencyBudgetFastBurn.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimLatencyBudgetFastBurn.md'
+
+      - alert: PimLatencyBudgetSlowBurn
+        expr: |
+          (pim:slo_slow:ratio_rate6h > 6 * 0.01 and pim:slo_slow:ratio_rate30m > 6 * 0.01
+            and on (namespace, kind) pim:slo_requests:increase6h{outcome="slow"} >= 30)
+          or (pim:slo_slow:ratio_rate3d > 0.01 and pim:slo_slow:ratio_rate6h > 0.01
+            and on (namespace, kind) pim:slo_requests:increase3d{outcome="slow"} >= 30)
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of {{ $labels.kind }}s have been slow for hours; the latency
+            budget will not last.
+          runbook: runbooks/PimLatencyBudgetSlowBurn.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimLatencyBudgetSlowBurn.md'
 
   - name: orleanspim-safety
     rules:
       - alert: PimIntegrityViolation
-        expr: sum by (reason) (increase(pim_integrity_violations_total[10m])) > 0
+        expr: sum by (namespace, reason) (increase(pim_integrity_violations_total[10m])) > 0
         labels:
           severity: page
         annotations:
-          summary: Stored data failed an integrity check ({{ $labels.reason }}); none of it was served.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Stored data failed an integrity check ({{ $labels.reason }}); none of it was served.
           runbook: runbooks/PimIntegrityViolation.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimIntegrityViolation.md'
 
       - alert: PimBelowQuorum
         # A silo counts a ledger only after 15 s, because a write in flight looks the same until its outcome is known.
-        expr: sum(pim_below_quorum) > 0
+        expr: sum by (namespace) (pim_below_quorum) > 0
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} ledgers are in fewer regions than a quorum."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value }} ledgers are in fewer regions than a quorum.
           runbook: runbooks/PimBelowQuorum.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimBelowQuorum.md'
 
       - alert: PimRecovering
-        expr: max(pim_recovering) > 0
+        expr: max by (namespace) (pim_recovering) > 0
         labels:
           severity: page
         annotations:
-          summary: A forced recovery or full restore is in progress; subscribers get 503 until their hold is lifted.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}A forced recovery or full restore is in progress; subscribers get 503 until their hold is lifted.
           runbook: runbooks/PimRecovering.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRecovering.md'
 
       - alert: PimSubscribersHeld
-        expr: sum(pim_held_subscribers) > 0
+        expr: sum by (namespace) (pim_held_subscribers) > 0
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} subscribers are on hold; their phones get 503 so that no copy is wiped."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value }} subscribers are on hold; their phones get 503 so that no copy is wiped.
           runbook: runbooks/PimSubscribersHeld.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimSubscribersHeld.md'
 
       - alert: PimAmnesiaGuardTripped
-        expr: sum by (reason) (increase(pim_amnesia_guard_trips_total[10m])) > 0
+        expr: sum by (namespace, reason) (increase(pim_amnesia_guard_trips_total[10m])) > 0
         labels:
           severity: page
         annotations:
-          summary: A phone or a store has seen a newer state than the ledger has ({{ $labels.reason }}).
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}A phone or a store has seen a newer state than the ledger has ({{ $labels.reason }}).
           runbook: runbooks/PimAmnesiaGuardTripped.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimAmnesiaGuardTripped.md'
 
       # One subscriber clearing an address book is normal. A bug in a version or an app causes many at once, far above the daily rate.
       - alert: PimMassDeletions
         expr: |
-          sum(increase(pim_mass_deletions_total[15m])) > 10
-          and sum(rate(pim_mass_deletions_total[15m])) > 5 * sum(rate(pim_mass_deletions_total[1d]))
+          sum by (namespace) (increase(pim_mass_deletions_total[15m])) > 10
+          and sum by (namespace) (rate(pim_mass_deletions_total[15m])) > 5 * sum by (namespace) (rate(pim_mass_deletions_total[1d]))
         labels:
           severity: page
         annotations:
-          summary: Devices deleted much of {{ $value | printf "%.0f" }} collections within 15 minutes.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Devices deleted much of {{ $value | printf "%.0f" }} collections within 15 minutes.
           runbook: runbooks/PimMassDeletions.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimMassDeletions.md'
 
       - alert: PimLostEverywhere
-        expr: max(pim_incomplete_ledgers) > 0
+        expr: max by (namespace) (pim_incomplete_ledgers) > 0
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} ledgers need blobs that are missing from all regions; find out what deletes them."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value }} ledgers need blobs that are missing from all regions; find out what deletes them.
           runbook: runbooks/PimLostEverywhere.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimLostEverywhere.md'
 
       - alert: PimVaultForked
-        expr: max(pim_vault_forks) > 0
+        expr: max by (namespace) (pim_vault_forks) > 0
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} ledgers have diverged from their history in the backup vault."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value }} ledgers have diverged from their history in the backup vault.
           runbook: runbooks/PimVaultForked.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultForked.md'
 
       # Fires only on an increase: unsealed files of an older version may have to stay.
       - alert: PimVaultUnsealed
-        expr: max(pim_vault_unsealed) > (max(pim_vault_unsealed offset 1d) or vector(0))
+        expr: |
+          max by (namespace) (pim_vault_unsealed) > 0
+          unless max by (namespace) (pim_vault_unsealed) <= max by (namespace) (pim_vault_unsealed offset 1d)
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} files in the backup vault have no valid MAC (seal)."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value }} files in the backup vault have no valid MAC (seal).
           runbook: runbooks/PimVaultUnsealed.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultUnsealed.md'
 
       # Fires only on an increase: a pack may be permanently lost.
       - alert: PimVaultDamaged
-        expr: max(pim_vault_damaged) > (max(pim_vault_damaged offset 1d) or vector(0))
+        expr: |
+          max by (namespace) (pim_vault_damaged) > 0
+          unless max by (namespace) (pim_vault_damaged) <= max by (namespace) (pim_vault_damaged offset 1d)
         labels:
           severity: page
         annotations:
-          summary: "{{ $value }} packs in the backup vault are damaged or missing."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value }} packs in the backup vault are damaged or missing.
           runbook: runbooks/PimVaultDamaged.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultDamaged.md'
 
       - alert: PimVaultDiffers
-        expr: max(pim_vault_differing) > 0
+        expr: max by (namespace) (pim_vault_differing) > 0
         for: 15m
         labels:
           severity: page
         annotations:
-          summary: Restore tests of {{ $value }} subscribers do not match their data in the regions.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Restore tests of {{ $value }} subscribers do not match their data in the regions.
           runbook: runbooks/PimVaultDiffers.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultDiffers.md'
 
       - alert: PimVaultNotRehearsed
         expr: >-
-          max by (instance) (pim_vault_rehearsal_age_seconds - 3 * pim_vault_interval_seconds) > 86400
-          or max by (instance) (pim_vault_rehearsal_round_seconds) > 30 * 86400
+          max by (namespace, instance) (pim_vault_rehearsal_age_seconds - 3 * pim_vault_interval_seconds) > 86400
+          or max by (namespace, instance) (pim_vault_rehearsal_round_seconds) > 30 * 86400
         labels:
           severity: ticket
         annotations:
-          summary: Restore tests of the backup vault on {{ $labels.instance }} are overdue.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Restore tests of the backup vault on {{ $labels.instance }} are overdue.
           runbook: runbooks/PimVaultNotRehearsed.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultNotRehearsed.md'
 
       - alert: PimVaultNotVerified
-        expr: max by (instance) (pim_vault_verification_age_seconds - 1.1 * pim_vault_verification_interval_seconds - 2 * pim_vault_interval_seconds) > 0
+        expr: |
+          max by (namespace, instance) (
+            pim_vault_verification_age_seconds - 1.1 * pim_vault_verification_interval_seconds - 2 * pim_vault_interval_seconds
+          ) > 0
         for: 1h
         labels:
           severity: ticket
         annotations:
-          summary: The verification of backup files on {{ $labels.instance }} is overdue.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}The verification of backup files on {{ $labels.instance }} is overdue.
           runbook: runbooks/PimVaultNotVerified.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultNotVerified.md'
 
       - alert: PimManyAccountsTouched
-        expr: sum(increase(pim_orders_accounts_total[15m])) > 100
+        expr: sum by (namespace) (increase(pim_orders_accounts_total[15m])) > 100
         labels:
           severity: page
         annotations:
-          summary: Admin actions affected more than 100 accounts within 15 minutes.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Admin actions affected more than 100 accounts within 15 minutes.
           runbook: runbooks/PimManyAccountsTouched.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimManyAccountsTouched.md'
 
       - alert: PimOrdersCut
-        expr: sum(increase(pim_orders_cuts_total[15m])) > 0
+        expr: sum by (namespace) (increase(pim_orders_cuts_total[15m])) > 0
         labels:
           severity: page
         annotations:
-          summary: The audit log was truncated or altered.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}The audit log was truncated or altered.
           runbook: runbooks/PimOrdersCut.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimOrdersCut.md'
 
       - alert: PimOperatorBeyondLimit
-        expr: sum(increase(pim_orders_beyond_limit_total[15m])) > 0
+        expr: sum by (namespace) (increase(pim_orders_beyond_limit_total[15m])) > 0
         labels:
           severity: ticket
         annotations:
-          summary: An operator tried to exceed the hourly limit on account changes.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}An operator tried to exceed the hourly limit on account changes.
           runbook: runbooks/PimOperatorBeyondLimit.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimOperatorBeyondLimit.md'
 
       - alert: PimOrderUnapproved
-        expr: max(pim_orders_unapproved) > 0
+        expr: max by (namespace) (pim_orders_unapproved) > 0
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value }} admin actions are waiting for two-person approval."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value }} admin actions are waiting for two-person approval.
           runbook: runbooks/PimOrderUnapproved.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimOrderUnapproved.md'
 
       - alert: PimVaultGone
-        expr: max by (instance) (pim_vault_gone) > 0
+        expr: max by (namespace, instance) (pim_vault_gone) > 0
         labels:
           severity: ticket
         annotations:
-          summary: The backup vault of {{ $labels.instance }} is missing; its disk may not be mounted.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}The backup vault of {{ $labels.instance }} is missing; its disk may not be mounted.
           runbook: runbooks/PimVaultGone.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultGone.md'
 
       - alert: PimSpareTokenUsed
-        expr: max(pim_operators_spares_open) > 0
+        expr: max by (namespace) (pim_operators_spares_open) > 0
         labels:
           severity: page
         annotations:
-          summary: A break-glass (spare) token was used.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}A break-glass (spare) token was used.
           runbook: runbooks/PimSpareTokenUsed.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimSpareTokenUsed.md'
 
       - alert: PimVaultBehind
-        expr: max by (instance) (pim_vault_behind_seconds - 3 * pim_vault_interval_seconds) > 0
+        expr: max by (namespace, instance) (pim_vault_behind_seconds - 3 * pim_vault_interval_seconds) > 0
         labels:
           severity: ticket
         annotations:
-          summary: The backup on {{ $labels.instance }} has missed three runs.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}The backup on {{ $labels.instance }} has missed three runs.
           runbook: runbooks/PimVaultBehind.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultBehind.md'
 
       - alert: PimVaultFailing
-        expr: max by (instance) (pim_vault_failing) > 0 unless max by (instance) (pim_vault_gone) > 0
+        expr: max by (namespace, instance) (pim_vault_failing) > 0 unless max by (namespace, instance) (pim_vault_gone) > 0
         for: 1m
         labels:
           severity: ticket
         annotations:
-          summary: The last backup run on {{ $labels.instance }} failed.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}The last backup run on {{ $labels.instance }} failed.
           runbook: runbooks/PimVaultFailing.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultFailing.md'
 
       # Only the process that runs the backup exports the vault metrics. Without them, none of the vault alerts above can fire.
+      # One vault serves all clusters of a deployment, so a namespace is expected to have one only if it has had one.
       - alert: PimVaultSilent
-        expr: absent(pim_vault_behind_seconds)
+        expr: |
+          (group by (namespace) (last_over_time(pim_vault_behind_seconds[1d]) or up{job=~".*orleanspim-vault.*"})
+            unless on (namespace) pim_vault_behind_seconds)
+          or on () absent(pim_vault_behind_seconds)
         for: 15m
         labels:
           severity: page
         annotations:
-          summary: No backup metrics are reported; the vault process is down or was never deployed.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}No backup metrics are reported; the vault process is down or was never deployed.
           runbook: runbooks/PimVaultSilent.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultSilent.md'
 
       - alert: PimUnderReplicated
-        expr: sum(pim_under_replicated) > 0
+        expr: sum by (namespace) (pim_under_replicated) > 0
         for: 60s
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value }} ledgers have not been in every region for over a minute."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value }} ledgers have not been in every region for over a minute.
           runbook: runbooks/PimUnderReplicated.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimUnderReplicated.md'
 
       - alert: PimRepairStuck
-        expr: max(pim_repair_oldest_age_seconds) > 900
+        expr: max by (namespace) (pim_repair_oldest_age_seconds) > 900
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: Some data has lacked a replica for {{ $value | humanizeDuration }}.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Some data has lacked a replica for {{ $value | humanizeDuration }}.
           runbook: runbooks/PimRepairStuck.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRepairStuck.md'
 
       - alert: PimScrubOverdue
-        expr: time() - min by (region) (pim_scrub_last_complete_timestamp_seconds) > 2 * 86400
+        expr: time() - min by (namespace, region) (pim_scrub_last_complete_timestamp_seconds) > 2 * 86400
         for: 10m
         labels:
           severity: ticket
         annotations:
-          summary: Region {{ $labels.region }} has not been scrubbed for over two days.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Region {{ $labels.region }} has not been scrubbed for over two days.
           runbook: runbooks/PimScrubOverdue.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimScrubOverdue.md'
 
       - alert: PimVerificationOverdue
-        expr: max(pim_scrub_oldest_unverified_age_seconds) > 1.25 * max(pim_scrub_verification_interval_seconds)
+        expr: max by (namespace) (pim_scrub_oldest_unverified_age_seconds) > 1.25 * max by (namespace) (pim_scrub_verification_interval_seconds)
         for: 10m
         labels:
           severity: ticket
         annotations:
-          summary: Some stored data has not been verified for {{ $value | humanizeDuration }}.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Some stored data has not been verified for {{ $value | humanizeDuration }}.
           runbook: runbooks/PimVerificationOverdue.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVerificationOverdue.md'
 
   - name: orleanspim-regions
     rules:
       - alert: PimRegionQuarantined
-        expr: max by (region) (pim_region_quarantined) > 0
+        expr: max by (namespace, region) (pim_region_quarantined) > 0
         labels:
           severity: page
         annotations:
-          summary: Region {{ $labels.region }} is quarantined and has no vote until it is rebuilt.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Region {{ $labels.region }} is quarantined and has no vote until it is rebuilt.
           runbook: runbooks/PimRegionQuarantined.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRegionQuarantined.md'
 
       - alert: PimRegionUnavailable
-        expr: min by (region) (pim_region_available) == 0
+        expr: min by (namespace, region) (pim_region_available) == 0
         for: 60s
         labels:
           severity: ticket
         annotations:
-          summary: Region {{ $labels.region }} does not answer; the service continues without it.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Region {{ $labels.region }} does not answer; the service continues without it.
           runbook: runbooks/PimRegionUnavailable.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRegionUnavailable.md'
 
       # No other alert can fire for a region without metrics. If all metrics are missing, PimNotScraped fires.
       - alert: PimRegionUnreported
         expr: |
-          group by (region) (last_over_time(pim_region_available[6h]))
-          unless on (region) pim_region_available
-          and on () group(pim_region_available)
+          group by (namespace, region) (last_over_time(pim_region_available[6h]))
+          unless on (namespace, region) pim_region_available
+          and on (namespace) group by (namespace) (pim_region_available)
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: No process reports metrics for region {{ $labels.region }} any more.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}No process reports metrics for region {{ $labels.region }} any more.
           runbook: runbooks/PimRegionUnreported.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRegionUnreported.md'
 
       # A silo's diagnosis is current at any scrape interval. For older versions, which export none, the rejected operations are used.
       - alert: PimRegionFull
         expr: |
-          max by (region) (pim_region_diagnosis{kind="full"}) > 0
-          or (sum by (region) (increase(pim_replica_ops_total{outcome="full"}[3m])) > 0 unless on (region) pim_region_diagnosis)
+          max by (namespace, region) (pim_region_diagnosis{kind="full"}) > 0
+          or (sum by (namespace, region) (increase(pim_replica_ops_total{outcome="full"}[3m])) > 0
+            unless on (namespace, region) pim_region_diagnosis)
         labels:
           severity: ticket
         annotations:
-          summary: Region {{ $labels.region }} is out of space and rejects writes.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Region {{ $labels.region }} is out of space and rejects writes.
           runbook: runbooks/PimRegionFull.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRegionFull.md'
 
       - alert: PimRegionDenied
         expr: |
-          max by (region) (pim_region_diagnosis{kind="denied"}) > 0
-          or (sum by (region) (increase(pim_replica_ops_total{outcome="denied"}[3m])) > 0 unless on (region) pim_region_diagnosis)
+          max by (namespace, region) (pim_region_diagnosis{kind="denied"}) > 0
+          or (sum by (namespace, region) (increase(pim_replica_ops_total{outcome="denied"}[3m])) > 0
+            unless on (namespace, region) pim_region_diagnosis)
         labels:
           severity: ticket
         annotations:
-          summary: Region {{ $labels.region }} rejects the nodes' credential.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Region {{ $labels.region }} rejects the nodes' credential.
           runbook: runbooks/PimRegionDenied.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRegionDenied.md'
 
       # Ignore a region that is only briefly slow or behind.
       - alert: PimRegionSick
         expr: |
-          max by (region, kind) (pim_region_diagnosis{kind=~"malformed|read-only|undecided|archived"}) > 0
-          or max by (region, kind) (min_over_time(pim_region_diagnosis{kind=~"slow|behind"}[90s])) > 0
+          max by (namespace, region, kind) (pim_region_diagnosis{kind=~"malformed|read-only|undecided|archived"}) > 0
+          or max by (namespace, region, kind) (min_over_time(pim_region_diagnosis{kind=~"slow|behind"}[90s])) > 0
         labels:
           severity: ticket
         annotations:
-          summary: Region {{ $labels.region }} is {{ $labels.kind }}; pim status shows the cause and the next step.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Region {{ $labels.region }} is {{ $labels.kind }}; pim status shows the cause and the next step.
           runbook: runbooks/PimRegionSick.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRegionSick.md'
 
       - alert: PimRegionFillingUp
-        expr: max by (region) (pim_region_diagnosis{kind="filling-up"}) > 0
+        expr: max by (namespace, region) (pim_region_diagnosis{kind="filling-up"}) > 0
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: The disk of region {{ $labels.region }} is nearly full.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}The disk of region {{ $labels.region }} is nearly full.
           runbook: runbooks/PimRegionFillingUp.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRegionFillingUp.md'
 
       - alert: PimRoomShort
-        expr: max by (place) (pim_room_short) > 0
+        expr: max by (namespace, place) (pim_room_short) > 0
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: Storage is running low for {{ $labels.place }}; pim status shows the free space and the forecast.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Storage is running low for {{ $labels.place }}; pim status shows the free space and the forecast.
           runbook: runbooks/PimRoomShort.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRoomShort.md'
 
       # A storage location without metrics has no forecast. If no silo reports metrics, PimNotScraped fires.
       - alert: PimRoomUnreported
         expr: |
-          (group by (place) (last_over_time(pim_room_used_bytes[1d])) unless on (place) pim_room_used_bytes or absent(last_over_time(pim_room_used_bytes[1d])))
-          and on () group(pim_commits_total)
+          ((group by (namespace, place) (last_over_time(pim_room_used_bytes[1d])) unless on (namespace, place) pim_room_used_bytes)
+            and on (namespace) (pim_commits_total or pim_vault_behind_seconds))
+          or (group by (namespace) (pim_commits_total) unless on (namespace) last_over_time(pim_room_used_bytes[1d]))
         for: 3h
         labels:
           severity: ticket
         annotations:
-          summary: Storage use of {{ or $labels.place "all locations" }} has not been reported for three hours.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Storage use of {{ or $labels.place "all locations" }} has not been reported for three hours.
           runbook: runbooks/PimRoomUnreported.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRoomUnreported.md'
 
       - alert: PimCredentialEnds
-        expr: max by (region) (pim_region_diagnosis{kind="expiring"}) > 0 or max by (certificate) (pim_certificate_expiring) > 0
+        expr: |
+          max by (namespace, region) (pim_region_diagnosis{kind="expiring"}) > 0
+          or max by (namespace, certificate) (pim_certificate_expiring) > 0
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: "{{ with $labels.region }}The credential for region {{ . }} expires within three weeks; pim status shows when, and which to renew first.{{ else }}The certificate for {{ $labels.certificate }} expires soon, or its replacement is unusable; see the status page.{{ end }}"
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ with $labels.region }}The credential for region {{ . }} expires within three weeks; pim status
+            shows when, and which to renew first.{{ else }}The certificate for {{ $labels.certificate }} expires soon, or its replacement is unusable; see the
+            status page.{{ end }}
           runbook: runbooks/PimCredentialEnds.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimCredentialEnds.md'
 
       - alert: PimNoQuorum
         # A region that answers but has no vote, such as a wiped one, does not count towards the quorum.
-        expr: |-
-          (sum(min by (region) (pim_region_available) unless on (region) max by (region) (pim_region_quarantined) > 0) or vector(0)) * 2
-          <= count(count by (region) (pim_region_available))
+        expr: |
+          sum by (namespace) (
+            (min by (namespace, region) (pim_region_available) unless max by (namespace, region) (pim_region_quarantined) > 0)
+            or 0 * group by (namespace, region) (pim_region_available)
+          ) * 2 <= count by (namespace) (group by (namespace, region) (pim_region_available))
         for: 10s
         labels:
           severity: page
         annotations:
-          summary: Fewer regions than a quorum are available and voting; all writes fail until one returns.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Fewer regions than a quorum are available and voting; all writes fail until one returns.
           runbook: runbooks/PimNoQuorum.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNoQuorum.md'
 
+      # The exceptions are for a process that is starting (a new target that has not answered yet), one that has just reported that it is stopping,
+      # and one that has just been replaced (its job has the usual number of serving processes). Each only delays the alert.
       - alert: PimSiloDown
-        expr: up{job=~".*orleanspim.*"} == 0
+        expr: |
+          up{job=~".*orleanspim.*"} == 0
+          unless (max_over_time(up{job=~".*orleanspim.*"}[10m]) == 0 unless up{job=~".*orleanspim.*"} offset 10m)
+          unless on (namespace, job, instance) last_over_time(pim_ready[2m]) == 0
+          unless (max_over_time(up{job=~".*orleanspim.*"}[2m]) == 1
+            and on (namespace, job) pim:serving:count >= quantile_over_time(0.5, pim:serving:count[1h] offset 2m))
         for: 30s
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.instance }} does not answer; {{ if match \"vault\" $labels.job }}backups have stopped{{ else }}the other processes have taken over{{ end }}."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $labels.instance }} does not answer{{ if match "vault" $labels.job }}; backups have
+            stopped{{ end }}.
           runbook: runbooks/PimSiloDown.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimSiloDown.md'
 
       # The process answers Prometheus but does no work, as with a wrong integrity key. PimSiloDown covers one that does not answer.
       - alert: PimNotReady
-        expr: min by (instance) (pim_ready) == 0
+        expr: min by (namespace, instance) (pim_ready) == 0
         for: 5m
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} is running, but has not finished starting or cannot use its regions."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $labels.instance }} is running, but has not finished starting or cannot use its regions.
           runbook: runbooks/PimNotReady.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNotReady.md'
 
       # Uses the silos' view, so it also covers a process that Prometheus can reach and they cannot.
       - alert: PimProcessSilent
-        expr: label_replace(max(pim_silos_missing), "role", "silo", "", "") > 0 or label_replace(max(pim_gateways_missing), "role", "gateway", "", "") > 0
+        expr: |
+          label_replace(max by (namespace) (pim_silos_missing), "role", "silo", "", "") > 0
+          or label_replace(max by (namespace) (pim_gateways_missing), "role", "gateway", "", "") > 0
         for: 1m
         labels:
           severity: ticket
         annotations:
-          summary: The silos report a missing {{ $labels.role }}; pim status shows which, and since when.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}The silos report a missing {{ $labels.role }}; pim status shows which, and since when.
           runbook: runbooks/PimProcessSilent.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimProcessSilent.md'
 
       # A pod that cannot be scheduled is not a target, so it never shows as down. The usual count is the median of the last day.
       - alert: PimProcessMissing
@@ -404,47 +668,62 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.job }} has fewer processes than the usual {{ $value }}."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $labels.job }} has fewer processes than the usual {{ $value }}.
           runbook: runbooks/PimProcessMissing.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimProcessMissing.md'
 
       # Applies only where gateways run as separate processes with their own scrape job.
       - alert: PimNoGateway
         expr: |
-          (count(up{job=~".*orleanspim-silo.*"}) unless on () up{job=~".*orleanspim-gateway.*"} == 1)
-          or (max(pim_gateways_missing) > 0 and max(pim_gateways_serving) == 0)
+          (count by (namespace) (up{job=~".*orleanspim-silo.*"}) unless on (namespace) up{job=~".*orleanspim-gateway.*"} == 1)
+          or (max by (namespace) (pim_gateways_missing) > 0 and max by (namespace) (pim_gateways_serving) == 0)
         for: 1m
         labels:
           severity: page
         annotations:
-          summary: No gateway answers, so no phone is served.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}No gateway answers, so no phone is served.
           runbook: runbooks/PimNoGateway.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNoGateway.md'
 
   - name: orleanspim-availability
     rules:
       # Alerts on the symptom, for causes that PimNoQuorum misses: regions that answer but reject writes (full or denied).
       # The second pair is for a scrape interval of one minute: a one-minute window then has one sample, and a rate needs two.
+      # The minimum count is more than the three attempts of one request.
       - alert: PimNothingCommits
         expr: |
-          (sum(rate(pim_commits_total{outcome!~"committed|conflict"}[1m])) > 0
-            unless sum(rate(pim_commits_total{outcome="committed"}[1m])) > 0)
-          or (sum(rate(pim_commits_total{outcome!~"committed|conflict"}[3m])) > 0
-            unless sum(rate(pim_commits_total{outcome="committed"}[3m])) > 0)
+          ((sum by (namespace) (rate(pim_commits_total{outcome!~"committed|conflict"}[1m])) > 0
+              unless sum by (namespace) (rate(pim_commits_total{outcome="committed"}[1m])) > 0)
+            or (sum by (namespace) (rate(pim_commits_total{outcome!~"committed|conflict"}[3m])) > 0
+              unless sum by (namespace) (rate(pim_commits_total{outcome="committed"}[3m])) > 0))
+          and sum by (namespace) (increase(pim_commits_total{outcome!~"committed|conflict"}[10m])) >= 5
         for: 15s
         labels:
           severity: page
         annotations:
-          summary: Every commit in the last minutes failed.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Every commit in the last minutes failed.
           runbook: runbooks/PimNothingCommits.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNothingCommits.md'
 
-      # SLO: 99.95 % over 30 days. The burn rates are from the SRE Workbook, chapter 5.
+      # Commits inside silos, which include those of applications that use the client library.
+      # If the gateways' writes succeed, retries have absorbed the fault.
       - alert: PimCommitBudgetFastBurn
-        expr: pim:commit_failures:ratio_rate1h > 14.4 * 0.0005 and pim:commit_failures:ratio_rate5m > 14.4 * 0.0005
+        expr: |
+          pim:commit_failures:ratio_rate1h > 14.4 * 0.0005 and pim:commit_failures:ratio_rate5m > 14.4 * 0.0005
+          and sum by (namespace) (increase(pim_commits_total{outcome!~"committed|conflict"}[1h])) >= 10
+          unless on (namespace) pim:slo_errors:ratio_rate5m{kind="write"} <= 14.4 * 0.0005
         for: 2m
         labels:
           severity: page
         annotations:
-          summary: "{{ $value | humanizePercentage }} of commits failed in the last hour; each such hour spends at least 2 % of the monthly error budget."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of commits failed in the last hour; each such hour spends at least
+            2 % of the monthly error budget.
           runbook: runbooks/PimCommitBudgetFastBurn.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimCommitBudgetFastBurn.md'
 
       - alert: PimCommitBudgetSlowBurn
         expr: pim:commit_failures:ratio_rate6h > 6 * 0.0005 and pim:commit_failures:ratio_rate30m > 6 * 0.0005
@@ -452,30 +731,39 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $value | humanizePercentage }} of commits failed in the last six hours."
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of commits failed in the last six hours.
           runbook: runbooks/PimCommitBudgetSlowBurn.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimCommitBudgetSlowBurn.md'
 
       - alert: PimNotScraped
         # Uses a silo metric, because gateways also export region metrics and may outlive all silos.
-        expr: absent(pim_commits_total)
+        expr: |
+          (group by (namespace) (up{job=~".*orleanspim(-silo.*|-gateway.*)?"} or last_over_time(pim_commits_total{outcome="committed"}[6h]))
+            unless on (namespace) pim_commits_total)
+          or on () absent(pim_commits_total)
         for: 2m
         labels:
           severity: page
         annotations:
-          summary: No silo reports metrics.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}No silo reports metrics.
           runbook: runbooks/PimNotScraped.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNotScraped.md'
 
   - name: orleanspim-capacity
     rules:
       # Background work is refused first, and runs again later.
       - alert: PimOverloaded
-        expr: sum by (instance) (rate(pim_overload_refusals_total{priority!="background"}[5m])) > 0.1
+        expr: sum by (namespace, instance) (rate(pim_overload_refusals_total{priority!="background"}[5m])) > 0.1
         for: 10m
         labels:
           severity: ticket
         annotations:
-          summary: Silo {{ $labels.instance }} is overloaded and answers phones with 503.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Silo {{ $labels.instance }} is overloaded and answers phones with 503.
           runbook: runbooks/PimOverloaded.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimOverloaded.md'
 
       - alert: PimOpenQueueLong
         expr: avg_over_time(pim_open_queue_length[5m]) > 20
@@ -483,8 +771,10 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Subscribers are waiting to be loaded on silo {{ $labels.instance }}.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Subscribers are waiting to be loaded on silo {{ $labels.instance }}.
           runbook: runbooks/PimOpenQueueLong.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimOpenQueueLong.md'
 
       # A full budget is normal. Exceeding it means that evictions free nothing.
       - alert: PimMemoryOverBudget
@@ -493,26 +783,34 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: Silo {{ $labels.instance }} cannot get back within its memory budget.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Silo {{ $labels.instance }} cannot get back within its memory budget.
           runbook: runbooks/PimMemoryOverBudget.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimMemoryOverBudget.md'
 
       # Subscribers in memory divided by evictions per second gives the average time in memory.
       - alert: PimEvictingEarly
         expr: |
-          sum by (instance) (orleans_catalog_activations{grain_type="subscriber"}) / sum by (instance) (rate(pim_evictions_total[5m])) < 10
+          sum by (namespace, instance) (orleans_catalog_activations{grain_type="subscriber"})
+          / sum by (namespace, instance) (rate(pim_evictions_total[5m])) < 10
         for: 15m
         labels:
           severity: ticket
         annotations:
-          summary: Silo {{ $labels.instance }} evicts subscribers within ten seconds of loading them.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Silo {{ $labels.instance }} evicts subscribers within ten seconds of loading them.
           runbook: runbooks/PimEvictingEarly.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimEvictingEarly.md'
 
       # At two cents a GB between regions, this rate costs about 1,000 dollars a month.
       - alert: PimBackgroundTrafficHigh
-        expr: sum by (region) (rate(pim_replica_bytes_total{cause!="phone"}[30m])) > 20e6
+        expr: sum by (namespace, region) (rate(pim_replica_bytes_total{cause!="phone"}[30m])) > 20e6
         for: 3h
         labels:
           severity: ticket
         annotations:
-          summary: Background jobs have moved over 20 MB a second to or from region {{ $labels.region }} for three hours.
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Background jobs have moved over 20 MB a second to or from region {{ $labels.region }} for three
+            hours.
           runbook: runbooks/PimBackgroundTrafficHigh.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimBackgroundTrafficHigh.md'

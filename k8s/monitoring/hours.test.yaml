@@ -1,4 +1,4 @@
-# The cases that last six hours or more. With all rules evaluated every 15 s, as in alerts.test.yaml, they would take minutes.
+# The cases that last for hours. With all rules evaluated every 15 s, as in alerts.test.yaml, they would take minutes.
 rule_files:
   - alerts.yaml
 
@@ -40,10 +40,12 @@ tests:
             exp_annotations:
               summary: Restore tests of the backup vault on a are overdue.
               runbook: runbooks/PimVaultNotRehearsed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultNotRehearsed.md
           - exp_labels: {severity: ticket, instance: b}
             exp_annotations:
               summary: Restore tests of the backup vault on b are overdue.
               runbook: runbooks/PimVaultNotRehearsed.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultNotRehearsed.md
 
   - name: PimVaultNotRehearsed is silent while everybody has their turn
     interval: 1h
@@ -69,6 +71,7 @@ tests:
             exp_annotations:
               summary: The verification of backup files on a is overdue.
               runbook: runbooks/PimVaultNotVerified.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultNotVerified.md
 
   - name: PimVaultNotVerified is silent within the interval of a cloud store
     interval: 5m
@@ -92,6 +95,7 @@ tests:
             exp_annotations:
               summary: 0.5% of commits failed in the last six hours.
               runbook: runbooks/PimCommitBudgetSlowBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimCommitBudgetSlowBurn.md
 
   - name: PimCommitBudgetSlowBurn is silent
     interval: 5m
@@ -100,3 +104,122 @@ tests:
       - {series: 'pim_commits_total{outcome="unknown",instance="a"}', values: 0+1x100}
     alert_rule_test:
       - {alertname: PimCommitBudgetSlowBurn, eval_time: 7h, exp_alerts: []}
+
+  - name: PimRoomUnreported fires for a place whose figure is gone
+    interval: 1m
+    input_series:
+      - {series: 'pim_commits_total{outcome="committed"}', values: 0x300}
+      - {series: 'pim_room_used_bytes{place="region alpha"}', values: 5x300}
+      - {series: 'pim_room_used_bytes{place="vault"}', values: 5x10 stale}
+    alert_rule_test:
+      - {alertname: PimRoomUnreported, eval_time: 3h, exp_alerts: []}
+      - alertname: PimRoomUnreported
+        eval_time: 3h20m
+        exp_alerts:
+          - exp_labels: {severity: ticket, place: vault}
+            exp_annotations:
+              summary: Storage use of vault has not been reported for three hours.
+              runbook: runbooks/PimRoomUnreported.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRoomUnreported.md
+  - name: PimRoomUnreported fires where there never was one
+    interval: 1m
+    input_series:
+      - {series: 'pim_commits_total{outcome="committed"}', values: 0x300}
+    alert_rule_test:
+      - alertname: PimRoomUnreported
+        eval_time: 3h20m
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: Storage use of all locations has not been reported for three hours.
+              runbook: runbooks/PimRoomUnreported.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRoomUnreported.md
+  - name: PimRoomUnreported is silent while all are counted
+    interval: 1m
+    input_series:
+      - {series: 'pim_commits_total{outcome="committed"}', values: 0x300}
+      - {series: 'pim_room_used_bytes{place="region alpha"}', values: 5x300}
+    alert_rule_test:
+      - {alertname: PimRoomUnreported, eval_time: 4h, exp_alerts: []}
+
+  - name: PimBackgroundTrafficHigh fires
+    interval: 5m
+    input_series:
+      - {series: 'pim_replica_bytes_total{region="beta",op="read",cause="scrub"}', values: 0+9000000000x44}
+    alert_rule_test:
+      - alertname: PimBackgroundTrafficHigh
+        eval_time: 3h35m
+        exp_alerts:
+          - exp_labels: {severity: ticket, region: beta}
+            exp_annotations:
+              summary: Background jobs have moved over 20 MB a second to or from region beta for three hours.
+              runbook: runbooks/PimBackgroundTrafficHigh.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimBackgroundTrafficHigh.md
+  - name: PimBackgroundTrafficHigh is silent for the traffic of phones
+    interval: 5m
+    input_series:
+      - {series: 'pim_replica_bytes_total{region="beta",op="read",cause="phone"}', values: 0+9000000000x44}
+      - {series: 'pim_replica_bytes_total{region="beta",op="read",cause="scrub"}', values: 0+300000000x44}
+    alert_rule_test:
+      - {alertname: PimBackgroundTrafficHigh, eval_time: 3h35m, exp_alerts: []}
+
+  - name: PimManyAccountsTouched is silent on a day of support
+    interval: 1m
+    input_series:
+      - {series: 'pim_orders_accounts_total{instance="a"}', values: 0+1x120}
+    alert_rule_test:
+      - {alertname: PimManyAccountsTouched, eval_time: 2h, exp_alerts: []}
+
+  - name: PimErrorBudgetSlowBurn fires for a burn rate of 10 and of 2
+    interval: 5m
+    input_series:
+      - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+995x12}
+      - {series: 'pim_slo_requests_total{kind="read",outcome="failed",instance="g"}', values: 0+5x12}
+      - {series: 'pim_slo_requests_total{kind="write",outcome="fast",instance="g"}', values: 0+9990x12}
+      - {series: 'pim_slo_requests_total{kind="write",outcome="failed",instance="g"}', values: 0+10x12}
+    alert_rule_test:
+      - alertname: PimErrorBudgetSlowBurn
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: ticket, kind: read}
+            exp_annotations:
+              summary: "0.5% of reads have been failing for hours; the error budget will not last."
+              runbook: runbooks/PimErrorBudgetSlowBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetSlowBurn.md
+          - exp_labels: {severity: ticket, kind: write}
+            exp_annotations:
+              summary: "0.1% of writes have been failing for hours; the error budget will not last."
+              runbook: runbooks/PimErrorBudgetSlowBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetSlowBurn.md
+      - {alertname: PimErrorBudgetFastBurn, eval_time: 1h, exp_alerts: []}
+  - name: PimErrorBudgetSlowBurn is silent within the budget, and for a few failures
+    interval: 5m
+    input_series:
+      - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+9996x12}
+      - {series: 'pim_slo_requests_total{kind="read",outcome="failed",instance="g"}', values: 0+4x12}
+      - {series: 'pim_slo_requests_total{kind="write",outcome="fast",instance="g"}', values: 0+1x12}
+      - {series: 'pim_slo_requests_total{kind="write",outcome="failed",instance="g"}', values: 0 1 2x10}
+    alert_rule_test:
+      - {alertname: PimErrorBudgetSlowBurn, eval_time: 1h, exp_alerts: []}
+  - name: PimLatencyBudgetSlowBurn fires
+    interval: 5m
+    input_series:
+      - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+900x12}
+      - {series: 'pim_slo_requests_total{kind="read",outcome="slow",instance="g"}', values: 0+100x12}
+    alert_rule_test:
+      - alertname: PimLatencyBudgetSlowBurn
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: ticket, kind: read}
+            exp_annotations:
+              summary: "10% of reads have been slow for hours; the latency budget will not last."
+              runbook: runbooks/PimLatencyBudgetSlowBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimLatencyBudgetSlowBurn.md
+      - {alertname: PimLatencyBudgetFastBurn, eval_time: 1h, exp_alerts: []}
+  - name: PimLatencyBudgetSlowBurn is silent within the budget
+    interval: 5m
+    input_series:
+      - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+992x12}
+      - {series: 'pim_slo_requests_total{kind="read",outcome="slow",instance="g"}', values: 0+8x12}
+    alert_rule_test:
+      - {alertname: PimLatencyBudgetSlowBurn, eval_time: 1h, exp_alerts: []}

@@ -19,6 +19,7 @@ configMapGenerator:
       - dashboards/capacity.json
       - dashboards/safety.json
       - dashboards/gateway.json
+      - dashboards/slos.json
     options:
       disableNameSuffixHash: true
       labels:

@@ -2,6 +2,9 @@
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
+  # Where the alerts' runbook_url points. The default is the admin port of a node on the reader's machine, or one forwarded to it.
+  # external_labels:
+  #   runbook_base: https://git.example.com/orleanspim/blob/main/k8s/monitoring/runbooks
 rule_files:
   - alerts.yaml
 scrape_configs:

@@ -12,7 +12,8 @@ public sealed partial class AlertRules
     [Fact]
     public void Every_alert_has_a_firing_and_a_silent_case()
     {
-        var cases = Case().Matches(Repository.Read($"{Folder}/alerts.test.yaml") + Repository.Read($"{Folder}/hours.test.yaml")).Select(match => match.Groups[1].Value).ToArray();
+        var tests = string.Concat(((string[])["alerts", "slos", "hours"]).Select(name => Repository.Read($"{Folder}/{name}.test.yaml")));
+        var cases = Case().Matches(tests).Select(match => match.Groups[1].Value).ToArray();
 
         Assert.NotEmpty(Alerts);
         Assert.All(Alerts, alert => Assert.Contains(cases, name => name.StartsWith($"{alert} fires", StringComparison.Ordinal)));
@@ -28,6 +29,16 @@ public sealed partial class AlertRules
         Assert.All(Alerts, alert => Assert.Contains($"runbook: runbooks/{alert}.md", Rules, StringComparison.Ordinal));
         Assert.All(pages, page => Assert.All((string[])["## Look", "## Do", "## Never"], part => Assert.Contains(part, Repository.Read(page), StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public void Every_alert_names_its_cluster_and_links_to_its_runbook() => Assert.All(Rules.Split("- alert: ").Skip(1), rule =>
+    {
+        Assert.Contains("{{ with $labels.namespace }}{{ . }}: {{ end }}", rule, StringComparison.Ordinal);
+        Assert.Matches($@"runbook_url: '.*\$externalLabels\.runbook_base .*/{rule[..rule.IndexOf('\n', StringComparison.Ordinal)]}\.md'", rule);
+    });
+
+    [Fact]
+    public void No_rule_adds_up_clusters() => Assert.Empty(AcrossClusters().Matches(Rules).Select(match => match.Value));
 
     [Fact]
     public void The_Prometheus_operator_reads_the_same_rules()
@@ -52,6 +63,9 @@ public sealed partial class AlertRules
         Assert.All(used, figure => Assert.True(
             measured.Contains(UnitOrTotal().Replace(figure, string.Empty)) || measured.Any(name => figure == $"{name}_total"), $"Nothing measures {figure}."));
     }
+
+    [GeneratedRegex(@"\b(sum|min|max|avg|count|group)( ?\(| by \((?!namespace)).*")]
+    private static partial Regex AcrossClusters();
 
     [GeneratedRegex(@"- alert: (\w+)")]
     private static partial Regex Alert();

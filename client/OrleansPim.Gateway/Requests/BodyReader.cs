@@ -18,6 +18,8 @@ internal static class BodyReader
         if (http.Request.ContentLength > limit)
             throw HttpRefusal.TooLarge(limit, precondition);
         LiftServerLimit(http);
+        var sample = ServiceSample.Of(http);
+        sample?.AwaitBody();
 
         // Memory grows with what has arrived, not with what a header promises.
         var buffer = new byte[(int)Math.Min(http.Request.ContentLength ?? FirstLength, FirstLength)];
@@ -27,13 +29,14 @@ internal static class BodyReader
             if (length == buffer.Length)
                 Array.Resize(ref buffer, Math.Max(FirstLength, (int)Math.Min(buffer.Length * 2L, limit + 1L)));
             var read = await http.Request.Body.ReadAsync(buffer.AsMemory(length), http.RequestAborted);
-            if (read == 0)
-                return buffer.AsMemory(0, length);
             length += read;
             if (length > limit)
                 throw HttpRefusal.TooLarge(limit, precondition);
-            if (length == http.Request.ContentLength)
+            if (read == 0 || length == http.Request.ContentLength)
+            {
+                sample?.ReceiveBody(length);
                 return buffer.AsMemory(0, length);
+            }
         }
     }
 

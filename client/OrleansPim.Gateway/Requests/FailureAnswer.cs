@@ -25,9 +25,11 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
         _ => HttpRefusal.BadRequest(invalid.Message),
     };
 
-    /// <summary>Logs what is trouble of ours.</summary>
+    /// <summary>Logs a failure of the service, and counts it against the error budget.</summary>
     public void Report(HttpContext http, Exception exception)
     {
+        if (IsOurs(exception) && !http.RequestAborted.IsCancellationRequested)
+            ServiceSample.Of(http)?.Fail();
         if (exception is OutOfMemoryException)
             LogOutOfMemory(http.Request.Method, exception);
 
@@ -60,6 +62,9 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
             _ => WriteUnavailableAsync(http, exception),
         };
     }
+
+    private static bool IsOurs(Exception exception) => exception is OutOfMemoryException or (PimException and not InvalidException)
+        or InvalidException { Reason: InvalidReason.ContentMissing } or HttpRefusal { Status: StatusCodes.Status503ServiceUnavailable };
 
     /// <summary>The server reports a chunk whose length is beyond all numbers as trouble of its own.</summary>
     private static bool IsBadFraming(Exception exception) => exception is IOException { InnerException: OverflowException };

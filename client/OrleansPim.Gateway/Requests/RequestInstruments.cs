@@ -17,6 +17,7 @@ internal sealed class RequestInstruments
     private readonly FrozenSet<string> _methods;
     private readonly Counter<long> _requests;
     private readonly Histogram<double> _duration;
+    private readonly ServiceLevels _levels;
 
     /// <summary>Makes the instruments.</summary>
     /// <param name="meters">Owns the meter.</param>
@@ -29,6 +30,7 @@ internal sealed class RequestInstruments
         var meter = meters.Create(MeterName);
         _requests = meter.CreateCounter<long>("pim.dav.requests", description: "Client requests, by response status class.");
         _duration = meter.CreateHistogram<double>("pim.dav.request.duration", "s", "Time from receiving the request headers to the end of the response.");
+        _levels = new ServiceLevels(meter);
     }
 
     /// <summary>Lets a request be answered, and measures it.</summary>
@@ -36,6 +38,7 @@ internal sealed class RequestInstruments
     {
         var start = _time.GetTimestamp();
         var isAnswered = false;
+        var sample = new ServiceSample(http, _levels, _time);
         using var trace = RequestTrace.Start(NameOf(http.Request.Method));
         try
         {
@@ -44,6 +47,9 @@ internal sealed class RequestInstruments
         }
         finally
         {
+            if (!isAnswered && !http.RequestAborted.IsCancellationRequested)
+                sample.Fail();
+            sample.Count();
             RequestTrace.Answer(trace, isAnswered ? http.Response.StatusCode : StatusCodes.Status500InternalServerError);
             var method = new KeyValuePair<string, object?>("method", NameOf(http.Request.Method));
             _requests.Add(1, method, new KeyValuePair<string, object?>("class", ClassOf(http, isAnswered)));

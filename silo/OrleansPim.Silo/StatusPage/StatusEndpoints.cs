@@ -17,8 +17,12 @@ internal static class StatusEndpoints
     public static void MapStatusPage(this IEndpointRouteBuilder routes, Func<StatusView> read)
     {
         routes.MapMethods("/", Methods, (HttpContext http) => Page(http, StatusDocument.Of(read())));
+
+        // Alerts link to NAME.md, so that their base URL can be a node or a copy of the repository.
         routes.MapMethods("/runbooks/{name}", Methods, Results<ContentHttpResult, NotFound> (string name, HttpContext http) =>
-            Runbook.All.TryGetValue(name, out var runbook) ? Page(http, Whole(runbook)) : TypedResults.NotFound());
+            Runbook.All.TryGetValue(name.EndsWith(".md", StringComparison.Ordinal) ? name[..^3] : name, out var runbook)
+                ? Page(http, Whole(runbook))
+                : TypedResults.NotFound());
     }
 
     private static Markup Whole(Runbook runbook) => PageShell.Of(

@@ -12,7 +12,7 @@ public sealed class AlertTests
         var promtool = ExternalProgram.Require("promtool", "prometheus");
 
         var result = await promtool.RunAsync(
-            Checkout.Monitoring, new Dictionary<string, string>(), ["test", "rules", "alerts.test.yaml", "hours.test.yaml"]);
+            Checkout.Monitoring, new Dictionary<string, string>(), ["test", "rules", "alerts.test.yaml", "slos.test.yaml", "hours.test.yaml"]);
 
         result.Succeeded();
     }

@@ -35,7 +35,7 @@ public sealed class RequestMetricsTests(GatewayHost host)
     public async Task Want_of_a_quorum_is_counted_as_ours()
     {
         var phone = await host.NewPhoneAsync();
-        var before = Count("PUT", "5xx");
+        var (before, failed) = (Count("PUT", "5xx"), Level("write", "failed"));
 
         host.Cluster.Lose(0);
         host.Cluster.Lose(1);
@@ -50,6 +50,7 @@ public sealed class RequestMetricsTests(GatewayHost host)
         }
 
         Assert.Equal(before + 1, Count("PUT", "5xx"));
+        Assert.Equal(failed + 1, Level("write", "failed"));
     }
 
     [Fact]
@@ -58,6 +59,7 @@ public sealed class RequestMetricsTests(GatewayHost host)
         var phone = await host.NewPhoneAsync();
         var api = $"/api/v1/subscribers/{Uri.EscapeDataString(phone.Subscriber.Value)}/";
         var (read, denied, refused) = (Count("GET", "2xx"), Count("GET", "4xx"), Count("POST", "4xx"));
+        var served = Level("read", "fast") + Level("read", "slow");
 
         await phone.GetAsync(api + "collections");
         await phone.With("wrong").GetAsync(api + "collections");
@@ -66,6 +68,7 @@ public sealed class RequestMetricsTests(GatewayHost host)
         Assert.Equal(read + 1, Count("GET", "2xx"));
         Assert.Equal(denied + 1, Count("GET", "4xx"));
         Assert.Equal(refused + 1, Count("POST", "4xx"));
+        Assert.Equal(served + 1, Level("read", "fast") + Level("read", "slow"));
     }
 
     [Fact]
@@ -82,6 +85,8 @@ public sealed class RequestMetricsTests(GatewayHost host)
     }
 
     private double Count(string method, string kind) => host.Meters.Read("pim.dav.requests", $"method={method}", $"class={kind}") ?? 0;
+
+    private double Level(string kind, string outcome) => host.Meters.Read("pim.slo.requests", $"kind={kind}", $"outcome={outcome}") ?? 0;
 
     private double Timed(string method) => host.Meters.Read("pim.dav.request.duration", $"method={method}") ?? 0;
 }

@@ -37,6 +37,7 @@ public sealed partial class MetricsTests(RunningNode node)
     [InlineData("pim_held_subscribers", "")]
     [InlineData("pim_amnesia_guard_trips_total", "reason")]
     [InlineData("pim_client_changes_total", "outcome")]
+    [InlineData("pim_slo_requests_total", "kind,outcome")]
     [InlineData("pim_dav_requests_total", "class,method")]
     [InlineData("pim_dav_request_duration_seconds_bucket", "le,method")]
     public async Task Metric_has_the_name_and_the_labels_that_were_agreed(string name, string labels)
@@ -50,6 +51,7 @@ public sealed partial class MetricsTests(RunningNode node)
 
     [Theory]
     [InlineData("pim_commits_total", "outcome=\"unknown\"")]
+    [InlineData("pim_slo_requests_total", "kind=\"write\",outcome=\"failed\"")]
     [InlineData("pim_amnesia_guard_trips_total", "reason=\"token_ahead\"")]
     [InlineData("pim_replica_ops_total", "region=\"beta\",op=\"write\",outcome=\"unavailable\"")]
     public async Task What_never_happened_reads_zero_so_that_its_first_time_is_an_increase(string name, string labels) =>
