@@ -29,7 +29,7 @@ internal sealed class AdministrationOptions
     public string? Token { get; set; }
 
     /// <summary>How many subscribers one person may help within an hour before a second person is needed, default 20.</summary>
-    [Range(1, 100_000, ErrorMessage = "Pim:Admin:AccountsPerHour must be 1 to 100000.")]
+    [Between(1, 100_000, ErrorMessage = "Pim:Admin:AccountsPerHour must be 1 to 100000.")]
     public int AccountsPerHour { get; set; } = 20;
 }
 

@@ -40,7 +40,7 @@ internal sealed class ReplicationOptions
     public TimeSpan? VerificationInterval { get; set; }
 
     /// <summary>How many bytes per second one silo may read for that verification; 1 KiB to 1 GiB, default 64 MiB.</summary>
-    [ByteRate(ErrorMessage = "Pim:Replication:VerificationBytesPerSecond must be 1024 to 1073741824 (1 GiB).")]
+    [Between(1024, 1_073_741_824, ErrorMessage = "Pim:Replication:VerificationBytesPerSecond must be 1024 to 1073741824 (1 GiB).")]
     public int VerificationBytesPerSecond { get; set; } = (int)Supervisor.VerificationBytesPerSecond;
 
     /// <summary>Whether a quarantined store is remade and rebuilt by itself; default true.</summary>
@@ -83,15 +83,6 @@ internal sealed class ReplicationOptions
 /// <summary>Checks <see cref="ReplicationOptions"/> at start.</summary>
 [OptionsValidator]
 internal sealed partial class ReplicationOptionsValidator : IValidateOptions<ReplicationOptions>;
-
-/// <summary>A number of bytes per second, from 1 KiB to 1 GiB.</summary>
-/// <remarks>Not <see cref="RangeAttribute"/>: the options generator drops its message, which names the setting.</remarks>
-[AttributeUsage(AttributeTargets.Property)]
-internal sealed class ByteRateAttribute : ValidationAttribute
-{
-    /// <inheritdoc/>
-    public override bool IsValid(object? value) => value is >= 1024 and <= 1024 * 1024 * 1024;
-}
 
 /// <summary>A list of secrets that are long enough to be record keys.</summary>
 [AttributeUsage(AttributeTargets.Property)]

@@ -1,4 +1,3 @@
-using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.Options;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Silo.Settings.Validation;
@@ -24,15 +23,15 @@ internal sealed class SiloEndpointOptions
     public int GatewayPort { get; set; } = 30_000;
 
     /// <inheritdoc cref="PimGrainsOptions.MemoryBudgetBytes"/>
-    [Range(typeof(long), "1048576", "1099511627776", ErrorMessage = "Pim:Silo:MemoryBudgetBytes must be 1048576 (1 MiB) to 1099511627776 (1 TiB).")]
+    [Between(1_048_576, 1_099_511_627_776, ErrorMessage = "Pim:Silo:MemoryBudgetBytes must be 1048576 (1 MiB) to 1099511627776 (1 TiB).")]
     public long? MemoryBudgetBytes { get; set; }
 
     /// <inheritdoc cref="PimGrainsOptions.OpenCapacity"/>
-    [Range(1, 65_536, ErrorMessage = "Pim:Silo:OpenCapacity must be 1 to 65536.")]
+    [Between(1, 65_536, ErrorMessage = "Pim:Silo:OpenCapacity must be 1 to 65536.")]
     public int? OpenCapacity { get; set; }
 
     /// <inheritdoc cref="PimGrainsOptions.IdleTime"/>
-    [Range(typeof(TimeSpan), "00:02:00", "1.00:00:00", ErrorMessage = "Pim:Silo:IdleTime must be 00:02:00 to 1.00:00:00.")]
+    [Duration("00:02:00", "1.00:00:00", ErrorMessage = "Pim:Silo:IdleTime must be 00:02:00 to 1.00:00:00.")]
     public TimeSpan IdleTime { get; set; } = new PimGrainsOptions().IdleTime;
 }
 

@@ -108,6 +108,14 @@ public sealed class NodeSettingsTests
     }
 
     [Theory]
+    [InlineData("Pim:Silo:MemoryBudgetBytes must be 1048576 (1 MiB)", "Pim:Silo:MemoryBudgetBytes=1099511627777")]
+    [InlineData("Pim:Silo:OpenCapacity must be 1 to", "Pim:Silo:OpenCapacity=0")]
+    [InlineData("Pim:Silo:IdleTime must be 00:02:00 to", "Pim:Silo:IdleTime=00:01:59")]
+    [InlineData("Pim:Admin:AccountsPerHour must be 1 to", "Pim:Admin:AccountsPerHour=0")]
+    public void Value_out_of_range_is_refused_with_its_setting_and_range(string message, string argument) =>
+        Assert.StartsWith(message, Assert.Throws<StartRefusedException>(() => Read(argument)).Message, StringComparison.Ordinal);
+
+    [Theory]
     [InlineData("Pim:Silo:Port and Pim:Silo:GatewayPort", "Pim:Silo:Port=30000")]
     [InlineData("Pim:Gateway:Url and Pim:Silo:Port", "Pim:Silo:Port=8080")]
     [InlineData("Pim:Admin:Url and Pim:Silo:GatewayPort", "Pim:Role=silo", "Pim:Silo:GatewayPort=8081")]
