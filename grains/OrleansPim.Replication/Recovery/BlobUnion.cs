@@ -28,14 +28,25 @@ internal sealed class BlobUnion(IReadOnlyList<Region> members, RepairContext con
 
     private async Task<ReadOnlyMemory<byte>?> ReadIntactAsync(BlobKey key, IReadOnlyCollection<Region> holders, CancellationToken cancellationToken)
     {
+        Region? archived = null;
         foreach (var holder in holders)
         {
-            if (await holder.Store.ReadAsync(key, cancellationToken) is { } blob && BlobRefill.IsIntact(key, blob.Content.Span))
-                return blob.Content;
+            try
+            {
+                if (await holder.Store.ReadAsync(key, cancellationToken) is { } blob && BlobRefill.IsIntact(key, blob.Content.Span))
+                    return blob.Content;
+            }
+            catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived)
+            {
+                archived = holder;
+            }
         }
 
-        // Whoever names it is told that it is lost.
-        RecoveryLog.NowhereIntact(context.Logger, key);
+        // An archived blob stays in its region, where readers find it unavailable and not lost. A comparison copies it once it is rehydrated.
+        if (archived is not null)
+            RecoveryLog.SkippedArchived(context.Logger, key, archived.Name);
+        else
+            RecoveryLog.NowhereIntact(context.Logger, key);
         return null;
     }
 }

@@ -13,6 +13,10 @@ internal static partial class RecoveryLog
         "No remaining region has an intact copy of blob {Key}. If a subscriber's history references it, pim verify reports that.")]
     public static partial void NowhereIntact(ILogger logger, BlobKey key);
 
+    [LoggerMessage(1158, LogLevel.Error,
+        "Forced recovery did not copy blob {Key}, because it is archived in region {Region}. Keep that region, and rehydrate the blob; the scrub copies it.")]
+    public static partial void SkippedArchived(ILogger logger, BlobKey key, RegionName region);
+
     [LoggerMessage(1156, LogLevel.Error, "Register {Name} is unreadable in all remaining regions. The copy from region {Region} is preserved as {Aside}.")]
     public static partial void SetAside(ILogger logger, RegisterName name, RegionName region, BlobKey aside);
 

@@ -86,9 +86,23 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
             $"Other processes wrote register {name} {MaximumAttempts} times while the regions were being merged. Stop those processes.");
     }
 
+    private static async Task<Blob?> ReadRecordAsync(Region member, RegisterName name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await member.Store.ReadAsync(name.Key, cancellationToken);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived)
+        {
+            throw new ArchivedBlobException(
+                $"Register {name} is archived in region {member.Name}. It may hold the newest data, so it cannot be skipped. "
+                + "Rehydrate all archived blobs of that region (docs/azure.md, \"Access tiers\"), and run the command again.");
+        }
+    }
+
     private async Task<Replica> ReadAsync(Region member, RegisterName name, CancellationToken cancellationToken)
     {
-        var blob = await member.Store.ReadAsync(name.Key, cancellationToken);
+        var blob = await ReadRecordAsync(member, name, cancellationToken);
         if (blob is not { } found)
             return new Replica(member, null, null);
         return RegisterRecordCodec.TryRead(found.Content, name, member.Seals, out var record) switch

@@ -241,6 +241,29 @@ public sealed class RegionRecoveryTests
         Assert.Single(trial.Cluster.Stores[2].TakeSnapshot()!.Keys, key => key.Value.StartsWith("content/-unreadable/", StringComparison.Ordinal));
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Archived_blob_is_skipped_unless_it_is_a_register(bool isRegister)
+    {
+        var trial = new RecoveryTrial();
+        await trial.WriteAsync(await trial.FormAsync(), "heads/ann", "v1");
+        var (photo, other) = (await trial.PutAsync("a photo", 0, 1, 2), await trial.PutAsync("another photo", 0, 1, 2));
+        trial.Cluster.Stores[0].Remove();
+        trial.Cluster.Stores[1].Remove();
+        var after = await trial.StartAsync(Stop);
+        var archived = isRegister ? new BlobKey("heads/ann") : photo;
+        after.Stores[2].BeforeRead = key => key == archived ? throw new RegionUnavailableException(RegionFailure.Archived, "archived") : Task.CompletedTask;
+
+        await trial.BeginAsync(after);
+        await trial.InspectAsync(after);
+
+        Assert.Equal(!isRegister, after.Supervisor.HasQuorum);
+        Assert.NotNull(trial.Cluster.Stores[2].Peek(archived));
+        if (isRegister)
+            Assert.Matches("^Register heads/.+ is archived in region .+ Rehydrate", after.Recoverer.Work!.Failure);
+        else
+            Assert.All(trial.Cluster.Stores, store => Assert.NotNull(store.Peek(other)));
+    }
+
     [Fact]
     public async Task Where_a_quorum_votes_everybody_learns_of_the_recovery_and_of_its_end()
     {
