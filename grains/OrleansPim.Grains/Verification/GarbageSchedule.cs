@@ -1,10 +1,8 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
-using System.Text;
 using Google.Protobuf;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Verification;
 
 namespace OrleansPim.Grains.Verification;
 
@@ -32,11 +30,7 @@ internal sealed class GarbageSchedule(LedgerSettings settings)
     private const long LargeState = 8 * 1024 * 1024;
 
     /// <summary>Whether the subscriber's regular examination falls after <paramref name="since"/>, and not after <paramref name="until"/>.</summary>
-    public static bool HasTurn(string id, DateTimeOffset since, DateTimeOffset until)
-    {
-        var offset = (long)(BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(id))) % (ulong)Period.Ticks);
-        return (since.UtcTicks + offset) / Period.Ticks != (until.UtcTicks + offset) / Period.Ticks;
-    }
+    public static bool HasTurn(string id, DateTimeOffset since, DateTimeOffset until) => Turns.IsBetween(id, Period, since, until);
 
     /// <summary>Finds the work for one subscriber. Any doubt or failure means all of it, and the collection then reports the failure.</summary>
     public async Task<GarbageFinding> FindAsync(SubscriberId id, GarbageQuestion question, CancellationToken cancellationToken)

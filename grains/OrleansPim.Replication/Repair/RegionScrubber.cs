@@ -67,7 +67,7 @@ public sealed class RegionScrubber
         _missed = new MissedWriteRepair(regions, context);
         _comparison = new RangeComparison(regions, context, _progress, options);
         _deep = new DeepScrubCycle(regions, context, _progress, options);
-        _lossSearch = losses is null ? null : new SharedLossSearch(losses, context.Clock, _progress, options.ScrubInterval);
+        _lossSearch = losses is null ? null : new SharedLossSearch(losses, context.Clock, _progress, options);
         _gap = new RetryGap(context.Clock, MinimumGap);
     }
 

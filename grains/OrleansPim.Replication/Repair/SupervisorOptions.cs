@@ -40,4 +40,10 @@ public sealed class SupervisorOptions
     /// is finalized.
     /// </summary>
     public bool FormsFinalized { get; set; } = true;
+
+    /// <summary>
+    /// Gets the period within which a scrub may skip a register or ledger that looks unchanged, or <see langword="null"/> if it skips nothing. The scrub that
+    /// follows the end of a period is still within the verification interval.
+    /// </summary>
+    internal TimeSpan? SkipPeriod => VerificationInterval - ScrubInterval is { TotalSeconds: >= 1 } period ? period : null;
 }

@@ -2,7 +2,6 @@ using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
-using OrleansPim.Replication.Ledger.Upkeep;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Verification;
@@ -97,14 +96,12 @@ internal sealed class LedgerSearch<TState>(LedgerSettings settings)
         }
     }
 
-    // A short snapshot that is not packed has no chunks.
     private static async Task AddChunksAsync(LedgerBlobs blobs, LedgerHead head, HashSet<BlobKey> names, CancellationToken cancellationToken)
     {
-        var chunked = head.Snapshots.Concat(head.Moments).Where(snapshot => snapshot.IsPacked || snapshot.Length > SnapshotWriter.ChunkLength);
-        foreach (var hash in chunked.Select(snapshot => BlobHash.Of(snapshot.Sha256)))
+        foreach (var hash in head.Snapshots.Concat(head.Moments).Where(QuickLossCheck.HasChunks).Select(snapshot => BlobHash.Of(snapshot.Sha256)))
         {
             if (await TryReadAsync(blobs, blobs.Keys.Snapshot(hash), hash, cancellationToken) is { } blob)
-                names.UnionWith(BlobFrame.Read(BlobKind.Snapshot, SnapshotRecord.Parser, blob).Chunks.Select(chunk => blobs.Keys.Snapshot(BlobHash.Of(chunk))));
+                names.UnionWith(QuickLossCheck.ChunksOf(blobs.Keys, blob));
         }
     }
 

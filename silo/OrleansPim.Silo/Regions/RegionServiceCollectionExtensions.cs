@@ -10,6 +10,7 @@ using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Scrubbing;
+using OrleansPim.Replication.Verification;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
@@ -101,7 +102,8 @@ internal static class RegionServiceCollectionExtensions
         var role = node.GetRequiredService<IOptions<NodeOptions>>().Value.Role;
         if (!role.HoldsLedgers())
             return new RegionScrubber(regions, supervisor, context, options);
-        var losses = new LossSearch(regions, context, SubscriberVerification.NewSearch(node.GetRequiredService<LedgerSettings>()));
+        var ledgers = node.GetRequiredService<LedgerSettings>();
+        var losses = new LossSearch(regions, context, SubscriberVerification.NewSearch(ledgers), new QuickLossCheck(ledgers));
         return new RegionScrubber(regions, supervisor, context, options, role == NodeRole.All ? AloneView(context.Ids) : MembershipView(node), losses);
     }
 

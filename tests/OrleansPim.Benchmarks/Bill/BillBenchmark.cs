@@ -35,7 +35,8 @@ internal static class BillBenchmark
             ("poll", measured.Poll), ("poll that finds a change", measured.PollWithChange), ("change", measured.Change),
             ("last use, on top of its poll", measured.LastUse), ("idle process, a second", measured.IdleSecond),
             ("gc of a subscriber, a month", measured.GarbageMonth), ("gc, a page of subscribers", measured.GarbagePage),
-            ("comparison of a subscriber", measured.Comparison), ("loss search of a subscriber", measured.LossSearch),
+            ("comparison of a subscriber", measured.Comparison), ("quick loss check of a subscriber", measured.LossCheck),
+            ("full loss search of a subscriber", measured.LossSearch),
             ("deep verification of a subscriber", measured.Verification), ("backup run", measured.Backup), ("backup of a change", measured.BackedUpChange),
             ("restore test of a subscriber", measured.RestoreTest),
         ];
@@ -52,6 +53,7 @@ internal static class BillBenchmark
         var table = new Table().AddColumns(["dollars a month", "usage", .. sizes.Select(size => $"{size:N0}")]);
         foreach (var (index, line) in bills[0].Lines.Index())
             table.AddRow([line.Name, line.Basis, .. bills.Select(bill => $"{bill.Lines[index].Dollars:N0}")]);
+        table.AddRow(["background work, from gc to the vault", "subtotal", .. bills.Select(bill => $"{bill.BackgroundDollars:N0}")]);
         table.AddRow(["total", "", .. bills.Select(bill => $"{bill.Lines.Sum(line => line.Dollars):N0}")]);
         table.AddRow([bills[0].Photos.Name, bills[0].Photos.Basis, .. bills.Select(bill => $"{bill.Photos.Dollars:N0}")]);
         AnsiConsole.Write(table);

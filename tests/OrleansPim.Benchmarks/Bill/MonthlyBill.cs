@@ -1,5 +1,5 @@
 using OrleansPim.Client.Administration;
-using OrleansPim.Replication.Repair.Listing;
+using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Monitoring.Capacity;
 
@@ -29,6 +29,9 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
 
     private double Blobs => subscribers * measured.Blobs;
 
+    // One pass in the nearest region: each page of subscribers, a partial page for each of three kinds of blobs, and all blobs at half a full page each.
+    private Usage LossListings => new(Listings: (4 * subscribers / LossSearch.PageLength) + (2 * Blobs / IRegionStore.MaximumPageSize));
+
     private double SubscriberDays => subscribers * Days;
 
     private double RestoreTests =>
@@ -40,6 +43,9 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
     /// <summary>The lines of the bill, without photos.</summary>
     public IReadOnlyList<BillLine> Lines => [.. Phones(), .. Background(), .. Fixed()];
 
+    /// <summary>The sum of the lines for gc, scrub, census and vault.</summary>
+    public double BackgroundDollars => Background().Sum(line => line.Dollars);
+
     /// <summary>What photos add: storage in the regions and the vault, their verification, and their share of the listings.</summary>
     public BillLine Photos
     {
@@ -47,7 +53,7 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
         {
             var (bytes, chunks) = (subscribers * _workload.PhotoBytes, subscribers * _workload.PhotoBytes / PhotoChunk);
             var verification = new Usage(Reads: (Regions * chunks) + (bytes / PackSlice), RemoteBytes: (Regions - 1) * bytes);
-            var usage = (verification * _deployment.VerificationsPerMonth) + Walks(chunks) + Census(chunks, Blobs + chunks);
+            var usage = (verification * _deployment.VerificationsPerMonth) + Walks(Blobs + chunks) - Walks(Blobs) + Census(chunks, Blobs + chunks);
             return new BillLine("photos at rest, in addition", Assumed, Storage((Regions + 1) * bytes) + Price(usage));
         }
     }
@@ -71,6 +77,7 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
 
     private BillLine[] Background()
     {
+        var losses = (measured.LossCheck * _deployment.LossSearchesPerMonth) + (measured.LossSearch * _deployment.VerificationsPerMonth);
         var pages = Days * Math.Ceiling(subscribers / GarbagePage.DefaultLimit);
         var garbage = (measured.GarbageMonth * subscribers) + (measured.GarbagePage * pages) + new Usage(RemoteListed: (Regions - 1) * SubscriberDays);
         var backups = (measured.Backup + Listing(subscribers, IRegionStore.MaximumPageSize)) * _deployment.BackupsPerMonth;
@@ -80,9 +87,9 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
         [
             new("gc", Measured, Price(garbage)),
             new("comparison: reads", Measured, Price(measured.Comparison * subscribers * _deployment.ComparisonsPerMonth)),
-            new("loss search", Measured, Price(measured.LossSearch * subscribers * _deployment.LossSearchesPerMonth)),
+            new("loss search", Measured, Price(losses * subscribers)),
             new("deep verification: reads", Measured, Price(measured.Verification * subscribers * _deployment.VerificationsPerMonth)),
-            new("listings of these three", Computed, Price(Walks(Blobs) + (Listing(subscribers, KeyWalk.Length) * _deployment.LossSearchesPerMonth))),
+            new("listings of these three", Computed, Price(Walks(Blobs) + (LossListings * _deployment.LossSearchesPerMonth))),
             new("census", Computed, Price(Census(Blobs, Blobs))),
             new("vault: backups", Measured, Price(backups + backedUp)),
             new("vault: restore tests", Measured, Price(measured.RestoreTest * RestoreTests)),
@@ -98,7 +105,12 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
         new("machines and monitoring", Assumed, (_deployment.Machines * _prices.Machine) + _prices.VaultMachine + _prices.LoadBalancerAndMonitoring),
     ];
 
-    private Usage Walks(double blobs) => Listing(blobs, KeyWalk.Length) * (_deployment.ComparisonsPerMonth + _deployment.VerificationsPerMonth);
+    // Verification lists a page each second, at the pace that covers a region in half of its interval.
+    private Usage Walks(double blobs)
+    {
+        var rate = (int)Math.Clamp(2 * blobs / TimeSpan.FromDays(Days).TotalSeconds, DeepScrubCycle.MinimumRate, DeepScrubCycle.MaximumBatch);
+        return (Listing(blobs, Scrub.LongPage) * _deployment.ComparisonsPerMonth) + (Listing(blobs, rate) * _deployment.VerificationsPerMonth);
+    }
 
     private static Usage Census(double blobs, double allBlobs) =>
         Listing(blobs, RegionCensus.PageLength) * (TimeSpan.FromDays(Days) / CensusTaker.GapAfter((long)allBlobs, arePaidFor: true));

@@ -8,6 +8,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Replication.Verification;
 using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Vault.Intake;
@@ -95,6 +96,9 @@ internal sealed class SampleMonth
         _result.Verification = ((await CountAsync(ScrubAsync) - scrub - whole) / Subscribers) with { Listings = 0, RemoteListed = 0 };
         var search = SubscriberVerification.NewSearch(Settings);
         _result.LossSearch = await CountAsync(() => Task.WhenAll(_phones.Select(phone => search(new LedgerId(phone.Subscriber), _stop)))) / Subscribers;
+        var ledgers = _phones.Select(phone => new LedgerId(phone.Subscriber));
+        var check = await CountAsync(() => new QuickLossCheck(Settings).FindSuspectsAsync(Settings.Regions.Regions[0], ledgers, _stop));
+        _result.LossCheck = (check / Subscribers) with { Listings = 0 };
         var stored = (await Settings.Regions.Regions[0].Store.ListAsync(string.Empty, after: null, IRegionStore.MaximumPageSize, _stop)).Blobs
             .Where(blob => blob.Key.Value.Contains("/phone-", StringComparison.Ordinal)).ToList();
         (_result.Blobs, _result.Bytes) = ((double)stored.Count / Subscribers, (double)stored.Sum(blob => blob.Length) / Subscribers);
@@ -216,6 +220,9 @@ internal sealed class Measurements
     public Usage GarbagePage { get; set; }
 
     public Usage Comparison { get; set; }
+
+    /// <summary>The daily check, without its listings.</summary>
+    public Usage LossCheck { get; set; }
 
     public Usage LossSearch { get; set; }
 

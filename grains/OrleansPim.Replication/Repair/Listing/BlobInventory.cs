@@ -46,12 +46,13 @@ internal sealed class BlobInventory(RepairContext context)
 /// of commits beside it a half. So it comes in pieces, with rests in between. A store that is far away is asked for all at once: there a piece is on its
 /// way for most of the time, and takes nobody's processor. One caller at a time.
 /// </remarks>
-internal sealed class ListingPace
+/// <param name="whole">Lines that are asked for at once of a store that is far away.</param>
+internal sealed class ListingPace(int whole = ListingPace.Whole)
 {
     /// <summary>Lines of a piece.</summary>
     public const int Piece = 64;
 
-    /// <summary>Lines that are asked for at once of a store that is far away.</summary>
+    /// <summary>The default number of lines for a store that is far away.</summary>
     public const int Whole = KeyWalk.Length;
 
     /// <summary>What takes longer than this is on its way, and not in the store.</summary>
@@ -71,7 +72,7 @@ internal sealed class ListingPace
     /// <returns>How long to wait before the next one; whole milliseconds, since a timer knows no shorter rest.</returns>
     public TimeSpan Learn(TimeSpan took)
     {
-        Size = took > FarAway ? Whole : Piece;
+        Size = took > FarAway ? whole : Piece;
         if (took > FarAway)
             return TimeSpan.Zero;
         _owed += took * RestShare;

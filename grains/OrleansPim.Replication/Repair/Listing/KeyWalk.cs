@@ -9,12 +9,13 @@ namespace OrleansPim.Replication.Repair.Listing;
 /// <summary>Goes over every key that any voting store holds, a stretch at a time and once.</summary>
 /// <param name="regions">All regions.</param>
 /// <param name="context">The clock, and how often a page is asked for.</param>
+/// <param name="farPageLength">How many lines are requested at once from a store that is far away.</param>
 /// <remarks>
 /// Listing everything at once takes all processors for as long as it lasts, and what it holds makes the collections of memory long: commits beside it took
 /// ten times their time. A stretch is little of either, the stores are listed one after the other, and what was listed is forgotten. What is
 /// made behind the walk is found by the next one. Strays are told apart here, so that nobody who repairs meets them. One call at a time.
 /// </remarks>
-internal sealed class KeyWalk(RegionSet regions, RepairContext context)
+internal sealed class KeyWalk(RegionSet regions, RepairContext context, int farPageLength = KeyWalk.Length)
 {
     /// <summary>How many lines of each store are looked at together.</summary>
     public const int Length = 512;
@@ -22,7 +23,7 @@ internal sealed class KeyWalk(RegionSet regions, RepairContext context)
     /// <summary>The rest after a stretch in which there was nothing else to wait for.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
 
-    private readonly ListingPace _pace = new();
+    private readonly ListingPace _pace = new(farPageLength);
     private readonly StraySearch _strays = new(regions.Quorum, context);
 
     // Not asked again by this walk, or each stretch would take another replica timeout.

@@ -16,6 +16,9 @@ internal readonly struct RangeMap(RepeatedField<ScrubRange> ranges)
     /// <summary>The maximum number of ranges in one pass.</summary>
     public const int MaximumRanges = 64;
 
+    /// <summary>The maximum number of digests in all ranges of a pass.</summary>
+    public const int MaximumBlocks = 4_096;
+
     /// <summary>The maximum number of results in a range: five regions, and some that were replaced.</summary>
     private const int MaximumResults = 16;
 
@@ -68,7 +71,7 @@ internal readonly struct RangeMap(RepeatedField<ScrubRange> ranges)
             (range.Owner, range.ClaimedAt) = (string.Empty, 0);
     }
 
-    /// <summary>Merges the most similar neighbours until at most <see cref="MaximumRanges"/> remain.</summary>
+    /// <summary>Merges the most similar neighbours until at most <see cref="MaximumRanges"/> remain, and drops surplus digests.</summary>
     public void Compact()
     {
         var all = ranges;
@@ -77,6 +80,14 @@ internal readonly struct RangeMap(RepeatedField<ScrubRange> ranges)
             var index = Enumerable.Range(0, all.Count - 1).MinBy(left => MergeCost(all[left], all[left + 1]));
             all[index + 1] = Merge(all[index], all[index + 1]);
             all.RemoveAt(index);
+        }
+
+        var room = MaximumBlocks;
+        foreach (var blocks in all.Select(range => range.EqualBlocks))
+        {
+            while (blocks.Count > room)
+                blocks.RemoveAt(blocks.Count - 1);
+            room -= blocks.Count;
         }
     }
 
@@ -126,7 +137,8 @@ internal readonly struct RangeMap(RepeatedField<ScrubRange> ranges)
 
     private static ScrubRange Merge(ScrubRange left, ScrubRange right)
     {
-        var merged = new ScrubRange { Last = right.Last, Blobs = left.Blobs + right.Blobs };
+        var merged = new ScrubRange { Last = right.Last, Blobs = left.Blobs + right.Blobs, Registers = left.Registers + right.Registers };
+        merged.EqualBlocks.AddRange(left.EqualBlocks.Union(right.EqualBlocks));
         foreach (var (name, one) in left.Results)
         {
             if (!right.Results.TryGetValue(name, out var other))

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
@@ -14,7 +15,12 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 /// What was deleted in every region (by a lifecycle rule, a retention job, a stranger) no comparison of regions shows. One call at a time; <see cref="Found"/>
 /// and the like from any thread.
 /// </remarks>
-internal sealed class LossSearch(RegionSet regions, RepairContext context, Func<LedgerId, CancellationToken, Task<LedgerLoss>> find)
+/// <param name="regions">All regions.</param>
+/// <param name="context">The clock and the limits.</param>
+/// <param name="find">Opens a ledger, and finds its losses.</param>
+/// <param name="check">Selects the ledgers to open before their turn. Without it, all are opened.</param>
+internal sealed class LossSearch(
+    RegionSet regions, RepairContext context, Func<LedgerId, CancellationToken, Task<LedgerLoss>> find, QuickLossCheck? check = null)
 {
     /// <summary>How many ledgers a second are looked at: two million in a day.</summary>
     public const int Rate = 25;
@@ -25,11 +31,14 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, Func<
     /// <summary>So many ledgers are remembered by name; more are only counted.</summary>
     public const int MaximumFound = 10_000;
 
-    private const int PageLength = 250;
+    /// <summary>How many ledgers are listed together.</summary>
+    public const int PageLength = 250;
 
     private readonly ConcurrentDictionary<LedgerId, LedgerLoss> _found = [];
     private readonly ConcurrentDictionary<LedgerId, bool> _verdicts = [];
     private Queue<LedgerId> _next = [];
+    private HashSet<LedgerId> _skipped = [];
+    private Func<LedgerId, bool>? _hasTurn;
     private BlobKey? _after;
     private bool _isOver = true;
     private KeyRange _range;
@@ -57,7 +66,10 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, Func<
     public bool HasFailures => _unknown > 0;
 
     /// <summary>Starts on a range of the keys of existence registers.</summary>
-    public void Begin(KeyRange range) => (_range, _next, _after, Cursor, _isOver, _unknown, _done) = (range, [], range.After, range.After, false, 0, 0);
+    /// <param name="range">The keys.</param>
+    /// <param name="hasTurn">Selects the ledgers to open even if they pass the quick check. The default is all.</param>
+    public void Begin(KeyRange range, Func<LedgerId, bool>? hasTurn = null) =>
+        (_range, _hasTurn, _next, _after, Cursor, _isOver, _unknown, _done) = (range, hasTurn, [], range.After, range.After, false, 0, 0);
 
     /// <summary>Checks ledgers again that were found before, by this or another silo.</summary>
     public async Task RecheckAsync(IEnumerable<LedgerId> ids, CancellationToken cancellationToken)
@@ -70,13 +82,11 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, Func<
         }
     }
 
-    /// <summary>Returns the ledgers that were found to have a loss, or to have none any more, since the last call.</summary>
-    public IReadOnlyList<KeyValuePair<LedgerId, bool>> TakeVerdicts()
-    {
-        var verdicts = _verdicts.ToArray();
-        _verdicts.Clear();
-        return verdicts;
-    }
+    /// <summary>Returns the ledgers that were found to have a loss, or to have none any more, since <see cref="ClearVerdicts"/>.</summary>
+    public IReadOnlyList<KeyValuePair<LedgerId, bool>> ListVerdicts() => [.. _verdicts.OrderBy(verdict => verdict.Key.Value, StringComparer.Ordinal)];
+
+    /// <summary>Forgets the verdicts, once they are shared.</summary>
+    public void ClearVerdicts() => _verdicts.Clear();
 
     /// <summary>Continues in the range as far as the pace allows.</summary>
     public async Task AdvanceAsync(CancellationToken cancellationToken)
@@ -114,12 +124,19 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, Func<
     {
         if (_next.Count == 0 && !await ListAsync(cancellationToken))
             return;
-        var together = new List<LedgerId>();
-        while (together.Count < Lanes && _next.TryDequeue(out var id))
-            together.Add(id);
+        var (together, last) = (new List<LedgerId>(), _next.Peek());
+        while (_next.TryPeek(out var next) && (together.Count < Lanes || _skipped.Contains(next)))
+        {
+            last = _next.Dequeue();
+            if (!_skipped.Contains(last))
+                together.Add(last);
+        }
+
         _unknown += (await Task.WhenAll(together.Select(id => TryLookAsync(id, cancellationToken)))).Count(isKnown => !isKnown);
-        Interlocked.Add(ref _done, together.Count);
-        Cursor = new LedgerKeys(together[^1]).Existence.Key;
+
+        // Skipped ledgers count at the end of their page. A step then rarely ends inside a page, whose rest the next step would check again.
+        Interlocked.Add(ref _done, together.Count + (_next.Count == 0 ? _skipped.Count : 0));
+        Cursor = new LedgerKeys(last).Existence.Key;
         _isOver = _next.Count == 0 && _after is null;
     }
 
@@ -173,14 +190,15 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, Func<
     // Any region that votes will do: what only some of them have is completed by the comparison, and looked at the next time.
     private async Task<bool> ListPageAsync(CancellationToken cancellationToken)
     {
-        foreach (var region in regions.Regions.Where(region => region.Standing.HasVote))
+        foreach (var region in ReadOrder.Of(regions, context.Time).Where(region => region.Standing.HasVote))
         {
             try
             {
                 using var deadline = context.Clock.StartDeadline(cancellationToken);
                 var page = await region.Store.ListAsync(LedgerKeys.ExistencePrefix, _after, PageLength, deadline.Token);
                 var keys = page.Blobs.Select(blob => blob.Key).Where(_range.Reaches);
-                _next = new Queue<LedgerId>(keys.Select(key => BlobCatalog.LedgerOf(key, LedgerKeys.ExistencePrefix)).OfType<LedgerId>());
+                var ids = keys.Select(key => BlobCatalog.LedgerOf(key, LedgerKeys.ExistencePrefix)).OfType<LedgerId>().ToList();
+                (_skipped, _next) = (await FindSkippedAsync(region, ids, cancellationToken), new Queue<LedgerId>(ids));
                 _after = _range.EndsAt(page.After) ? null : page.After;
                 _isOver = _next.Count == 0 && _after is null;
                 return true;
@@ -192,5 +210,14 @@ internal sealed class LossSearch(RegionSet regions, RepairContext context, Func<
         }
 
         return false;
+    }
+
+    // Only opening a ledger repairs its undecided existence record, or ends a finding.
+    private async Task<HashSet<LedgerId>> FindSkippedAsync(Region region, List<LedgerId> ids, CancellationToken cancellationToken)
+    {
+        if (check is null || _hasTurn is not { } hasTurn || regions.Regions.Any(any => any.Figures.Undecided.Count > 0))
+            return [];
+        var waiting = ids.FindAll(id => !hasTurn(id) && !_found.ContainsKey(id));
+        return [.. waiting.Except(await check.FindSuspectsAsync(region, waiting, cancellationToken))];
     }
 }

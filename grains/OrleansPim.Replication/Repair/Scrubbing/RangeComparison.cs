@@ -11,7 +11,7 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 /// <remarks>One call at a time; <see cref="IsCompared"/> and <see cref="Blobs"/> may be used from any thread.</remarks>
 internal sealed class RangeComparison(RegionSet regions, RepairContext context, SharedProgress progress, SupervisorOptions options)
 {
-    private readonly EqualRegisters _equal = new(context.Clock, (options.VerificationInterval ?? options.ScrubInterval) - options.ScrubInterval);
+    private RegisterMemory? _memory;
     private HashSet<Region> _wereCompared = [];
 
     /// <summary>The number of blobs in the fullest region, as far as it has been compared.</summary>
@@ -48,7 +48,7 @@ internal sealed class RangeComparison(RegionSet regions, RepairContext context, 
             cancellationToken);
         if (claim is not { Keys: var claimed })
             return null;
-        var scrub = new Scrub(regions, usable, context) { Range = claimed, TimeLimit = SharedProgress.Step, Equal = _equal };
+        var scrub = new Scrub(regions, usable, context) { Range = claimed, TimeLimit = SharedProgress.Step, Equal = NewEqualRegisters() };
         return await CompareAsync(scrub, usable, cancellationToken);
     }
 
@@ -79,6 +79,17 @@ internal sealed class RangeComparison(RegionSet regions, RepairContext context, 
         _wereCompared = compared;
     }
 
+    private EqualRegisters? NewEqualRegisters()
+    {
+        if (options.SkipPeriod is not { } length)
+            return null;
+        var (period, ranges) = (progress.Now / (long)length.TotalMilliseconds, progress.State.Comparison);
+        if (_memory?.Period != period)
+            _memory = new RegisterMemory(period);
+        var registers = ranges.Sum(range => Math.Clamp(range.Registers, 0, int.MaxValue));
+        return new EqualRegisters(regions, _memory, ranges.SelectMany(range => range.EqualBlocks).ToHashSet(), registers);
+    }
+
     private bool IsDue(ScrubState state, ScrubRange range, Region region) =>
         ResultOf(range, region) is var result && (result?.Stamp != StampOf(state, region) || progress.IsDue(result, options.ScrubInterval));
 
@@ -101,12 +112,14 @@ internal sealed class RangeComparison(RegionSet regions, RepairContext context, 
         }
     }
 
-    // Counts and findings cannot be divided among the ranges, so the first range gets them all.
+    // Counts, digests and findings cannot be divided among the ranges, so the first range gets them all.
     private static void Record(IReadOnlyList<ScrubRange> ranges, Scrub scrub, long began, Dictionary<Region, ulong> stamps)
     {
         for (var index = 0; index < ranges.Count; index++)
         {
             ranges[index].Blobs = index == 0 ? scrub.Blobs : 0;
+            ranges[index].Registers = index == 0 ? scrub.Registers : 0;
+            ranges[index].EqualBlocks.Clear();
             ranges[index].Results.Clear();
             foreach (var (region, (strays, undecided)) in scrub.Findings)
             {
@@ -119,6 +132,8 @@ internal sealed class RangeComparison(RegionSet regions, RepairContext context, 
                 };
             }
         }
+
+        ranges[0].EqualBlocks.AddRange(scrub.Equal?.EqualBlocks ?? []);
     }
 
     private static void Forget(IReadOnlyList<ScrubRange> ranges, List<Region> failed)

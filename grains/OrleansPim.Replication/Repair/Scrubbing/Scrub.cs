@@ -19,6 +19,9 @@ namespace OrleansPim.Replication.Repair.Scrubbing;
 /// <param name="context">The clock and the limits.</param>
 internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, RepairContext context)
 {
+    /// <summary>The lines of a page where most registers are skipped, so that the listings are the main cost.</summary>
+    public const int LongPage = 4 * KeyWalk.Length;
+
     private readonly ComparedStores _stores = new(voters, context);
     private IReadOnlyDictionary<Region, BlobKey> _lastCopies = new Dictionary<Region, BlobKey>();
     private readonly Dictionary<Region, long> _held = voters.ToDictionary(region => region, _ => 0L);
@@ -29,7 +32,7 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
     /// <summary>The time after which no further stretch is started.</summary>
     public TimeSpan TimeLimit { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>The registers that need not be read; <see langword="null"/> to read all.</summary>
+    /// <summary>Skips unchanged registers; <see langword="null"/> to read all.</summary>
     public EqualRegisters? Equal { get; init; }
 
     /// <summary>The part of <see cref="Range"/> that <see cref="RunAsync"/> has compared.</summary>
@@ -40,6 +43,9 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
 
     /// <summary>How many blobs there are in the store that holds most, of those that were listed.</summary>
     public long Blobs => _held.Values.Max();
+
+    /// <summary>How many registers were listed.</summary>
+    public long Registers { get; private set; }
 
     /// <summary>Whether one region was compared to the end, and nothing is missing in it any more that was missing.</summary>
     public bool HasCompleted(Region region) => _stores.HasCompleted(region);
@@ -55,19 +61,22 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
     {
         var (holes, began) = (0L, context.Clock.Timestamp);
         var laggards = new LaggardSearch(regions, _stores, context);
-        var walk = new KeyWalk(regions, context) { Stores = _stores.Answering, Range = Range };
+        var walk = new KeyWalk(regions, context, Equal is null ? KeyWalk.Length : LongPage) { Stores = _stores.Answering, Range = Range };
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {
             var held = Take(stretch);
             var keys = stretch.Keys.ToLookup(BlobCatalog.MethodOf);
             holes += await CompleteAsync([.. keys[RepairMethod.Immutable]], held, cancellationToken);
-            await CompareChangedAsync(laggards, stretch, [.. keys[RepairMethod.Register]], cancellationToken);
+            Registers += keys[RepairMethod.Register].Count();
+            await laggards.CompareAsync(Equal?.Add(stretch, keys[RepairMethod.Register]) ?? [.. keys[RepairMethod.Register]], cancellationToken);
+            await CompareChangedAsync(laggards, isLast: false, cancellationToken);
             Done = Range with { Last = stretch.Last };
             if (context.Clock.ElapsedSince(began) >= TimeLimit)
                 break;
             await walk.RestAsync(cancellationToken);
         }
 
+        await CompareChangedAsync(laggards, isLast: true, cancellationToken);
         await laggards.SettleAsync(cancellationToken);
         _lastCopies = laggards.LastCopies;
         foreach (var region in _stores.Answering)
@@ -89,17 +98,17 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
         return held;
     }
 
-    private async Task CompareChangedAsync(LaggardSearch laggards, KeyStretch stretch, List<BlobKey> registers, CancellationToken cancellationToken)
+    private async Task CompareChangedAsync(LaggardSearch laggards, bool isLast, CancellationToken cancellationToken)
     {
-        var versions = Equal?.VersionsIn(stretch, regions) ?? [];
-        var unchanged = registers.RemoveAll(key => versions.TryGetValue(key, out var listed) && Equal!.Contains(key, listed));
+        if (Equal is null)
+            return;
+        var unchanged = await Equal.CompareAsync(isLast, async changed =>
+        {
+            var equal = await laggards.CompareAsync(changed, cancellationToken);
+            return _stores.Answering.Count() == regions.Regions.Count ? equal : [];
+        });
         foreach (var region in _stores.Answering)
             region.Figures.Scrubbed.Add(ScrubOutcome.Present, unchanged);
-        var equal = await laggards.CompareAsync(registers, cancellationToken);
-        if (_stores.Answering.Count() < regions.Regions.Count)
-            return;
-        foreach (var key in equal.Where(versions.ContainsKey))
-            Equal!.Add(key, versions[key]);
     }
 
     private async Task<int> CompleteAsync(List<BlobKey> keys, Dictionary<Region, HashSet<BlobKey>> held, CancellationToken cancellationToken)

@@ -3,17 +3,21 @@ using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Wire;
+using OrleansPim.Replication.Verification;
 
 namespace OrleansPim.Replication.Repair.Scrubbing;
 
 /// <summary>Runs a <see cref="LossSearch"/> on the ranges that are due, and exchanges its findings with the other silos.</summary>
 /// <remarks>Only the ids of ledgers are shared. A silo checks a ledger itself whenever the ledger enters or leaves that list. One call at a time.</remarks>
-internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, SharedProgress progress, TimeSpan interval)
+internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, SharedProgress progress, SupervisorOptions options)
 {
     /// <summary>The maximum number of shared ids. Further losses are reported only by the silo that found them.</summary>
     public const int MaximumShared = 1_000;
 
     private const string ResultName = "ledgers";
+
+    /// <summary>The result whose time tells up to when every ledger that had its turn was opened.</summary>
+    private const string TurnsName = "turns";
 
     private readonly HashSet<LedgerId> _toRecheck = [];
     private HashSet<string> _shared = [];
@@ -27,10 +31,11 @@ internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, Sh
     {
         if (areAllRegionsUsable)
             await RecheckAsync(cancellationToken);
-        if (_step is null && await progress.ClaimAsync(static state => state.LossSearch, (_, _, range) => Urgency(range), cancellationToken) is var (keys, _))
+        if (_step is null && await progress.ClaimAsync(static state => state.LossSearch, (_, _, range) => Urgency(range), cancellationToken) is var (keys, due))
         {
-            _step = (keys, progress.Now, clock.Timestamp);
-            search.Begin(keys);
+            var began = progress.Now;
+            _step = (keys, began, clock.Timestamp);
+            search.Begin(keys, TurnsOf(due, began));
         }
 
         if (_step is { StartedAt: var startedAt })
@@ -67,16 +72,29 @@ internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, Sh
             ranges =>
             {
                 foreach (var range in ranges.Where(_ => hasAdvanced))
+                {
                     range.Results[ResultName] = new RangeResult { At = began, HasFailures = search.HasFailures };
+                    if (!search.HasFailures)
+                        range.Results[TurnsName] = new RangeResult { At = began };
+                }
             },
             cancellationToken);
         _step = null;
     }
 
+    // Returns null to open every ledger. A full list of losses calls for that: further losses are not stored, and only opening finds them again.
+    private Func<LedgerId, bool>? TurnsOf(ScrubRange range, long began)
+    {
+        if (options.SkipPeriod is not { } period || !range.Results.TryGetValue(TurnsName, out var turns) || progress.State.LostLedgers.Count >= MaximumShared)
+            return null;
+        var (since, until) = (DateTimeOffset.FromUnixTimeMilliseconds(turns.At), DateTimeOffset.FromUnixTimeMilliseconds(began));
+        return id => Turns.IsBetween(id.Value, period, since, until);
+    }
+
     private TimeSpan? Urgency(ScrubRange range)
     {
         var result = range.Results.TryGetValue(ResultName, out var found) ? found : null;
-        return progress.IsDue(result, result is { HasFailures: true } ? interval / 2 : interval) ? progress.AgeOf(result) : null;
+        return progress.IsDue(result, options.ScrubInterval / (result is { HasFailures: true } ? 2 : 1)) ? progress.AgeOf(result) : null;
     }
 
     private async Task RecheckAsync(CancellationToken cancellationToken)
@@ -87,34 +105,35 @@ internal sealed class SharedLossSearch(LossSearch search, ReplicaClock clock, Sh
         _shared = shared;
 
         // This retries checks that failed, and clears findings that did not fit in the list and whose range another silo has searched since.
-        if (clock.ElapsedSince(_recheckedAt) >= interval)
+        if (clock.ElapsedSince(_recheckedAt) >= options.ScrubInterval)
         {
             _toRecheck.UnionWith(search.Found.Keys.Concat(shared.Select(id => new LedgerId(id))));
             _recheckedAt = clock.Timestamp;
         }
 
-        var next = _toRecheck.Take(LossSearch.Rate).ToList();
+        var next = _toRecheck.OrderBy(id => id.Value, StringComparer.Ordinal).Take(LossSearch.Rate).ToList();
         await search.RecheckAsync(next, cancellationToken);
         _toRecheck.ExceptWith(next);
     }
 
+    // The verdicts stay until they are stored: a graceful stop cancels this write, and then records the range as searched.
     private async Task ShareAsync(CancellationToken cancellationToken)
     {
-        var verdicts = search.TakeVerdicts();
-        if (!verdicts.Any(verdict => IsNews(progress.State, verdict.Key, verdict.Value)))
-            return;
-        await progress.ChangeAsync(
-            state =>
+        var verdicts = search.ListVerdicts();
+        if (verdicts.Any(verdict => IsNews(progress.State, verdict.Key, verdict.Value)))
+            await progress.ChangeAsync(Apply, cancellationToken);
+        search.ClearVerdicts();
+
+        void Apply(ScrubState state)
+        {
+            foreach (var (id, isLost) in verdicts.Where(verdict => IsNews(state, verdict.Key, verdict.Value)))
             {
-                foreach (var (id, isLost) in verdicts.Where(verdict => IsNews(state, verdict.Key, verdict.Value)))
-                {
-                    if (isLost)
-                        state.LostLedgers.Add(id.Value);
-                    else
-                        state.LostLedgers.Remove(id.Value);
-                }
-            },
-            cancellationToken);
+                if (isLost)
+                    state.LostLedgers.Add(id.Value);
+                else
+                    state.LostLedgers.Remove(id.Value);
+            }
+        }
     }
 
     private static bool IsNews(ScrubState state, LedgerId id, bool isLost) =>

@@ -1,8 +1,12 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Tests.Replication.Repair.Progress;
@@ -129,6 +133,54 @@ public sealed class BackgroundCostTests(ITestOutputHelper output)
 
         Assert.NotEqual(damage, world.Cluster.Stores[1].Peek(rotten)!.Value.Version);
         Assert.NotNull(world.Cluster.RecordAt(1, rotten.Value));
+    }
+
+    [Fact]
+    public async Task A_restart_does_not_forget_which_registers_were_equal()
+    {
+        var world = await ScrubWorld.CreateAsync(seed: 7);
+        world.Options.VerificationInterval = 30 * world.Options.ScrubInterval;
+        world.Stop(world.StartAndScrub());
+        var (changed, lagging, read) = (ScrubWorld.KeysOf(3).Head.Key, ScrubWorld.KeysOf(4).Head.Key, new HashSet<BlobKey>());
+        var (store, old) = (world.Cluster.Stores[1], world.Cluster.Stores[1].Peek(lagging)!.Value.Content);
+        await world.WriteAsync(changed, "a newer head"u8.ToArray());
+        await world.WriteAsync(lagging, "a newer head"u8.ToArray());
+        await store.TryWriteAsync(lagging, old, store.Peek(lagging)!.Value.Version, CancellationToken.None);
+        world.OnRead = (_, key) => read.Add(key);
+
+        world.Start();
+        world.Run(world.Options.ScrubInterval);
+
+        Assert.Equal([changed, lagging], read.Where(key => key.Value.Contains("/49151", StringComparison.Ordinal)).Order());
+        Assert.Equal("a newer head"u8.ToArray(), world.Cluster.RecordAt(1, lagging.Value)!.Payload.ToArray());
+    }
+
+    [Fact]
+    public async Task In_a_large_deployment_a_new_register_costs_the_reads_of_one_block()
+    {
+        var world = await ScrubWorld.CreateAsync(seed: 8);
+        var (cluster, read) = (world.Cluster, new ConcurrentDictionary<BlobKey, bool>());
+        var regions = cluster.NewProcess(cluster.Seals, index => new HookedRegionStore(cluster.Stores[index]) { AfterRead = key => read[key] = true });
+        var context = new RepairContext(
+            cluster.Ids, cluster.Time, cluster.Options, new ReplicaClock(cluster.Time, cluster.Options.ReplicaTimeout), NullLogger.Instance);
+        var supervisor = new RegionSupervisor(regions, cluster.Ids, cluster.Time, cluster.Options, world.Options, NullLogger.Instance);
+        await cluster.DriveAsync(supervisor.InspectAsync(CancellationToken.None));
+        var blocks = await CompareAsync([]);
+        await world.WriteAsync(new BlobKey("heads/491510100a"), "a head"u8.ToArray());
+        read.Clear();
+
+        await CompareAsync(blocks);
+
+        Assert.InRange(blocks.Count, 10, ScrubWorld.Subscribers / 4);
+        Assert.Contains(new BlobKey("heads/491510100a"), read.Keys);
+        Assert.InRange(read.Count, 2, ScrubWorld.Subscribers / 2);
+
+        async Task<List<ulong>> CompareAsync(List<ulong> known)
+        {
+            var equal = new EqualRegisters(regions, new RegisterMemory(period: 0), known.ToHashSet(), allRegisters: 30_000);
+            await cluster.DriveAsync(new Scrub(regions, regions.Regions, context) { Equal = equal }.RunAsync(CancellationToken.None));
+            return equal.EqualBlocks;
+        }
     }
 
     private static void FailIf(bool fails)

@@ -117,6 +117,25 @@ public sealed class SharedProgressTests
         Assert.All(silos, silo => Assert.Empty(silo.Scrubber.Losses!.Found));
     }
 
+    [Fact]
+    public async Task A_silo_that_stops_while_it_shares_a_loss_still_shares_it()
+    {
+        var world = await ScrubWorld.CreateAsync(seed: 21);
+        world.Lost.Add(ScrubWorld.KeysOf(150).Id);
+        var silo = world.Start();
+        world.OnRead = (_, key) =>
+        {
+            if (key != MissedWrites.ScrubProgress || silo.Scrubber.Losses!.Found.Count == 0)
+                return;
+            world.OnRead = static (_, _) => { };
+            world.Scheduler.Schedule(TimeSpan.Zero, silo.Stop);
+        };
+
+        Assert.True(world.RunUntil(() => silo.Gate.IsDead, ScrubWorld.PassTime));
+
+        Assert.Equal(1, world.StartAndScrub().Scrubber.Losses!.Incomplete);
+    }
+
     [Theory]
     [InlineData("deleted"), InlineData("damaged"), InlineData("unparsable"), InlineData("future"), InlineData("unordered"), InlineData("truncated")]
     [InlineData("claimed for ever")]

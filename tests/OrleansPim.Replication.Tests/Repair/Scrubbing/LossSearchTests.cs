@@ -100,6 +100,33 @@ public sealed class LossSearchTests
         Assert.Equal(["11", "12", "13"], looked.Skip(Ledgers).Select(id => id.Value));
     }
 
+    [Theory, InlineData("nothing"), InlineData("head"), InlineData("segment"), InlineData("snapshot")]
+    public Task Before_its_turn_a_ledger_is_opened_only_if_a_blob_is_missing(string lost) => GrainScheduler.RunAsync(async () =>
+    {
+        await BeginAsync();
+        LedgerHead head;
+        await using (var ledger = await _world.OpenAsync())
+        {
+            await _world.FillAsync(ledger, 700, length: 300);
+            head = ledger.Head;
+        }
+
+        var requests = 0;
+        var regions = _world.Cluster.NewProcess(
+            _world.Cluster.Seals, index => new HookedRegionStore(_world.Cluster.Faults[index]) { AfterRead = _ => requests++ });
+        var settings = _world.Settings with { Regions = regions };
+        var search = new LossSearch(regions, settings.NewContext(), new LedgerSearch<TallyState>(settings).FindAsync, new QuickLossCheck(settings));
+        if (lost != "nothing")
+            _world.DeleteEverywhere(head.DirectNames().Prepend(_keys.Head.Key).Last(key => key.Value.StartsWith(lost, StringComparison.Ordinal)).Value);
+
+        search.Begin(KeyRange.Everything, hasTurn: static _ => false);
+        await search.AdvanceAsync(CancellationToken.None);
+
+        Assert.True(search is { IsOver: true, HasFailures: false });
+        Assert.Equal(lost != "nothing", search.Found.ContainsKey(LedgerWorld.Id));
+        Assert.True(lost != "nothing" || requests <= 2, $"{requests} reads");
+    });
+
     private async Task<LossSearch> BeginAsync()
     {
         await using var ledger = await _world.CreateAsync();
