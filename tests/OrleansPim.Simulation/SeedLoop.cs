@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using OrleansPim.Simulation.Background;
 
 namespace OrleansPim.Simulation;
 
@@ -6,6 +7,10 @@ namespace OrleansPim.Simulation;
 internal sealed class SeedLoop(RunSettings settings, TextWriter output)
 {
     private const int ReportedFailures = 5;
+
+    /// <summary>For so many seeds, one run of background work is added.</summary>
+    private const int SeedsPerBackgroundRun = 100;
+
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
     private readonly Lock _gate = new();
     private readonly Coverage _coverage = new();
@@ -14,6 +19,8 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     private TimeSpan _reportAt = ReportInterval;
     private long _next = -1;
     private int _passed;
+
+    private int Runs => settings.Seeds + (settings.Seeds / SeedsPerBackgroundRun);
 
     /// <summary>Runs all seeds.</summary>
     /// <returns>How many passed and how many failed.</returns>
@@ -41,8 +48,11 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
 
     private void Work()
     {
-        while (Interlocked.Increment(ref _next) is var index && index < settings.Seeds)
-            Take(SeedResult.Run(settings.FirstSeed + (ulong)index, isTraced: false, settings.Limits));
+        while (Interlocked.Increment(ref _next) is var index && index < Runs)
+        {
+            var offset = index < settings.Seeds ? (ulong)index : BackgroundScenario.FirstSeed + (ulong)(index - settings.Seeds);
+            Take(SeedResult.Run(settings.FirstSeed + offset, isTraced: false, settings.Limits));
+        }
     }
 
     private void Take(SeedResult result)
@@ -67,6 +77,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     {
         var done = _passed + _failures.Count;
         var seconds = _watch.Elapsed.TotalSeconds;
-        output.WriteLine($"{done} of {settings.Seeds} seeds, {done / seconds:F1} a second, {_coverage.Steps / Math.Max(1, done)} steps a seed, {_failures.Count} failed");
+        var steps = _coverage.Steps / Math.Max(1, done);
+        output.WriteLine($"{done} of {Runs} seeds, {done / seconds:F1} a second, {steps} steps a seed, {_failures.Count} failed");
     }
 }

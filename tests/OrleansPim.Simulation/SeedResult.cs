@@ -1,3 +1,4 @@
+using OrleansPim.Simulation.Background;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Directed;
 using OrleansPim.Simulation.Registers;
@@ -19,8 +20,11 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     private const ulong Interval = 8;
 
     /// <summary>Runs one seed: every fourth is a directed scenario, five of sixteen are of subscribers and one of a share, the others of registers.</summary>
+    /// <remarks>From <see cref="BackgroundScenario.FirstSeed"/> on, seeds alternate between the scrub and the garbage collection.</remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
+        if (seed >= BackgroundScenario.FirstSeed)
+            return Run(seed, seed % 2 == 1 ? new ScrubScenario(seed, isTraced) : new GarbageScenario(seed, isTraced));
         var directed = DirectedCatalog.Of(seed);
         if (directed is null && seed % (2 * Interval) == 2)
             return RunShares(seed, isTraced, limits);

@@ -16,6 +16,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
 
     /// <summary>Whether it is tried on runs of two subscribers with a share.</summary>
     public bool IsOfShares { get; init; }
+
+    /// <summary>Whether it is tried on runs of the scrub and the garbage collection.</summary>
+    public bool IsOfBackground { get; init; }
 }
 
 /// <summary>One change of one source file.</summary>
@@ -28,5 +31,9 @@ internal sealed record MutantEdit(string File, string Original, string Changed);
 internal static class MutantCatalog
 {
     /// <summary>All of them.</summary>
-    public static IReadOnlyList<Mutant> All { get; } = [.. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All, .. OrderMutants.All, .. SubscriberMutants.All, .. ShareMutants.All];
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        .. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All,
+        .. OrderMutants.All, .. SubscriberMutants.All, .. ShareMutants.All, .. BackgroundMutants.All,
+    ];
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Reflection;
 using OrleansPim.Replication.Register;
+using OrleansPim.Simulation.Background;
 using OrleansPim.Simulation.Directed;
 using OrleansPim.Simulation.Registers;
 
@@ -63,6 +64,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     private SeedResult Run(int index, Mutant mutant, RunLimits limits, bool isTraced)
     {
         var seed = settings.FirstSeed + (ulong)index;
+        if (mutant.IsOfBackground)
+            return SeedResult.Run(BackgroundScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfGarbage)
             return SeedResult.RunSubscribers(seed, isTraced, limits with { HasMuchGarbage = true });
         if (mutant.IsOfShares)
