@@ -32,6 +32,7 @@ internal static class PimCommand
         root.Subcommands.Add(ClusterCommands.Create(environment));
         root.Subcommands.Add(GarbageCommand.Create(context));
         root.Subcommands.Add(VaultCommands.Create(context));
+        root.Subcommands.Add(MailCommands.Create(context));
         root.Subcommands.Add(DrillCommands.Create(context));
         return root;
     }

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Push;
 using OrleansPim.Gateway.Requests;
 
@@ -11,9 +12,6 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed class EventStreams
 {
-    /// <summary>The most streams at one gateway.</summary>
-    public const int Maximum = 10_000;
-
     /// <summary>The most streams of one subscriber at one gateway.</summary>
     public const int MaximumOfSubscriber = 16;
 
@@ -25,15 +23,16 @@ internal sealed class EventStreams
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(2);
 
+    private readonly int _maximum;
     private readonly TimeProvider _time;
     private readonly CancellationToken _stopping;
     private readonly Lock _lock = new();
     private readonly Dictionary<SubscriberId, int> _open = [];
     private int _count;
 
-    public EventStreams(IMeterFactory meters, TimeProvider time, IHostApplicationLifetime? host = null)
+    public EventStreams(IOptions<GatewayOptions> options, IMeterFactory meters, TimeProvider time, IHostApplicationLifetime? host = null)
     {
-        (_time, _stopping) = (time, host?.ApplicationStopping ?? CancellationToken.None);
+        (_maximum, _time, _stopping) = (options.Value.MaximumEventStreams, time, host?.ApplicationStopping ?? CancellationToken.None);
         meters.Create(RequestInstruments.MeterName).CreateObservableGauge("pim.event.streams", () => _count, description: "Open event streams.");
     }
 
@@ -65,7 +64,7 @@ internal sealed class EventStreams
         lock (_lock)
         {
             var own = _open.GetValueOrDefault(subscriber);
-            if (_count == Maximum || own == MaximumOfSubscriber)
+            if (_count >= _maximum || own == MaximumOfSubscriber)
                 return false;
             (_open[subscriber], _count) = (own + 1, _count + 1);
             return true;
@@ -90,7 +89,7 @@ internal sealed class EventStreams
             if (!streams.TryEnter(subscriber.Id))
             {
                 response.Headers.RetryAfter = "60";
-                var refusal = $"A gateway allows at most {MaximumOfSubscriber} event streams per account and {Maximum} in total.";
+                var refusal = $"A gateway allows at most {MaximumOfSubscriber} event streams per account and {streams._maximum} in total.";
                 await ProblemAnswer.Of(StatusCodes.Status429TooManyRequests, refusal).ExecuteAsync(httpContext);
                 return;
             }

@@ -36,6 +36,12 @@ public sealed class GatewayOptions
     public long SubscriberQuota { get; set; } = 10L * 1024 * 1024 * 1024;
 
     /// <summary>
+    /// Gets or sets the maximum number of open event streams at this gateway, from 0 to 1,000,000. The default is 10,000. Further streams get 429.
+    /// </summary>
+    [Range(0, 1_000_000)]
+    public int MaximumEventStreams { get; set; } = 10_000;
+
+    /// <summary>
     /// Gets or sets how long a verified password is cached, and therefore how long a revoked password keeps working, from 0 to 60 s.
     /// The default is 0: the grain checks every request, so a revocation applies to the next request.
     /// </summary>

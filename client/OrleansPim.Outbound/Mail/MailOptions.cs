@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
 using MimeKit;
 
@@ -15,6 +17,14 @@ public sealed class MailOptions
     /// <summary>Gets or sets whether <c>smtp://</c> connects without TLS, for a relay on a private network. The default is <see langword="false"/>.</summary>
     public bool PlainText { get; set; }
 
+    /// <summary>Gets or sets a PEM file with the root CAs to trust for the server, instead of the system's. Read for each connection.</summary>
+    public string? AuthorityPath { get; set; }
+
+    /// <summary>
+    /// Gets or sets the fully qualified name sent in <c>EHLO</c>. The default is the host of <see cref="PagesUrl"/>, or else the domain of <see cref="From"/>.
+    /// </summary>
+    public string? HostName { get; set; }
+
     /// <summary>Gets or sets the sender, such as <c>Example Cloud &lt;help@example.org&gt;</c>. Required if <see cref="Server"/> is set.</summary>
     public string? From { get; set; }
 
@@ -28,13 +38,47 @@ public sealed class MailOptions
     /// Gets or sets the gateway's public URL, used in links for subscribers. Not set by default. It applies even if <see cref="Server"/> is not set.
     /// </summary>
     public Uri? PagesUrl { get; set; }
+
+    internal static bool IsFullName(string? name) => Uri.CheckHostName(name) == UriHostNameType.Dns && name!.Contains('.') && name.All(char.IsAscii);
+
+    /// <summary>Reads the CAs in <see cref="AuthorityPath"/>; none if it is not set.</summary>
+    /// <exception cref="MailException">The file cannot be read, or has no certificate.</exception>
+    internal X509Certificate2Collection ReadAuthorities()
+    {
+        X509Certificate2Collection authorities = [];
+        if (string.IsNullOrEmpty(AuthorityPath))
+            return authorities;
+        try
+        {
+            authorities.ImportFromPemFile(AuthorityPath);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            throw new MailException($"{Section}:AuthorityPath cannot be read: {exception.Message}", exception);
+        }
+
+        return authorities.Count > 0 ? authorities : throw new MailException($"{Section}:AuthorityPath contains no PEM certificate.");
+    }
 }
 
 /// <summary>Checks <see cref="MailOptions"/> at start.</summary>
 internal sealed class MailOptionsValidator : IValidateOptions<MailOptions>
 {
-    public ValidateOptionsResult Validate(string? name, MailOptions options) =>
-        Refuse(options) is { } reason ? ValidateOptionsResult.Fail($"{MailOptions.Section}:{reason}") : ValidateOptionsResult.Success;
+    public ValidateOptionsResult Validate(string? name, MailOptions options)
+    {
+        if (Refuse(options) is { } reason)
+            return ValidateOptionsResult.Fail($"{MailOptions.Section}:{reason}");
+        try
+        {
+            if (!string.IsNullOrEmpty(options.Server))
+                options.ReadAuthorities();
+            return ValidateOptionsResult.Success;
+        }
+        catch (MailException exception)
+        {
+            return ValidateOptionsResult.Fail(exception.Message);
+        }
+    }
 
     private static string? Refuse(MailOptions options)
     {
@@ -46,6 +90,8 @@ internal sealed class MailOptionsValidator : IValidateOptions<MailOptions>
             return "Server must look like smtp://mail.example.org:587 or smtps://mail.example.org:465. Set User and Password separately.";
         if (!MailboxAddress.TryParse(options.From ?? string.Empty, out var from) || from.Domain.Length == 0)
             return "From must look like help@example.org, or Example Cloud <help@example.org>.";
+        if (!string.IsNullOrEmpty(options.HostName) && !MailOptions.IsFullName(options.HostName))
+            return "HostName must be a fully qualified name in ASCII, such as pim.example.org.";
         return string.IsNullOrEmpty(options.User) == string.IsNullOrEmpty(options.Password) ? null : "User and Password must be set together.";
     }
 }

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Sockets;
+using System.Threading.Channels;
 using MailKit;
 using MailKit.Net.Smtp;
 using MailKit.Security;
@@ -15,45 +17,42 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
     /// <summary>The timeout for sending one message.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
+    /// <summary>The maximum number of connections of one process. Microsoft 365 allows three for an account.</summary>
+    internal const int MaximumConnections = 2;
+
+    private const int MaximumAddressLength = 320;
+
+    /// <summary>How long a message waits for one of the connections.</summary>
+    private static readonly TimeSpan ConnectionWait = TimeSpan.FromSeconds(10);
+
     private readonly MailOptions _options = options.Value;
+
+    // One item for each open connection. Unlike a semaphore it needs no disposal, which this released type does not offer.
+    private readonly Channel<bool> _connections = Channel.CreateBounded<bool>(MaximumConnections);
 
     /// <summary>Gets whether a mail server is configured.</summary>
     public bool IsConfigured => !string.IsNullOrEmpty(_options.Server);
 
-    /// <summary>Sends one message. The message is not queued or retried.</summary>
+    /// <summary>Returns whether the text is exactly one e-mail address with a domain.</summary>
+    public static bool IsAddress(string text) =>
+        text.Length <= MaximumAddressLength && MailboxAddress.TryParse(text, out var address) && address.Domain.Length > 0;
+
+    /// <summary>Sends one message. The message is not queued, retried or counted; <see cref="MailQueue"/> does that.</summary>
     /// <exception cref="MailException">The address is invalid, no server is configured, or the server did not accept the message.</exception>
     public async Task SendAsync(string to, string subject, string text, CancellationToken cancellationToken)
     {
-        if (!IsConfigured)
-            throw new MailException($"Cannot send mail: {MailOptions.Section}:Server is not set.");
-        if (!MailboxAddress.TryParse(to, out var recipient) || recipient.Domain.Length == 0)
-            throw new MailException("The e-mail address is not valid.");
-        using var message = Write(recipient, subject, text);
-        using var deadline = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        try
-        {
-            await HandOverAsync(message, either.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new MailException($"The mail server did not respond within {Patience.TotalSeconds} s.", exception);
-        }
-        catch (SmtpCommandException exception)
-        {
-            // Its own words may have the address in them.
-            throw new MailException($"The mail server refused with {(int)exception.StatusCode}: {exception.ErrorCode}.", exception);
-        }
-        catch (Exception exception) when (exception is IOException or SocketException or ProtocolException or AuthenticationException or SslHandshakeException or NotSupportedException)
-        {
-            throw new MailException($"The mail server cannot be used: {exception.Message}", exception);
-        }
+        using var message = Write(to, subject, text);
+        await SendAsync(message, cancellationToken).ConfigureAwait(false);
     }
 
-    private MimeMessage Write(MailboxAddress recipient, string subject, string text)
+    internal MimeMessage Write(string to, string subject, string text)
     {
+        if (!IsConfigured)
+            throw new MailException($"Cannot send mail: {MailOptions.Section}:Server is not set.");
+        if (!IsAddress(to))
+            throw new MailException("The e-mail address is not valid.");
         var from = MailboxAddress.Parse(_options.From!);
-        var message = new MimeMessage([from], [recipient], subject, new TextPart("plain") { Text = text })
+        var message = new MimeMessage([from], [MailboxAddress.Parse(to)], subject, new TextPart("plain") { Text = text })
         {
             Date = time.GetUtcNow(),
             MessageId = MimeUtils.GenerateMessageId(from.Domain),
@@ -64,17 +63,94 @@ public sealed class MailSender(IOptions<MailOptions> options, TimeProvider time)
         return message;
     }
 
-    private async Task HandOverAsync(MimeMessage message, CancellationToken cancellationToken)
+    internal async Task SendAsync(MimeMessage message, CancellationToken cancellationToken)
+    {
+        await ReserveConnectionAsync(cancellationToken).ConfigureAwait(false);
+        var mayBeAccepted = false;
+        try
+        {
+            using var deadline = new CancellationTokenSource(Patience, time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+            using var client = new RelayClient(_options.ReadAuthorities()) { LocalDomain = FindHostName() };
+            await ConnectAsync(client, either.Token).ConfigureAwait(false);
+            mayBeAccepted = true;
+            await client.SendAsync(message, either.Token).ConfigureAwait(false);
+
+            // The message is taken: this does not fail for what the server does now.
+            await client.DisconnectAsync(quit: true, either.Token).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested && Explain(exception, mayBeAccepted) is { } failure)
+        {
+            throw failure;
+        }
+        finally
+        {
+            _connections.Reader.TryRead(out _);
+        }
+    }
+
+    private static MailException? Explain(Exception exception, bool mayBeAccepted)
+    {
+        var outcome = mayBeAccepted ? " It may have accepted the message." : string.Empty;
+
+        // The server's own text may contain the address, so it stays out of the message.
+        if ((exception as SmtpCommandException ?? exception.InnerException as SmtpCommandException) is { } refusal)
+        {
+            var subject = exception is AuthenticationException ? $"check {MailOptions.Section}:User and Password" : $"{refusal.ErrorCode}";
+            return new MailException($"The mail server refused with {(int)refusal.StatusCode}: {subject}.", exception)
+            {
+                IsTemporary = (int)refusal.StatusCode is >= 400 and < 500,
+                ServerResponse = refusal.Message.ReplaceLineEndings(" "),
+            };
+        }
+
+        return exception switch
+        {
+            OperationCanceledException or TimeoutException or SslHandshakeException { InnerException: OperationCanceledException } =>
+                new($"The mail server did not respond within {Patience.TotalSeconds} s.{outcome}", exception) { IsTemporary = !mayBeAccepted },
+            IOException or SocketException or ProtocolException =>
+                new($"The mail server cannot be used: {exception.Message.TrimEnd('.')}.{outcome}", exception) { IsTemporary = !mayBeAccepted },
+            SslHandshakeException => new(
+                $"TLS with the mail server failed. For a private CA, set {MailOptions.Section}:AuthorityPath. {exception.Message.ReplaceLineEndings(" ")}",
+                exception),
+            ServiceNotAuthenticatedException => new($"The mail server requires authentication: set {MailOptions.Section}:User and Password.", exception)
+            {
+                ServerResponse = exception.Message.ReplaceLineEndings(" "),
+            },
+            AuthenticationException or NotSupportedException => new($"The mail server cannot be used: {exception.Message}", exception),
+            _ => null,
+        };
+    }
+
+    private async Task ReserveConnectionAsync(CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(ConnectionWait, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        try
+        {
+            await _connections.Writer.WriteAsync(true, either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new MailException($"All connections to the mail server stayed busy for {ConnectionWait.TotalSeconds} s.", exception) { IsTemporary = true };
+        }
+    }
+
+    // RFC 5321 4.1.4 requires a fully qualified name or an address literal; strict relays refuse the bare name of a machine or pod.
+    private string FindHostName()
+    {
+        var from = MailboxAddress.Parse(_options.From!).GetAddress(idnEncode: true);
+        string?[] names = [_options.HostName, _options.PagesUrl?.IdnHost, from[(from.LastIndexOf('@') + 1)..]];
+        return names.FirstOrDefault(MailOptions.IsFullName) ?? IPAddress.Loopback.ToString();
+    }
+
+    private async Task ConnectAsync(SmtpClient client, CancellationToken cancellationToken)
     {
         var server = new Uri(_options.Server!);
-        var security = server.Scheme == "smtps" ? SecureSocketOptions.SslOnConnect : _options.PlainText ? SecureSocketOptions.None : SecureSocketOptions.StartTls;
-        using var client = new SmtpClient();
+        var security = server.Scheme == "smtps" ? SecureSocketOptions.SslOnConnect
+            : _options.PlainText ? SecureSocketOptions.None : SecureSocketOptions.StartTls;
         await client.ConnectAsync(server.IdnHost, Math.Max(server.Port, 0), security, cancellationToken).ConfigureAwait(false);
         if (!string.IsNullOrEmpty(_options.User))
             await client.AuthenticateAsync(_options.User, _options.Password!, cancellationToken).ConfigureAwait(false);
-        await client.SendAsync(message, cancellationToken).ConfigureAwait(false);
-
-        // The message is taken: this does not fail for what the server does now.
-        await client.DisconnectAsync(quit: true, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -6,13 +6,14 @@ namespace OrleansPim.Gateway.Mail;
 /// <summary>Provides extension methods that register the mail sender.</summary>
 public static class MailServiceCollectionExtensions
 {
-    /// <summary>Adds a <see cref="MailSender"/>. Its <see cref="MailOptions"/> are validated at startup.</summary>
+    /// <summary>Adds a <see cref="MailSender"/> and a <see cref="MailQueue"/>. The <see cref="MailOptions"/> are validated at startup.</summary>
     public static IServiceCollection AddPimMail(this IServiceCollection services)
     {
         services.AddOptions<MailOptions>().ValidateOnStart();
         services.TryAddSingleton<IValidateOptions<MailOptions>, MailOptionsValidator>();
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<MailSender>();
-        return services;
+        services.AddMetrics().AddLogging().TryAddSingleton<MailQueue>();
+        return services.AddHostedService(provider => provider.GetRequiredService<MailQueue>());
     }
 }

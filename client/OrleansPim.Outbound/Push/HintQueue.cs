@@ -30,6 +30,9 @@ internal sealed class HintQueue<TName, THint>(
     // Never more than there are lanes. Whoever offers a hint starts nothing: it is a grain, within a commit.
     private readonly Channel<Lane> _new = Channel.CreateUnbounded<Lane>(new UnboundedChannelOptions { SingleReader = true });
 
+    /// <summary>Waits until a hint may be delivered; newer hints are merged with it meanwhile. If it returns false, the hint is dropped.</summary>
+    public Func<SubscriberId, THint, CancellationToken, Task<bool>>? Admit { get; init; }
+
     /// <summary>About how many things hints wait, are under way, or have just been delivered.</summary>
     public int Count { get; private set; }
 
@@ -42,6 +45,7 @@ internal sealed class HintQueue<TName, THint>(
             if (own?.GetValueOrDefault(name) is { } known)
             {
                 known.Waiting = known.Waiting is { } older ? merge(older, hint) : hint;
+                known.Attempts = 0;
                 return true;
             }
 
@@ -74,28 +78,23 @@ internal sealed class HintQueue<TName, THint>(
     private async Task CarryAsync(Lane lane, CancellationToken cancellationToken)
     {
         await Task.Delay(window, time, cancellationToken);
-        var attempts = 0;
-        while (TakeOrEnd(lane) is { } hint)
+        while (PeekOrEnd(lane) is { } first)
         {
-            var pause = await deliver(lane.Subscriber, hint, cancellationToken);
-            if (pause is not null && ++attempts < MaximumAttempts)
+            var isAdmitted = Admit is null || await Admit(lane.Subscriber, first, cancellationToken);
+            var hint = Take(lane);
+            var pause = isAdmitted ? await deliver(lane.Subscriber, hint, cancellationToken) : null;
+            if (pause is not null)
                 PutBack(lane, hint);
-            else
-                attempts = 0;
             await Task.Delay(pause > window ? pause.Value : window, time, cancellationToken);
         }
     }
 
-    private THint? TakeOrEnd(Lane lane)
+    private THint? PeekOrEnd(Lane lane)
     {
         lock (_lock)
         {
             if (lane.Waiting is { } hint)
-            {
-                lane.Waiting = null;
                 return hint;
-            }
-
             var own = _lanes[lane.Subscriber];
             own.Remove(lane.Name);
             if (own.Count == 0)
@@ -105,10 +104,24 @@ internal sealed class HintQueue<TName, THint>(
         }
     }
 
+    private THint Take(Lane lane)
+    {
+        lock (_lock)
+        {
+            var hint = lane.Waiting!;
+            lane.Waiting = null;
+            lane.Attempts++;
+            return hint;
+        }
+    }
+
     private void PutBack(Lane lane, THint hint)
     {
         lock (_lock)
-            lane.Waiting = lane.Waiting is { } newer ? merge(hint, newer) : hint;
+        {
+            if (lane.Attempts < MaximumAttempts)
+                lane.Waiting = lane.Waiting is { } newer ? merge(hint, newer) : hint;
+        }
     }
 
     private sealed class Lane(SubscriberId subscriber, TName name)
@@ -118,6 +131,9 @@ internal sealed class HintQueue<TName, THint>(
         public TName Name => name;
 
         public THint? Waiting { get; set; }
+
+        /// <summary>The attempts since the newest hint was offered.</summary>
+        public int Attempts { get; set; }
 
         public Task Run { get; set; } = Task.CompletedTask;
     }

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Push;
+using OrleansPim.Gateway.Outbound;
 
 namespace OrleansPim.Gateway.Push;
 
-/// <summary>Takes the hints of a silo's grains, and sees to them apart from any commit: merges, sends, tries again, and forgets devices that are gone.</summary>
+/// <summary>Handles the hints of a silo's grains outside any commit: merges, paces, sends, retries, and removes dead registrations.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
 {
@@ -17,8 +19,8 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
     /// <summary>A registration is forgotten when its messages have failed for so long.</summary>
     public static readonly TimeSpan GiveUpAfter = TimeSpan.FromDays(3);
 
-    // The released name of the meter, which is not the name of this assembly.
-    private const string MeterName = "OrleansPim.Gateway";
+    /// <summary>The released name of the meter, which is not the name of this assembly.</summary>
+    public const string MeterName = "OrleansPim.Gateway";
 
     private const int MaximumFailing = 50_000;
 
@@ -32,15 +34,22 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
     private readonly HintQueue<(string, CollectionId), PushRegistration> _messages;
     private readonly HintQueue<CollectionId, LinkHint> _links;
     private readonly ConcurrentDictionary<(SubscriberId, PushId), DateTimeOffset> _failingSince = new();
-    private readonly Counter<long> _outcomes;
+    private readonly OutcomeCounter<PushOutcome> _outcomes = new();
+    private readonly PushPacer _pacer;
+    private readonly PushFailureLog _failures;
 
-    public PushOutlet(PushSender sender, PimClient client, IMeterFactory meters, TimeProvider time, ILogger<PushOutlet> logger)
+    public PushOutlet(PushSender sender, PimClient client, IOptions<PushOptions> options, IMeterFactory meters, TimeProvider time, ILogger<PushOutlet> logger)
     {
         (_sender, _client, _time, _logger) = (sender, client, time, logger);
-        _messages = new(Window, (_, newer) => newer, (subscriber, registration, stop) => GuardAsync(SendAsync(subscriber, registration, stop), stop), time);
+        (_pacer, _failures) = (new PushPacer(options.Value, time), new PushFailureLog(logger, time));
+        _messages = new(Window, (_, newer) => newer, (subscriber, registration, stop) => GuardAsync(SendAsync(subscriber, registration, stop), stop), time)
+        {
+            Admit = AdmitAsync,
+        };
         _links = new(LinkWindow, Merge, (holder, hint, stop) => GuardAsync(ForwardAsync(holder, hint, stop), stop), time);
         var meter = meters.Create(MeterName);
-        _outcomes = meter.CreateCounter<long>("pim.push.messages", description: "Attempts to notify a device of a change, by outcome.");
+        meter.CreateObservableCounter(
+            "pim.push.messages", () => _outcomes.Read("outcome"), description: "Attempts to notify a device of a change, by outcome.");
         meter.CreateObservableGauge("pim.push.waiting", () => Waiting, description: "Push messages that are queued or being sent.");
     }
 
@@ -72,13 +81,29 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
     // Only who has made all of the changes knows them all.
     private static LinkHint Merge(LinkHint older, LinkHint newer) => older.Omission == newer.Omission ? newer : newer with { Omission = null };
 
+    private async Task<bool> AdmitAsync(SubscriberId subscriber, PushRegistration registration, CancellationToken cancellationToken)
+    {
+        if (_sender.FindAddress(registration) is not { } address || await _pacer.WaitAsync(subscriber, registration.Device, address, cancellationToken))
+            return true;
+        Count(PushOutcome.Dropped);
+        _failures.Report(address.Host, $"too many messages wait for this host, which is paused or limited by {PushOptions.Section}");
+        return false;
+    }
+
     private async Task<TimeSpan?> SendAsync(SubscriberId subscriber, PushRegistration registration, CancellationToken cancellationToken)
     {
         var answer = await _sender.SendAsync(registration, cancellationToken);
+        if (_sender.FindAddress(registration) is { } address)
+        {
+            _pacer.Record(address, answer);
+            if (answer.Outcome is PushOutcome.Failed or PushOutcome.Postponed)
+                _failures.Report(address.Host, answer.Reason);
+        }
+
         Count(answer.Outcome);
         var key = (subscriber, registration.Id);
         if (answer.Outcome is not (PushOutcome.Sent or PushOutcome.Gone) && !HasFailedTooLong(key))
-            return answer.Outcome == PushOutcome.Refused ? null : answer.RetryAfter ?? RetryInterval;
+            return answer.IsFinal ? null : answer.RetryAfter ?? RetryInterval;
         _failingSince.TryRemove(key, out _);
         if (answer.Outcome != PushOutcome.Sent)
             await _client.Subscriber(subscriber).Push.UnregisterAsync(registration.Id, DeviceId.Administration, cancellationToken);
@@ -115,7 +140,7 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
         }
     }
 
-    private void Count(PushOutcome outcome) => _outcomes.Add(1, new KeyValuePair<string, object?>("outcome", outcome.ToString().ToLowerInvariant()));
+    private void Count(PushOutcome outcome) => _outcomes.Add(outcome);
 
     [LoggerMessage(EventId = 4302, Message = "A change notification was dropped. Devices will get the change at their next sync.")]
     private static partial void LogDropped(ILogger logger, LogLevel level, Exception exception);

@@ -25,11 +25,14 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
     private readonly HttpClient _http = NewClient(guard);
     private readonly SemaphoreSlim _places = new(MaximumAtOnce);
 
+    /// <summary>Returns the registration's address, unless the settings forbid it: they may have changed since it was registered.</summary>
+    public Uri? FindAddress(PushRegistration registration) =>
+        Uri.TryCreate(registration.Address, UriKind.Absolute, out var address) && guard.Allows(address) ? address : null;
+
     public async Task<PushAnswer> SendAsync(PushRegistration registration, CancellationToken cancellationToken)
     {
-        // The settings may have changed since it was registered.
-        if (!Uri.TryCreate(registration.Address, UriKind.Absolute, out var address) || !guard.Allows(address))
-            return new PushAnswer(PushOutcome.Refused);
+        if (FindAddress(registration) is not { } address)
+            return new PushAnswer(PushOutcome.Refused) { IsFinal = true };
         await _places.WaitAsync(cancellationToken);
         try
         {
@@ -37,7 +40,7 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if (!response.IsSuccessStatusCode)
                 LogNotTaken(address.Host, response.StatusCode);
-            return Judge(response);
+            return Judge(response) with { Reason = $"status {(int)response.StatusCode} ({response.StatusCode})" };
         }
         catch (Exception exception) when (exception is HttpRequestException or CryptographicException or OperationCanceledException)
         {
@@ -45,7 +48,12 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
             LogNotSent(address.Host, exception.Message);
 
             // A kept connection that the other side has just closed says nothing against the next one.
-            return new PushAnswer(PushOutcome.Failed, exception is HttpRequestException { InnerException: IOException } ? TimeSpan.Zero : null);
+            var wasInterrupted = exception is HttpRequestException { InnerException: IOException };
+            return new PushAnswer(PushOutcome.Failed, wasInterrupted ? TimeSpan.Zero : null)
+            {
+                IsHostError = !wasInterrupted && exception is not CryptographicException,
+                Reason = (exception is HttpRequestException { InnerException: { } cause } ? cause : exception).Message.TrimEnd('.'),
+            };
         }
         finally
         {
@@ -88,8 +96,12 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
     {
         _ when response.IsSuccessStatusCode => new PushAnswer(PushOutcome.Sent),
         HttpStatusCode.NotFound or HttpStatusCode.Gone => new PushAnswer(PushOutcome.Gone),
-        HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable => new PushAnswer(PushOutcome.Postponed, WaitOf(response.Headers.RetryAfter)),
-        _ => new PushAnswer(PushOutcome.Failed),
+        HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable =>
+            new PushAnswer(PushOutcome.Postponed, WaitOf(response.Headers.RetryAfter)) { IsHostError = true },
+
+        // ntfy responds with 507 if the phone is not connected. Repeating any of these gets the sender banned.
+        HttpStatusCode.InsufficientStorage or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => new PushAnswer(PushOutcome.Failed) { IsFinal = true },
+        _ => new PushAnswer(PushOutcome.Failed) { IsHostError = response.StatusCode >= HttpStatusCode.InternalServerError },
     };
 
     private TimeSpan? WaitOf(RetryConditionHeaderValue? header)
@@ -108,7 +120,17 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
 /// <summary>What a push service has said.</summary>
 /// <param name="Outcome">What became of the message.</param>
 /// <param name="RetryAfter">How long the next attempt waits, if not as long as usual.</param>
-internal sealed record PushAnswer(PushOutcome Outcome, TimeSpan? RetryAfter = null);
+internal sealed record PushAnswer(PushOutcome Outcome, TimeSpan? RetryAfter = null)
+{
+    /// <summary>Whether a failed message must not be retried.</summary>
+    public bool IsFinal { get; init; }
+
+    /// <summary>Whether the failure concerns the push service as a whole, rather than one device.</summary>
+    public bool IsHostError { get; init; }
+
+    /// <summary>The cause, for the log. It does not contain the path of the address, which is a secret.</summary>
+    public string Reason { get; init; } = string.Empty;
+}
 
 /// <summary>What became of a message; the names are the labels of a metric.</summary>
 internal enum PushOutcome
@@ -128,6 +150,6 @@ internal enum PushOutcome
     /// <summary>The settings do not allow its address.</summary>
     Refused,
 
-    /// <summary>The queue was full, or the grain of somebody with whom the collection is shared did not answer.</summary>
+    /// <summary>The queue or the host's share of it was full, or the grain of somebody with whom the collection is shared did not answer.</summary>
     Dropped,
 }

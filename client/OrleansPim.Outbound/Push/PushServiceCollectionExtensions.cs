@@ -14,7 +14,9 @@ public static class PushServiceCollectionExtensions
     /// </summary>
     public static IServiceCollection AddPimPush(this IServiceCollection services)
     {
-        services.AddOptions<PushOptions>().ValidateOnStart();
+        services.AddOptions<PushOptions>().ValidateOnStart().Validate(
+            options => options.ReadHostLimits() is not null,
+            $"{PushOptions.Section}:HostLimits must look like push.example.org=60,ntfy.sh=5, with 1 to 1000000 messages per minute.");
         services.TryAddSingleton<IValidateOptions<PushOptions>, PushOptionsValidator>();
         services.AddMetrics();
         services.TryAddSingleton(TimeProvider.System);

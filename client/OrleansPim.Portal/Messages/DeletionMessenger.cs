@@ -10,7 +10,7 @@ namespace OrleansPim.Portal.Messages;
 /// <summary>Notifies subscribers of a mass deletion, once the device has paused, or of a rollback: by mail, or else in their calendar.</summary>
 /// <remarks>A claim in the ledger makes it one message, however many gateways know of the event.</remarks>
 internal sealed partial class DeletionMessenger(
-    RecentDeletions recent, PendingRollbacks rollbacks, PimClient client, RequestIdSource requestIds, MailSender mail, IOptions<MailOptions> options,
+    RecentDeletions recent, PendingRollbacks rollbacks, PimClient client, RequestIdSource requestIds, MailQueue mail, IOptions<MailOptions> options,
     PageSupplies supplies, ILogger<DeletionMessenger> logger)
     : BackgroundService
 {
@@ -72,7 +72,7 @@ internal sealed partial class DeletionMessenger(
         if (await MailAsync(errand, info.Profile?.Email, message, cancellationToken))
             return;
         if (message.ToCalendarEntry() is not { } entry)
-            LogGivenUp("No mail was sent, and both the calendar and the tasks may have been wiped.");
+            LogGivenUp("No mail has been sent so far, and both the calendar and the tasks may have been wiped.");
         else if ((await subscriber.ChangeAsync(Author, [entry], cancellationToken)).Refusal is { Reason: not RefusalReason.PreconditionFailed } refusal)
             LogGivenUp($"The calendar refused the entry: {refusal.Reason}.");
     }
@@ -110,7 +110,7 @@ internal sealed partial class DeletionMessenger(
         return missing;
     }
 
-    // Once only: a server that did not answer may have taken it.
+    // Once only: a server that did not answer may have taken it. A queued mail can still be lost, so it does not replace the calendar entry.
     private async Task<bool> MailAsync(Errand errand, string? address, OwnerMessage message, CancellationToken cancellationToken)
     {
         if (address is null || !mail.IsConfigured || errand.HasTriedMail)
@@ -118,8 +118,7 @@ internal sealed partial class DeletionMessenger(
         errand.HasTriedMail = true;
         try
         {
-            await mail.SendAsync(address, message.Subject, message.Text, cancellationToken);
-            return true;
+            return await mail.SendAsync(address, message.Subject, message.Text, cancellationToken);
         }
         catch (MailException exception)
         {

@@ -22,8 +22,11 @@ for (const label of document.querySelectorAll('[data-removing]')) {
   if (!offer) return;
   let events = null;
   let isOver = false;
+  let retry = null;
+  let failures = 0;
 
   const close = () => {
+    clearTimeout(retry);
     events?.close();
     events = null;
   };
@@ -33,11 +36,21 @@ for (const label of document.querySelectorAll('[data-removing]')) {
     close();
   };
 
+  // The browser reconnects by itself after a lost connection, but not after a response such as 503 or 429.
+  // The pause doubles from 5-10 s to 160-320 s, and is random so that pages do not all return at once.
+  const reconnectLater = event => {
+    if (event.target.readyState !== EventSource.CLOSED) return;
+    close();
+    retry = setTimeout(listen, 5000 * 2 ** Math.min(failures++, 5) * (1 + Math.random()));
+  };
+
   // A browser has few connections to one server, so only a page that is looked at takes one.
   const listen = () => {
     close();
     if (isOver || document.hidden) return;
     events = new EventSource(offer.dataset.events);
+    events.addEventListener('ready', () => { failures = 0; });
+    events.addEventListener('error', reconnectLater);
     events.addEventListener('signed-out', end);
     events.addEventListener('changed', () => {
       end();

@@ -43,7 +43,11 @@ public sealed record PushRegistration
     [Id(5)]
     public required byte[] SenderSecret { get; init; }
 
-    /// <summary>Gets the time after which a registration expires unless it is renewed.</summary>
+    /// <summary>Gets the expiry that the device requested, if any. A registration never lasts longer than this, or than <see cref="Lifetime"/>.</summary>
+    [Id(6)]
+    public DateTimeOffset? RequestedExpiry { get; init; }
+
+    /// <summary>Gets the longest time that a registration lasts unless it is renewed.</summary>
     public static TimeSpan Lifetime { get; } = TimeSpan.FromDays(7);
 
     /// <summary>Gets the id of the registration.</summary>

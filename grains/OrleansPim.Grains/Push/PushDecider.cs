@@ -9,8 +9,8 @@ namespace OrleansPim.Grains.Push;
 /// <remarks>Composed of what every release knows: the entry replaces the subscriber's own record.</remarks>
 internal static class PushDecider
 {
-    /// <summary>A renewal so soon after the last one writes nothing.</summary>
-    private static readonly TimeSpan Fresh = TimeSpan.FromDays(1);
+    /// <summary>A renewal within this fraction of the lifetime writes nothing: one day of a week.</summary>
+    private const int FreshDivisor = 7;
 
     /// <summary>Checks what can never succeed.</summary>
     /// <exception cref="InvalidException">It is that.</exception>
@@ -38,8 +38,9 @@ internal static class PushDecider
         var stored = CopyHolding(state, time);
         stored.PushSecret = ByteString.CopyFrom(registration.SenderSecret);
         var interest = Place(stored, registration, device.Stamp);
-        var until = (time + PushRegistration.Lifetime).ToUnixTimeMilliseconds();
-        if (interest.UntilUnixMs > until || interest.UntilUnixMs < until - Fresh.TotalMilliseconds)
+        var longest = time + PushRegistration.Lifetime;
+        var until = (registration.RequestedExpiry is { } requested && requested < longest ? requested : longest).ToUnixTimeMilliseconds();
+        if (interest.UntilUnixMs > until || interest.UntilUnixMs < until - ((until - time.ToUnixTimeMilliseconds()) / FreshDivisor))
             interest.UntilUnixMs = until;
         if (!AccountRecord.PushEndpointsFit(stored))
             return Refuse(RefusalReason.LimitReached);

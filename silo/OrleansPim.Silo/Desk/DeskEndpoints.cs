@@ -23,7 +23,7 @@ internal static class DeskEndpoints
 
     public static void AddDesk(this IServiceCollection services, SharedServices shared)
     {
-        shared.Share<MailSender>().Share<IOptions<MailOptions>>();
+        shared.Share<MailQueue>().Share<IOptions<MailOptions>>();
         services.AddSingleton(new Vocabulary(typeof(DeskEndpoints).Assembly));
         services.AddSingleton<DeskCookie>();
         services.AddSingleton<LastPresses>();

@@ -173,6 +173,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         administration.MapImpact();
         administration.MapReleases();
         administration.MapProcesses();
+        administration.MapMail();
         if (HoldsLedgers)
         {
             if (settings.KeepsVault)

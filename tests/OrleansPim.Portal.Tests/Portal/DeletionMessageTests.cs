@@ -70,7 +70,7 @@ public sealed class DeletionMessageTests(AccountHost host)
         Assert.Equal(("owner@example.org", $"“{family.Other.Subscriber}” deleted 25 contacts"), (mail.To.Mailboxes.Single().Address, mail.Subject));
     }
 
-    [Theory, InlineData(null), InlineData(MailServer.Unknown)]
+    [Theory, InlineData(null), InlineData(MailServer.Unknown), InlineData(MailServer.Busy)]
     public async Task Without_mail_an_event_reaches_the_other_phones_and_the_contacts_still_come_back(string? address)
     {
         var phone = await NewPhoneAsync(new SubscriberProfile { Email = address, Language = "es" }, CollectionId.Contacts, Many);

@@ -106,6 +106,28 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
 
     [Fact]
     [Trait("Category", "Integration")]
+    public async Task Page_reconnects_after_growing_pauses_when_its_event_stream_gets_503_or_429()
+    {
+        var phone = await host.NewPhoneAsync();
+        var person = await host.SignInAsync(phone, chromium);
+        await person.GoAsync(new Uri(host.Address, "/settings"));
+        var refusals = new Queue<int>([503, 429]);
+        await person.Page.RouteAsync(
+            "**/events?*", route => refusals.TryDequeue(out var status) ? route.FulfillAsync(new() { Status = status }) : route.ContinueAsync());
+
+        // Records the pauses instead of waiting for them.
+        await person.Page.AddInitScriptAsync(
+            "{ const set = setTimeout; window.pauses = []; window.setTimeout = (run, ms) => { pauses.push(ms); return set(run, 0); }; }");
+        await person.GoAsync(new Uri(host.Address, "/contacts"));
+        await phone.PutCardAsync("a.vcf", Samples.Card("a"));
+
+        await person.Page.UntilAsync("document.querySelector('.news a').checkVisibility()");
+        Assert.Collection(
+            await person.Page.EvaluateAsync<double[]>("pauses"), first => Assert.InRange(first, 5_000, 10_000), next => Assert.InRange(next, 10_000, 20_000));
+    }
+
+    [Fact]
+    [Trait("Category", "Integration")]
     public async Task Page_offers_to_show_what_has_changed_but_not_once_something_is_typed()
     {
         const string IsOffered = "document.querySelector('.news a').checkVisibility()";

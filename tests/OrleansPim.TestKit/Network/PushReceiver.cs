@@ -36,6 +36,9 @@ internal sealed class PushReceiver : IAsyncDisposable
 
     public string Origin { get; }
 
+    /// <summary>The expiry that registrations request: in three days, like DAVx5.</summary>
+    public DateTimeOffset Expires { get; } = TimeProvider.System.GetUtcNow().AddDays(3);
+
     /// <summary>What has come, oldest first, whatever it was answered.</summary>
     public ChannelReader<PushMessage> Messages => _messages.Reader;
 
@@ -49,7 +52,7 @@ internal sealed class PushReceiver : IAsyncDisposable
         <n0:push-resource>{(address.StartsWith('/') ? Origin + address : address)}</n0:push-resource>
         <n0:subscription-public-key type="p256dh">{Base64Url.EncodeToString(_point)}</n0:subscription-public-key>
         <n0:auth-secret>{Base64Url.EncodeToString(_auth)}</n0:auth-secret>
-        </n0:web-push-subscription></n0:subscription><n0:expires>Mon, 28 Dec 2026 10:03:31 GMT</n0:expires></n0:push-register>
+        </n0:web-push-subscription></n0:subscription><n0:expires>{Expires:R}</n0:expires></n0:push-register>
         """;
 
     public async ValueTask DisposeAsync()

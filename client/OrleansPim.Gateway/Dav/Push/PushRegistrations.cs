@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.Extensions.Options;
+using Microsoft.Net.Http.Headers;
 using OrleansPim.Contracts.Push;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
@@ -16,7 +17,7 @@ namespace OrleansPim.Gateway.Dav.Push;
 /// <summary>Makes, renews and deletes registrations (WebDAV-Push, "Subscription Management").</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
 internal sealed class PushRegistrations(
-    PimClient client, BasicAuthenticator authenticator, OutboundGuard guard, IOptions<GatewayOptions> options, FailureAnswer failures)
+    PimClient client, BasicAuthenticator authenticator, OutboundGuard guard, IOptions<GatewayOptions> options, FailureAnswer failures, TimeProvider time)
 {
     /// <summary>What the addresses of registrations begin with.</summary>
     public const string Folder = "/dav/push/";
@@ -28,7 +29,7 @@ internal sealed class PushRegistrations(
     /// <summary>The root of the body of a POST that registers.</summary>
     public static PropertyName Request { get; } = PushProperties.Named("push-register");
 
-    /// <summary>Answers such a POST. How long the client wants it to hold is not looked at: each renewal is an entry, so they are better few.</summary>
+    /// <summary>Answers such a POST.</summary>
     public async Task RegisterAsync(DavCall call, DavElement body)
     {
         if (call.Path.Kind != DavPathKind.Collection || !PushProperties.IsOffered(call.Path.Collection, call.Subscriber.Source?.Origin))
@@ -43,7 +44,10 @@ internal sealed class PushRegistrations(
             throw Translate(refusal);
         var (request, headers) = (call.Http.Request, call.Http.Response.Headers);
         headers.Location = UriHelper.BuildAbsolute(request.Scheme, request.Host, path: Folder + registration.Id);
-        headers.Expires = result.Until.ToString("R", CultureInfo.InvariantCulture);
+
+        // A silo of an older version ignores the requested expiry. The device must still renew as early as it planned to.
+        var until = registration.RequestedExpiry is { } requested && requested < result.Until ? requested : result.Until;
+        headers.Expires = until.ToString("R", CultureInfo.InvariantCulture);
         call.Answer(StatusCodes.Status204NoContent);
     }
 
@@ -87,7 +91,17 @@ internal sealed class PushRegistrations(
             PublicKey = publicKey,
             AuthSecret = authSecret,
             SenderSecret = PushKeys.Of(options.Value.SyncTokenKey, call.Subscriber.Id).Secret,
+            RequestedExpiry = ReadExpiry(TextOf(body, "expires")),
         };
+    }
+
+    private DateTimeOffset? ReadExpiry(string text)
+    {
+        if (text.Length == 0)
+            return null;
+        if (!HeaderUtilities.TryParseDate(text, out var expiry))
+            throw Invalid("The value of expires must be an HTTP date, such as Sun, 06 Nov 2044 08:49:37 GMT.");
+        return expiry > time.GetUtcNow() ? expiry : throw Invalid("The value of expires is in the past. Check the device's clock.");
     }
 
     private string CheckAddress(string text)

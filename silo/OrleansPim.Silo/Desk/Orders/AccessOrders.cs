@@ -39,7 +39,8 @@ internal static class AccessOrders
     }
 
     /// <summary>Where a link can be mailed; <see langword="null"/> if the customer has no address, or the service sends no mail.</summary>
-    public static string? FindAddress(DeskVisit visit, Customer customer) => visit.Get<MailSender>().IsConfigured && FindPages(visit) is not null ? customer.Profile.Email : null;
+    public static string? FindAddress(DeskVisit visit, Customer customer) =>
+        visit.Get<MailQueue>().IsConfigured && FindPages(visit) is not null ? customer.Profile.Email : null;
 
     private static Uri? FindPages(DeskVisit visit) => visit.Get<Microsoft.Extensions.Options.IOptions<MailOptions>>().Value.PagesUrl;
 
@@ -91,26 +92,28 @@ internal static class AccessOrders
             return Refuse(visit, result.Refusal);
         var address = FindPages(visit) is { } pages ? new Uri(pages, link.Path).AbsoluteUri : null;
         var text = words[request.IsSeenByStaff ? "desk.link.until.staff" : "desk.link.until", words.Moment(link.Until)];
-        var done = to is null
-            ? new Done(words[address is null ? "desk.link.path" : "desk.link.shown"], text) { Link = address ?? link.Path }
-            : new Done(words["desk.link.mailed", to], text);
-        return (to is null ? null : await MailAsync(press, to, purpose, address!, link.Until)) ?? press.Tell(done with { Undo = $"{press.Customer.Path}/links/withdraw" });
-    });
-
-    // Answers only if it did not go out.
-    private static async Task<IResult?> MailAsync(Press press, string to, LinkPurpose purpose, string address, DateTimeOffset until)
-    {
-        var words = press.Visit.Get<Vocabulary>().For(Language.Find(press.Customer.Profile.Language) ?? press.Words.Language, press.Words.Zone, press.Words.Now);
-        var end = $"{words.Date(words.Local(until).Date)}, {words.Time(until)} ({Customer.PlaceOf(words.Zone)})";
+        var done = new Done(words[address is null ? "desk.link.path" : "desk.link.shown"], text) { Link = address ?? link.Path };
         try
         {
-            await press.Visit.Get<MailSender>().SendAsync(to, words[$"desk.mail.{Counts.NameOf(purpose)}"], words["desk.mail.text", address, end], press.Visit.Stop);
-            return null;
+            if (to is not null)
+                done = new Done(words[await MailAsync(press, to, purpose, address!, link.Until) ? "desk.link.mailed" : "desk.link.queued", to], text);
         }
         catch (MailException exception)
         {
-            return press.Visit.Show(new Trouble("not-mailed", StatusCodes.Status502BadGateway) { MayPass = true, Detail = exception.Message });
+            return visit.Show(new Trouble("not-mailed", StatusCodes.Status502BadGateway) { MayPass = true, Detail = exception.Message });
         }
+
+        return press.Tell(done with { Undo = $"{press.Customer.Path}/links/withdraw" });
+    });
+
+    // Returns false if the mail was queued for retries.
+    private static Task<bool> MailAsync(Press press, string to, LinkPurpose purpose, string address, DateTimeOffset until)
+    {
+        var language = Language.Find(press.Customer.Profile.Language) ?? press.Words.Language;
+        var words = press.Visit.Get<Vocabulary>().For(language, press.Words.Zone, press.Words.Now);
+        var end = $"{words.Date(words.Local(until).Date)}, {words.Time(until)} ({Customer.PlaceOf(words.Zone)})";
+        var subject = words[$"desk.mail.{Counts.NameOf(purpose)}"];
+        return press.Visit.Get<MailQueue>().SendAsync(to, subject, words["desk.mail.text", address, end], press.Visit.Stop);
     }
 
     private static PageResult Refuse(DeskVisit visit, RefusalReason? reason) =>

@@ -18,6 +18,9 @@ internal sealed class MailServer : MessageStore, IAsyncDisposable
     /// <summary>It takes nothing for this address.</summary>
     public const string Unknown = "nobody@example.org";
 
+    /// <summary>It responds with 451 for this address.</summary>
+    public const string Busy = "busy@example.org";
+
     private readonly Channel<MimeMessage> _taken = Channel.CreateUnbounded<MimeMessage>();
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _listens = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -52,6 +55,8 @@ internal sealed class MailServer : MessageStore, IAsyncDisposable
     {
         if (transaction.To.Any(to => $"{to.User}@{to.Host}" == Unknown))
             return new SmtpResponse(SmtpReplyCode.MailboxUnavailable, $"{Unknown} is not known");
+        if (transaction.To.Any(to => $"{to.User}@{to.Host}" == Busy))
+            return new SmtpResponse((SmtpReplyCode)451, "try again later");
         await _taken.Writer.WriteAsync(await MimeMessage.LoadAsync(new MemoryStream(buffer.ToArray()), cancellationToken), cancellationToken);
         return SmtpResponse.Ok;
     }

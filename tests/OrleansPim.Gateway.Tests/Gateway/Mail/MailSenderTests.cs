@@ -55,6 +55,22 @@ public sealed class MailSenderTests
         Assert.StartsWith(setting, new MailOptionsValidator().Validate(null, options).FailureMessage, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("out.example.org", "https://pim.example.org", "out.example.org"), InlineData(null, "https://pim.example.org", "pim.example.org")]
+    [InlineData(null, "http://localhost:8080", "example.org"), InlineData(null, "http://127.0.0.1", "example.org"), InlineData(null, null, "example.org")]
+    public async Task EHLO_has_a_fully_qualified_name(string? name, string? pages, string expected)
+    {
+        await using var relay = new ScriptedRelay();
+        var options = relay.NewOptions();
+        (options.HostName, options.PagesUrl) = (name, pages is null ? null : new Uri(pages));
+
+        await new MailSender(Options.Create(options), TimeProvider.System).SendAsync("ann@example.org", "Hi", "Hi", TestContext.Current.CancellationToken);
+
+        Assert.Contains($"EHLO {expected}", relay.Steps);
+        options.HostName = "pod-7";
+        Assert.StartsWith("Pim:Mail:HostName", new MailOptionsValidator().Validate(null, options).FailureMessage, StringComparison.Ordinal);
+    }
+
     private static MailSender NewSender(MailServer server, Action<MailOptions>? change = null)
     {
         var options = new MailOptions();

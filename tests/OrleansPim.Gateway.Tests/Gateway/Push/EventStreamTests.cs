@@ -88,6 +88,20 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
     }
 
     [Fact]
+    public async Task Gateway_at_its_configured_limit_refuses_streams_and_still_serves_phones()
+    {
+        for (var count = 0; count < PushHost.StreamsOfSecond; count++)
+            Assert.Equal(HttpStatusCode.OK, (await SendAsync(await host.Second.NewPhoneAsync(), host.Second)).StatusCode);
+        var phone = await host.Second.NewPhoneAsync();
+
+        var refused = await SendAsync(phone, host.Second);
+
+        Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
+        Assert.Contains($"{PushHost.StreamsOfSecond} in total", await refused.Content.ReadAsStringAsync(Stop), StringComparison.Ordinal);
+        Assert.Equal((201, 207), ((await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code, (await phone.SyncAsync(phone.Contacts, string.Empty)).Code));
+    }
+
+    [Fact]
     public async Task Stranger_gets_no_stream()
     {
         var (ann, bob) = (await host.Gateway.NewPhoneAsync(), await host.Gateway.NewPhoneAsync());
@@ -97,9 +111,9 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
 
     private static string AddressOf(Phone phone) => $"/api/v1/subscribers/{phone.Segment}/events";
 
-    private async Task<HttpResponseMessage> SendAsync(Phone phone)
+    private async Task<HttpResponseMessage> SendAsync(Phone phone, GatewayHost? gateway = null)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(host.Gateway.Address, AddressOf(phone)));
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri((gateway ?? host.Gateway).Address, AddressOf(phone)));
         request.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{phone.Subscriber}:{phone.Password}")));
         if (_lastId is not null)
             request.Headers.Add("Last-Event-ID", _lastId);

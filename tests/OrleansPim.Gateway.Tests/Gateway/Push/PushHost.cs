@@ -3,6 +3,7 @@ using OrleansPim.Clustering.Hosting;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Push;
 using OrleansPim.TestKit;
@@ -16,12 +17,20 @@ public sealed class PushHost : IAsyncLifetime
 {
     public const string Contact = "mailto:ops@example.org";
 
+    /// <summary>The limit on event streams at <see cref="Second"/>.</summary>
+    public const int StreamsOfSecond = 3;
+
     private readonly List<PushOutlet> _outlets = [];
 
     public PushHost()
     {
         Gateway = new GatewayHost { Configure = Add };
-        Second = new GatewayHost { Configure = Add, Cluster = Gateway.Cluster, First = Gateway };
+        Second = new GatewayHost
+        {
+            Configure = services => Add(services.Configure<GatewayOptions>(gateway => gateway.MaximumEventStreams = StreamsOfSecond)),
+            Cluster = Gateway.Cluster,
+            First = Gateway,
+        };
     }
 
     public GatewayHost Gateway { get; }

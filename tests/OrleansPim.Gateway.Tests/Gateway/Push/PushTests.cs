@@ -109,7 +109,7 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
 
         Assert.Equal(location, (await RegisterAsync(phone, phone.Contacts, "/phone")).Headers["Location"]);
         Assert.StartsWith($"{host.Gateway.Address}dav/push/", location, StringComparison.Ordinal);
-        Assert.InRange((DateTimeOffset.Parse(first.Headers["Expires"], CultureInfo.InvariantCulture) - TimeProvider.System.GetUtcNow()).TotalDays, 3, 7);
+        Assert.Equal(_receiver.Expires.ToString("R", CultureInfo.InvariantCulture), first.Headers["Expires"]);
         Assert.Equal((401, 404), (await DeleteAsync(phone.With(null)), await DeleteAsync(await host.Gateway.NewPhoneAsync())));
         await laptop.PutCardAsync("a.vcf", Samples.Card("a"));
         Assert.Single(await HeardAsync());
@@ -208,6 +208,62 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
         Assert.True(host.Clock.GetElapsedTime(heard[0].Timestamp, heard[1].Timestamp) >= TimeSpan.FromHours(1));
     }
 
+    [Theory, InlineData(507), InlineData(401), InlineData(403)]
+    public async Task Refusal_that_a_retry_cannot_fix_is_counted_logged_and_not_retried_for_the_same_change(int status)
+    {
+        var (_, laptop) = await ListeningAsync();
+        var failed = host.Gateway.Meters.Read("pim.push.messages", "outcome=failed")!.Value;
+        _receiver.Answers.Enqueue((status, null));
+
+        await PutAsync(laptop, laptop.Calendar);
+        Assert.Single(await HeardAsync());
+        await PutAsync(laptop, laptop.Calendar);
+
+        Assert.Single(await HeardAsync());
+        Assert.Equal(failed + 1, host.Gateway.Meters.Read("pim.push.messages", "outcome=failed"));
+        Assert.Contains(host.Gateway.Log.Lines, line => line.Contains($"127.0.0.1 failed: status {status}", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Ten_minutes_of_changes_are_at_most_ten_messages_and_the_last_change_is_sent()
+    {
+        var (_, laptop) = await ListeningAsync();
+        var (start, last) = (host.Clock.GetTimestamp(), 0L);
+
+        for (var count = 0; count < 40; count++)
+        {
+            host.Clock.Advance(TimeSpan.FromSeconds(15));
+            last = host.Clock.GetTimestamp();
+            await PutAsync(laptop, laptop.Calendar);
+        }
+
+        var heard = await HeardAsync();
+        Assert.InRange(heard.Count(message => host.Clock.GetElapsedTime(start, message.Timestamp) <= TimeSpan.FromMinutes(10)), 0, 10);
+        Assert.True(heard[^1].Timestamp >= last);
+    }
+
+    [Fact]
+    public async Task Status_429_pauses_the_other_devices_at_that_host()
+    {
+        var (_, laptop) = await ListeningAsync();
+        var (_, other) = await ListeningAsync();
+        _receiver.Answers.Enqueue((429, "Retry-After: 3000"));
+        var postponed = host.Gateway.Meters.Read("pim.push.messages", "outcome=postponed");
+
+        await PutAsync(laptop, laptop.Calendar);
+        while (host.Gateway.Meters.Read("pim.push.messages", "outcome=postponed") == postponed)
+        {
+            host.Clock.Advance(TimeSpan.FromMilliseconds(100));
+            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Stop);
+        }
+
+        await PutAsync(other, other.Calendar);
+
+        var heard = await HeardAsync();
+        Assert.Equal(3, heard.Count);
+        Assert.True(host.Clock.GetElapsedTime(heard[0].Timestamp, heard[1].Timestamp) >= TimeSpan.FromSeconds(3000));
+    }
+
     [Theory, InlineData(404), InlineData(410)]
     public async Task Device_that_the_push_service_does_not_know_is_forgotten(int status)
     {
@@ -259,6 +315,8 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
     [InlineData("(<n0:auth-secret>)", "<n0:content-encoding>aesgcm</n0:content-encoding>$1", "invalid-subscription")]
     [InlineData("web-push-subscription", "pigeon", "invalid-subscription")]
     [InlineData("(<n0:expires>)", "<n0:trigger><n0:sunrise/></n0:trigger>$1", "no-trigger-supported")]
+    [InlineData("(<n0:expires>)[^<]+", "$1tomorrow", "invalid-subscription")]
+    [InlineData("(<n0:expires>)[^<]+", "$1Sun, 06 Nov 1994 08:49:37 GMT", "invalid-subscription")]
     public async Task Registration_that_cannot_work_is_refused_by_name(string pattern, string replacement, string precondition)
     {
         var phone = await host.Gateway.NewPhoneAsync();
@@ -278,17 +336,6 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
         Assert.Equal(["push-not-available"], (await PostAsync(phone, $"/dav/calendars/{phone.Segment}/", body)).Preconditions);
         Assert.Equal(404, (await PostAsync(phone, $"/dav/calendars/{phone.Segment}/nothing/", body)).Code);
         Assert.Equal(403, (await PostAsync(await host.Gateway.NewPhoneAsync(), phone.Calendar, body)).Code);
-    }
-
-    [Fact]
-    public void Queue_has_a_bound_for_each_subscriber_and_one_for_all()
-    {
-        var queue = new HintQueue<int, string>(PushOutlet.Window, (_, newer) => newer, (_, _, _) => Task.FromResult<TimeSpan?>(null), host.Clock);
-
-        Assert.Equal(HintQueue<int, string>.CapacityOfSubscriber, Enumerable.Range(0, 1_000).Count(name => queue.Offer(SubscriberId.Parse("ann"), name, "hint")));
-        Assert.Contains(Enumerable.Range(0, 60_000), number => !queue.Offer(SubscriberId.Parse($"bob{number}"), 0, "hint"));
-        Assert.Equal(HintQueue<int, string>.Capacity, queue.Count);
-        Assert.True(queue.Offer(SubscriberId.Parse("ann"), 0, "newer"));
     }
 
     [Theory, InlineData("en", "Hears of changes at once"), InlineData("de", "Erfährt Änderungen sofort"), InlineData("es", "Se entera de los cambios al instante")]

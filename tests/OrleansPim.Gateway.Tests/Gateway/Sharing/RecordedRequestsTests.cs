@@ -284,7 +284,7 @@ public sealed class RecordedRequestsTests(PushHost host)
         """;
 
     // DAVx5 4.5.19-ose, with its User-Agent: https://github.com/bitfireAT/davx5-ose/issues/2859
-    // The server that logged it had parsed it, so the prefix is that server's. The reporter blanked the address and the keys.
+    // The server that logged it had parsed it, so the prefix is that server's. The reporter blanked the address and the keys; the date is moved.
     private static string Registration(PushReceiver receiver)
     {
         var keys = XElement.Parse(receiver.Registration("/")).Descendants().ToDictionary(element => element.Name.LocalName, element => element.Value);
@@ -292,7 +292,7 @@ public sealed class RecordedRequestsTests(PushHost host)
             + $"<ns0:push-resource>{receiver.Origin}/push/v3.local.-phone</ns0:push-resource>"
             + $"""<ns0:subscription-public-key type="p256dh">{keys["subscription-public-key"]}</ns0:subscription-public-key>"""
             + $"<ns0:auth-secret>{keys["auth-secret"]}</ns0:auth-secret></ns0:web-push-subscription></ns0:subscription>"
-            + "<ns0:expires>Thu, 27 Aug 2026 19:17:11 GMT</ns0:expires></ns0:push-register>";
+            + $"<ns0:expires>{receiver.Expires:R}</ns0:expires></ns0:push-register>";
     }
 
     private static async Task<Answer> SendAsync(Phone phone, string method, string path, string body, params (string Name, string Value)[] headers)

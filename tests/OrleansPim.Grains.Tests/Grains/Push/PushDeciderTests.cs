@@ -27,6 +27,18 @@ public sealed class PushDeciderTests
         Assert.Empty(StoredPush.Devices(_state, Start.AddDays(12)));
     }
 
+    [Fact]
+    public void Registration_never_lasts_longer_than_the_device_asked()
+    {
+        Assert.Equal(Start.AddDays(7), Register("a", Start, Start.AddDays(30)).Until);
+        Assert.Equal(Start.AddDays(3), Register("a", Start, Start.AddDays(3)).Until);
+        Assert.Equal(Start.AddHours(1), Register("a", Start, Start.AddHours(1)).Until);
+        Assert.Equal(Start.AddMinutes(90), Register("a", Start.AddMinutes(30), Start.AddMinutes(90)).Until);
+
+        Assert.Single(StoredPush.Devices(_state, Start.AddMinutes(89)));
+        Assert.Empty(StoredPush.Devices(_state, Start.AddMinutes(90)));
+    }
+
     [Theory, InlineData(10), InlineData(PushRegistration.MaximumAddressLength)]
     public void Registrations_keep_to_their_room_and_those_that_ran_out_give_it_back(int length)
     {
@@ -49,7 +61,7 @@ public sealed class PushDeciderTests
         Assert.Empty(entry.Mutations[0].AccountRecordReplaced.Subscriber.PushEndpoints);
     }
 
-    private PushResult Register(string address, DateTimeOffset time)
+    private PushResult Register(string address, DateTimeOffset time, DateTimeOffset? expiry = null)
     {
         var registration = new PushRegistration
         {
@@ -59,6 +71,7 @@ public sealed class PushDeciderTests
             PublicKey = new byte[PushRegistration.PublicKeyLength],
             AuthSecret = new byte[PushRegistration.AuthSecretLength],
             SenderSecret = new byte[PushRegistration.SenderSecretLength],
+            RequestedExpiry = expiry,
         };
         var decision = PushDecider.Decide(_state, registration, time);
         if (decision.Content is { } content)

@@ -140,6 +140,18 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
     }
 
     [Fact]
+    public async Task Mail_that_gets_4xx_is_queued_and_shown_as_delayed()
+    {
+        var customer = await desk.NewCustomerAsync(MailServer.Busy.Split('@')[0]);
+        using var browser = await desk.SignInAsync();
+
+        var answer = await browser.PressAsync(await browser.GetAsync(customer.Page), "Send it to", Why);
+
+        Assert.Contains($"The e-mail to {MailServer.Busy} is delayed", answer.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("/add/", answer.Html, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Link_to_an_address_that_staff_typed_counts_as_a_password_that_staff_made()
     {
         var customer = await desk.NewCustomerAsync("redirected");

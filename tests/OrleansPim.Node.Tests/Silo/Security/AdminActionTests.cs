@@ -58,6 +58,7 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("DELETE /regions/{name}/replacement", "give up the replacement of region X by Y", "?by=Y"),
         new("POST /seals", "seal all records"),
         new("POST /scrub", "compare all regions"),
+        new("POST /mail/test", "send a test mail"),
         new("POST /upgrade/finalization", "finalize the upgrade"),
         new("POST /faults/{region}", "break region X on purpose", Body: "{}"),
         new("DELETE /faults/{region}", "heal region X"),

@@ -54,6 +54,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "POST /admin/faults/release/{id}: operator",
         "POST /admin/faults/{region}: operator",
         "POST /admin/garbage: operator",
+        "POST /admin/mail/test: operator",
         "POST /admin/recovery/subscribers: operator",
         "POST /admin/recovery: operator",
         "POST /admin/regions/{name}/admit: operator",

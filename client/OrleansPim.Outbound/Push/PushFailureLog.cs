@@ -1,0 +1,35 @@
+namespace OrleansPim.Gateway.Push;
+
+/// <summary>Logs why push messages fail: each reason once an hour for each host. Thread-safe.</summary>
+internal sealed partial class PushFailureLog(ILogger logger, TimeProvider time)
+{
+    /// <summary>The maximum number of warnings in an <see cref="Interval"/>. Subscribers choose the hosts, so their number has no limit.</summary>
+    public const int MaximumWarnings = 20;
+
+    public static readonly TimeSpan Interval = TimeSpan.FromHours(1);
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<(string, string)> _logged = [];
+    private long _since;
+
+    public void Report(string host, string reason)
+    {
+        lock (_lock)
+        {
+            if (_logged.Count == 0 || time.GetElapsedTime(_since) >= Interval)
+            {
+                _logged.Clear();
+                _since = time.GetTimestamp();
+            }
+
+            if (_logged.Count == MaximumWarnings || !_logged.Add((host, reason)))
+                return;
+        }
+
+        LogFailure(logger, host, reason);
+    }
+
+    [LoggerMessage(4304, LogLevel.Warning, "A push message to {Host} failed: {Reason}. Devices get the change at their next sync at the latest. "
+        + "This reason is logged once an hour for this host.")]
+    private static partial void LogFailure(ILogger logger, string host, string reason);
+}
