@@ -18,6 +18,12 @@ internal sealed class PackReplacement(IVaultStore vault, VaultIndex index, IRead
 {
     private readonly PackReader _reader = new(vault, keys);
     private readonly HashSet<PackName> _names = [.. old.Select(pack => pack.Name)];
+
+    // For each subscriber, the piece with the newest entry in the old packs.
+    private readonly Dictionary<string, PackPiece?> _newest = old.SelectMany(pack => pack.Footer.Pieces).Where(piece => piece.Kind != PieceKind.Content)
+        .GroupBy(piece => piece.Subscriber, StringComparer.Ordinal)
+        .ToDictionary(pieces => pieces.Key, pieces => pieces.MaxBy(piece => piece.Last), StringComparer.Ordinal);
+
     private PackWriter _writer = new(vault, index.Identity.Deployment, index.Newest, keys);
 
     /// <summary>How many bytes the new packs have.</summary>
@@ -57,8 +63,7 @@ internal sealed class PackReplacement(IVaultStore vault, VaultIndex index, IRead
 
     private async Task<bool> TryKeepAsync(VaultHistory history, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var last = old.SelectMany(pack => pack.Footer.Pieces)
-            .Where(piece => piece.Subscriber == history.Subscriber.Value && piece.Kind != PieceKind.Content).MaxBy(piece => piece.Last);
+        var last = _newest.GetValueOrDefault(history.Subscriber.Value);
         try
         {
             // Of who has nothing but photos in the old packs, all else lies in others that stay.
