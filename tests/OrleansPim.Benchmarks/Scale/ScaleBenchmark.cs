@@ -19,6 +19,7 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
 
     private const int Searches = 21;
     private const int HeapLimit = 400 * 1024 * 1024;
+    private const int RestoreTestSeconds = 240;
 
     private readonly List<(string What, int Size, string Cell)> _cells = [];
 
@@ -53,7 +54,7 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
         {
             await node.RestartAsync(cancellationToken, ("Pim__Vault__Path", vault), ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"));
             await benchmark.MeasureAsync(what, size, size, ["vault", "run"], isCold: false);
-            await benchmark.MeasureAsync("  then a restore test and another run", size, size, ["vault", "run"], isCold: false);
+            await benchmark.MeasureAsync("  then another run", size, size, ["vault", "run"], isCold: false);
             await benchmark.CheckVaultAsync(vault, size);
         }
     }
@@ -61,7 +62,16 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
     private async Task CheckVaultAsync(string vault, int size)
     {
         using var http = new HttpClient { BaseAddress = node.Administration };
-        var report = await new AdministrationClient(http, node.Token).GetVaultAsync(cancellationToken);
+        var administration = new AdministrationClient(http, node.Token);
+        var report = await administration.GetVaultAsync(cancellationToken);
+
+        // The restore test follows the node's own run, which may come after those that were requested.
+        for (var second = 0; report is { Rehearsed: null, Healthy: true } && second < RestoreTestSeconds; second++)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, cancellationToken);
+            report = await administration.GetVaultAsync(cancellationToken);
+        }
+
         using var client = await BenchmarkNode.ConnectAsync(node.SiloGatewayPort, cancellationToken);
         await client.Services.GetRequiredService<IGrainFactory>().GetGrain<IManagementGrain>(0).ForceGarbageCollection([], cancellationToken);
         await client.StopAsync(cancellationToken);
@@ -69,8 +79,9 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
         var heap = metrics.Sum("dotnet_gc_last_collection_heap_size_bytes") - metrics.Sum("dotnet_gc_last_collection_heap_fragmentation_size_bytes");
         var checkpoints = await new VaultFolder(vault).ListAsync(Checkpoint.Folder, cancellationToken);
         AnsiConsole.WriteLine($"    {report.Subscribers} subscribers, {report.Packs} packs, {checkpoints.Count} checkpoints, {(long)heap >> 20} MiB live");
-        if (metrics.Sum("pim_vault_failures_total") is var failures && (failures > 0 || report.Subscribers != size || report.Rehearsed is null))
-            throw new InvalidOperationException($"{failures} backup runs failed; last restore test: {report.Rehearsed ?? "none"}. {report.Error}");
+        var failures = metrics.Sum("pim_vault_failures_total");
+        if (failures > 0 || report.Subscribers != size || report is not { Rehearsed: not null, Healthy: true })
+            throw new InvalidOperationException($"{failures} runs failed; restore test: {report.Rehearsed ?? "none"}. {report.Error}");
     }
 
     private async Task AddAsync(int before, int size)
