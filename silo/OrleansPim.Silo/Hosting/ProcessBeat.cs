@@ -61,8 +61,8 @@ internal sealed partial class ProcessBeat(
     private ProcessNote Describe(Uri address, DateTimeOffset startedAt) => new(
         settings.Node.Role.ToString().ToLowerInvariant(),
         Environment.MachineName,
-        address.ToString(),
-        settings.Node.Role.ServesPhones() ? phones.Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault() : null,
+        Advertise(address.ToString()),
+        settings.Node.Role.ServesPhones() ? phones.Features.Get<IServerAddressesFeature>()?.Addresses.Select(Advertise).FirstOrDefault() : null,
         new PimGrainsOptions().WriterRelease,
         startedAt)
     {
@@ -70,6 +70,8 @@ internal sealed partial class ProcessBeat(
         SaysGoodbye = settings.Node.Role == NodeRole.Gateway,
         BlobFormat = RegionSet.NewestBlobFormat,
     };
+
+    private string Advertise(string url) => AdvertisedUrl.Of(url, AdvertisedUrl.OwnAddresses(silo?.SiloAddress.Endpoint.Address));
 
     [LoggerMessage(5501, LogLevel.Debug, "No silo recorded the heartbeat of this process: {Reason}")]
     private partial void LogUnheard(string reason);

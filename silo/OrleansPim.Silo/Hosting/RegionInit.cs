@@ -23,8 +23,14 @@ internal sealed class RegionInit(
     /// <exception cref="StartRefusedException">It must not, or cannot; the message says what to do.</exception>
     public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
     {
-        await supervisor.InspectAsync(cancellationToken);
+        // Empty regions hold no deployment to find, and an inspection would log them as wiped on every first start.
         var findings = await watch.LookAsync(cancellationToken);
+        if (!StartDecision.IsEverythingLost(findings))
+        {
+            await supervisor.InspectAsync(cancellationToken);
+            findings = await watch.LookAsync(cancellationToken);
+        }
+
         var isKnown = memory.Read() is not null || supervisor.KnowsDeployment || findings.Contains(StoreFinding.Inhabited);
         var places = options.Value.Regions.Select((region, index) => new InitDecision.Place(region.Name, findings[index], region.Azure is null)).ToList();
         if (InitDecision.FindObstacle(isKnown, places, [.. options.Value.Recreate], regions.Quorum.Size) is { } obstacle)

@@ -3,8 +3,8 @@ namespace OrleansPim.Silo.Processes;
 /// <summary>What a process says of itself, the same from its start to its end.</summary>
 /// <param name="Role">Its role, as settings write it.</param>
 /// <param name="Host">The name of its machine or pod.</param>
-/// <param name="Administration">Where operators reach it, as it listens itself.</param>
-/// <param name="Phones">Where phones reach it, as it listens itself; <see langword="null"/> unless it serves them.</param>
+/// <param name="Administration">The URL of its admin API.</param>
+/// <param name="Phones">The URL that it serves phones on; <see langword="null"/> unless it serves them.</param>
 /// <param name="Release">Its release.</param>
 /// <param name="StartedAt">When it started, by its own clock.</param>
 [GenerateSerializer, Immutable, Alias("pim.ProcessNote")]

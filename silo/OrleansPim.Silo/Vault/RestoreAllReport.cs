@@ -9,11 +9,6 @@ namespace OrleansPim.Silo.Vault;
 /// <summary>What a person reads while everybody comes back from the vault.</summary>
 internal sealed class RestoreAllReport(TextWriter console)
 {
-    /// <summary>Why regions that hold something are refused.</summary>
-    public const string Inhabited = "The regions already contain a deployment, and a full restore requires empty regions. The regions were not changed. "
-        + "To restore one subscriber into a running service, use `pim vault restore ID`. Only if the regions' data is no longer needed: "
-        + "delete them and run this command again.";
-
     private const int MaximumNamed = 20;
 
     /// <summary>Names those whose keys the vault has lost.</summary>

@@ -46,6 +46,13 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
     /// <exception cref="StartRefusedException">It must not or cannot, or somebody lacks something; the message says what to do.</exception>
     public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
     {
+        var names = settings.Node.Regions.Select(region => region.Name).ToList();
+        if (settings.Node.Recreate.FirstOrDefault(name => !names.Contains(name)) is { } unknown)
+        {
+            throw new StartRefusedException(
+                NodeExitCode.WrongSetting, $"Pim:Recreate: No region is named {unknown}: the settings list {string.Join(", ", names)}. Nothing was changed.");
+        }
+
         try
         {
             await RestoreAsync(new RestoreAllReport(console), cancellationToken);
@@ -86,7 +93,8 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         {
             if (isNew)
                 _folder.Release();
-            throw new StartRefusedException(NodeExitCode.DataMissing, RestoreAllReport.Inhabited);
+            throw new StartRefusedException(
+                NodeExitCode.DataMissing, await OccupiedRegions.DescribeAsync(node.GetRequiredService<RegionSet>(), time, cancellationToken));
         }
 
         await report.TellForksAsync(index);
@@ -124,6 +132,8 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
     {
         var supervisor = node.GetRequiredService<RegionSupervisor>();
         await supervisor.InspectAsync(cancellationToken);
+        if (supervisor.Configuration is { } known && known.Deployment != deployment)
+            return null;
         foreach (var region in supervisor.KnowsDeployment ? [] : node.GetRequiredService<RegionSet>().Regions)
         {
             if (await StoreProbe.LookAsync(region.Store, time, cancellationToken) == StoreFinding.Inhabited)

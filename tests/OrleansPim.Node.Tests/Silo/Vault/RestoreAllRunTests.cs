@@ -106,6 +106,16 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Region_to_recreate_that_the_settings_do_not_list_is_refused()
+    {
+        var (exitCode, error, _) = await RunAsync(Restore, "--Pim:Recreate:0=alhpa");
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains("No region is named alhpa: the settings list alpha, beta, gamma.", error, StringComparison.Ordinal);
+        Assert.Empty(Snapshot());
+    }
+
+    [Fact]
     public async Task Restore_reports_paused_shares_ended_links_and_locked_out_accounts()
     {
         using var vault = new VaultSample();
