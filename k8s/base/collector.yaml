@@ -7,16 +7,26 @@ spec:
   schedule: "23 2 * * *"
   concurrencyPolicy: Forbid
   jobTemplate:
+    metadata:
+      labels:
+        app.kubernetes.io/name: collector
     spec:
       backoffLimit: 1
       activeDeadlineSeconds: 43200
       template:
         metadata:
           labels:
-            app.kubernetes.io/name: silo
+            # Not "silo": the Deployment, the disruption budget and the Services select that name, and this pod may end at any moment.
+            app.kubernetes.io/name: collector
             app.kubernetes.io/component: collector
+            # Prometheus scrapes the pods that have this label.
+            app.kubernetes.io/part-of: orleanspim
             azure.workload.identity/use: "true"
             orleanspim/regions: "true"
+          annotations:
+            prometheus.io/scrape: "true"
+            prometheus.io/port: "8081"
+            prometheus.io/path: /metrics
         spec:
           serviceAccountName: orleanspim-collector
           automountServiceAccountToken: false
@@ -59,11 +69,13 @@ spec:
                   path: /health/ready
                   port: admin
                 periodSeconds: 5
+                timeoutSeconds: 5
                 failureThreshold: 120
+              # As for other silos, because it serves a share of the subscribers while it runs.
               resources:
                 requests:
-                  cpu: 100m
-                  memory: 512Mi
+                  cpu: 500m
+                  memory: 1Gi
                 limits:
                   memory: 2Gi
               securityContext:

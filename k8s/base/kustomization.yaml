@@ -9,7 +9,6 @@ resources:
   - collector.yaml
   - tasks.yaml
   - network.yaml
-  - priority.yaml
 labels:
   - pairs:
       app.kubernetes.io/part-of: orleanspim

@@ -1,4 +1,4 @@
-# Deny all traffic except as allowed below.
+# Deny all traffic except as allowed below. The component ../outbound also allows mail, push messages and external calendars.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -54,14 +54,15 @@ spec:
         - port: 80
           protocol: TCP
 ---
+# The collector's pod runs a full silo, so it has the same rules.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: orleanspim-silo
 spec:
   podSelector:
-    matchLabels:
-      app.kubernetes.io/name: silo
+    matchExpressions:
+      - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
   policyTypes:
     - Ingress
     - Egress
@@ -69,8 +70,8 @@ spec:
     # From other silos.
     - from:
         - podSelector:
-            matchLabels:
-              app.kubernetes.io/name: silo
+            matchExpressions:
+              - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
       ports:
         - port: 11111
           protocol: TCP
@@ -93,8 +94,8 @@ spec:
   egress:
     - to:
         - podSelector:
-            matchLabels:
-              app.kubernetes.io/name: silo
+            matchExpressions:
+              - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
       ports:
         - port: 11111
           protocol: TCP
@@ -137,8 +138,8 @@ spec:
   egress:
     - to:
         - podSelector:
-            matchLabels:
-              app.kubernetes.io/name: silo
+            matchExpressions:
+              - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
       ports:
         - port: 30000
           protocol: TCP

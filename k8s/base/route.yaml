@@ -28,3 +28,41 @@ spec:
       timeouts:
         # No timeout: a 2 GiB archive uploads at the client's speed, and is answered only after the import. Many proxies default to 15 s.
         request: 0s
+---
+# Event streams stay open for an hour, one for each open portal page. A proxy counts connections for each route, so on the route above they would starve phones.
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata:
+  name: orleanspim-events
+spec:
+  parentRefs:
+    - name: orleanspim
+  rules:
+    - matches:
+        - path:
+            type: Exact
+            value: /events
+        # The JSON API's streams, and all other spellings that the gateway accepts.
+        - path:
+            type: RegularExpression
+            value: (?i)(/api/v1/subscribers/[^/]+)?/events/?
+      backendRefs:
+        - name: orleanspim-gateway
+          port: 80
+      timeouts:
+        request: 0s
+---
+# Envoy Gateway allows 1,024 connections for each route by default. With another controller, delete this object and set its equivalent.
+apiVersion: gateway.envoyproxy.io/v1alpha1
+kind: BackendTrafficPolicy
+metadata:
+  name: orleanspim-events
+spec:
+  targetRefs:
+    - group: gateway.networking.k8s.io
+      kind: HTTPRoute
+      name: orleanspim-events
+  # Two gateways with 10,000 streams each.
+  circuitBreaker:
+    maxConnections: 20000
+    maxParallelRequests: 20000

@@ -84,6 +84,7 @@ spec:
               path: /health/live
               port: admin
             periodSeconds: 10
+            timeoutSeconds: 5
             failureThreshold: 3
           # A process does not answer while it waits for its regions, which may take long.
           startupProbe:
@@ -91,22 +92,25 @@ spec:
               path: /health/live
               port: admin
             periodSeconds: 5
+            timeoutSeconds: 5
             failureThreshold: 120
           readinessProbe:
             httpGet:
               path: /health/ready
               port: admin
             periodSeconds: 2
+            timeoutSeconds: 5
             failureThreshold: 2
           # Give callers time to learn that this pod is terminating before it drains.
           lifecycle:
             preStop:
               sleep:
                 seconds: 10
+          # Sized for 100,000 subscribers; see docs/kubernetes.md.
           resources:
             requests:
               cpu: 500m
-              memory: 512Mi
+              memory: 1Gi
             limits:
               memory: 2Gi
           securityContext:

@@ -1,5 +1,5 @@
 # Templates for jobs that an operator starts by hand. None runs on a schedule.
-#   kubectl create job --from=cronjob/orleanspim-region-init region-init
+#   k8s/scripts/run-job.sh orleanspim-east region-init
 ---
 # Run once, before the first start: creates the containers and initializes the regions. Creates nothing where a deployment has existed.
 apiVersion: batch/v1
@@ -65,8 +65,8 @@ spec:
             - name: temporary
               emptyDir: {}
 ---
-# Full restore from the vault into new regions, after all were lost. Stop silos and gateways first; start them once the job runs, to serve restored subscribers.
-# The Secret orleanspim-vault-reader holds Pim__Vault__Azure__ContainerUri with a SAS token for read and list. An interrupted restore resumes.
+# Full restore from the vault into empty regions, after all were lost. Follow the steps in docs/disaster-recovery.md. An interrupted restore resumes.
+# The Secret orleanspim-vault-reader holds Pim__Vault__Azure__ContainerUri with a SAS token for read and list, and the vault's recovery key if it has one.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -77,6 +77,18 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 6
+      podFailurePolicy:
+        rules:
+          # A drain or a preemption is no failure of the job.
+          - action: Ignore
+            onPodConditions:
+              - type: DisruptionTarget
+                status: "True"
+          # An invalid setting (2) or a refusal (3) needs an operator: a retry would fail in the same way.
+          - action: FailJob
+            onExitCodes:
+              operator: In
+              values: [2, 3]
       template:
         metadata:
           labels:

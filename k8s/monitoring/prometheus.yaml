@@ -18,14 +18,23 @@ scrape_configs:
       - source_labels: [__meta_kubernetes_pod_container_port_name]
         regex: admin
         action: keep
+      # A pending pod is not down, nor is one that has ended. A running pod is scraped even if it is not ready.
       - source_labels: [__meta_kubernetes_pod_phase]
-        regex: Failed|Succeeded
+        regex: Pending|Failed|Succeeded
         action: drop
-      # The alerts tell silos, gateways and the vault apart by these names.
+      # The alerts tell silos, gateways and the vault apart by these names. The collector's pod runs a full silo.
       - source_labels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]
         target_label: job
         replacement: orleanspim-$1
+      - source_labels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]
+        regex: collector
+        target_label: job
+        replacement: orleanspim-silo
       - source_labels: [__meta_kubernetes_pod_name]
         target_label: instance
+      # Each cluster has its own namespace: orleanspim-east is the cluster "east".
       - source_labels: [__meta_kubernetes_namespace]
         target_label: namespace
+      - source_labels: [__meta_kubernetes_namespace]
+        regex: (?:orleanspim-)?(.+)
+        target_label: cluster

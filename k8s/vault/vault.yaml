@@ -6,14 +6,6 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: restricted
 ---
-# Lower priority than the pods that serve phones, higher than all others.
-apiVersion: scheduling.k8s.io/v1
-kind: PriorityClass
-metadata:
-  name: orleanspim-vault
-value: 900000
-description: The process that keeps the vault.
----
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -65,23 +57,27 @@ spec:
               path: /health/live
               port: admin
             periodSeconds: 10
+            timeoutSeconds: 5
             failureThreshold: 3
           startupProbe:
             httpGet:
               path: /health/live
               port: admin
             periodSeconds: 5
+            timeoutSeconds: 5
             failureThreshold: 120
           readinessProbe:
             httpGet:
               path: /health/ready
               port: admin
             periodSeconds: 10
+            timeoutSeconds: 5
             failureThreshold: 2
+          # Sized for 100,000 subscribers; see docs/kubernetes.md.
           resources:
             requests:
               cpu: 100m
-              memory: 512Mi
+              memory: 1Gi
             limits:
               memory: 2Gi
           securityContext:
@@ -124,6 +120,18 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      podFailurePolicy:
+        rules:
+          # A drain or a preemption is no failure of the job.
+          - action: Ignore
+            onPodConditions:
+              - type: DisruptionTarget
+                status: "True"
+          # An invalid setting (2) or a refusal (3) needs an operator: a retry would fail in the same way.
+          - action: FailJob
+            onExitCodes:
+              operator: In
+              values: [2, 3]
       template:
         metadata:
           labels:
@@ -182,8 +190,9 @@ spec:
         - namespaceSelector: {}
           podSelector:
             matchLabels:
-              app.kubernetes.io/name: silo
               app.kubernetes.io/part-of: orleanspim
+            matchExpressions:
+              - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
       ports:
         - port: 8081
           protocol: TCP

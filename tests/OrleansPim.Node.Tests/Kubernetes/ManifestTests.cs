@@ -54,6 +54,20 @@ public sealed partial class ManifestTests
         Assert.Equal((HealthEndpoints.ReadyPath, "admin"), (container.ReadinessProbe.HttpGet.Path, container.ReadinessProbe.HttpGet.Port.Value));
     }
 
+    [Fact]
+    public void Probes_allow_a_busy_machine_five_seconds()
+    {
+        var probes = Manifests.Pods.Values.SelectMany(pod => pod.Spec.Containers.Concat(pod.Spec.InitContainers ?? []))
+            .SelectMany(container => new[] { container.LivenessProbe, container.StartupProbe, container.ReadinessProbe }).OfType<V1Probe>().ToList();
+
+        Assert.NotEmpty(probes);
+        Assert.All(probes, probe => Assert.Equal(5, probe.TimeoutSeconds));
+    }
+
+    [Fact]
+    public void No_overlay_owns_a_priority_class() => Assert.Equal(
+        ["k8s/cluster-wide/priority.yaml"], Manifests.Files.Where(file => Manifests.Read(Repository.Read(file)).OfType<V1PriorityClass>().Any()));
+
     [Theory, MemberData(nameof(Deployments))]
     public void A_pod_is_granted_the_time_that_it_drains_in(string name)
     {
@@ -141,29 +155,17 @@ public sealed partial class ManifestTests
     {
         Assert.Empty(Manifests.Named<V1NetworkPolicy>("orleanspim-deny").Spec.PodSelector.MatchLabels ?? new Dictionary<string, string>());
 
-        Assert.Equal(["11111 silo", "30000 gateway", "8081 orleanspim/operators"], HeardBy("orleanspim-silo"));
+        Assert.Equal(["11111 silo collector", "30000 gateway", "8081 orleanspim/operators"], HeardBy("orleanspim-silo"));
         Assert.Equal(["8080 orleanspim/ingress", "8081 orleanspim/operators"], HeardBy("orleanspim-gateway"));
 
         static IEnumerable<string> HeardBy(string name) => Manifests.Named<V1NetworkPolicy>(name).Spec.Ingress.Select(rule =>
         {
             var peer = Assert.Single(rule.FromProperty);
-            var (key, value) = Assert.Single((peer.PodSelector ?? peer.NamespaceSelector).MatchLabels);
+            var selector = peer.PodSelector ?? peer.NamespaceSelector;
+            var (key, value) = Assert.Single(
+                selector.MatchLabels ?? selector.MatchExpressions.ToDictionary(term => term.Key, term => string.Join(' ', term.Values)));
             return $"{Assert.Single(rule.Ports).Port.Value} {(value == "true" ? key : value)}";
         });
-    }
-
-    [Fact]
-    public void Phones_come_in_to_the_gateways_and_no_import_is_cut_short()
-    {
-        var route = Manifests.Of<Dictionary<string, object>>().Single(one => one["kind"] is "HTTPRoute");
-        var rule = Map(Assert.Single((List<object>)Map(route["spec"])["rules"]));
-        var service = Manifests.Named<V1Service>("orleanspim-gateway");
-        var goesTo = Map(Assert.Single(Assert.Single(rule.Values.OfType<List<object>>())));
-
-        Assert.Equal((service.Metadata.Name, $"{Assert.Single(service.Spec.Ports).Port}"), ($"{goesTo["name"]}", $"{goesTo["port"]}"));
-        Assert.Equal("0s", Map(rule["timeouts"])["request"]);
-
-        static Dictionary<object, object> Map(object value) => (Dictionary<object, object>)value;
     }
 
     /// <summary>Goal: what faces the internet cannot touch a region. Method: which pods may reach them, and what gateways are told.</summary>

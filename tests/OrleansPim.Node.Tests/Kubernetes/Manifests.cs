@@ -11,6 +11,7 @@ internal static class Manifests
     private static readonly Dictionary<string, Type> Others = new string[]
     {
         "gateway.networking.k8s.io/v1/Gateway", "gateway.networking.k8s.io/v1/HTTPRoute", "monitoring.coreos.com/v1/PodMonitor", "monitoring.coreos.com/v1/PrometheusRule",
+        "gateway.envoyproxy.io/v1alpha1/BackendTrafficPolicy",
     }.ToDictionary(kind => kind, _ => typeof(Dictionary<string, object>));
 
     /// <summary>Every file of objects.</summary>
@@ -29,6 +30,13 @@ internal static class Manifests
     /// <summary>One object by its name.</summary>
     public static T Named<T>(string name)
         where T : IKubernetesObject<V1ObjectMeta> => All.OfType<T>().Single(found => found.Metadata.Name == name);
+
+    /// <summary>The field <c>spec</c> of a custom resource.</summary>
+    public static Dictionary<object, object> SpecOf(string kind, string name) => Map(
+        Of<Dictionary<string, object>>().Single(one => kind.Equals(one["kind"]) && name.Equals(Map(one["metadata"])["name"]))["spec"]);
+
+    /// <summary>Casts a mapping in a custom resource.</summary>
+    public static Dictionary<object, object> Map(object value) => (Dictionary<object, object>)value;
 
     /// <summary>Every pod that anything here starts, by the name of what starts it.</summary>
     public static IReadOnlyDictionary<string, V1PodTemplateSpec> Pods { get; } = Of<V1Deployment>().Select(one => (one.Metadata.Name, one.Spec.Template))

@@ -13,23 +13,32 @@ public sealed partial class ScrapeTests
     private const string Discovery = "    kubernetes_sd_configs:\n      - role: pod\n        selectors:\n          - role: pod\n            label: app.kubernetes.io/part-of=orleanspim\n";
 
     private static readonly string Configuration = Repository.Read("k8s/monitoring/prometheus.yaml");
+    private static readonly string[] Phases = ["Pending", "Running", "Succeeded", "Failed"];
 
     [Fact]
     [Trait("Category", "Integration")]
-    public async Task Silos_gateways_and_the_vault_are_found_by_name_and_nobody_who_comes_and_goes()
+    public async Task Running_silos_gateways_and_the_vault_are_found_with_their_cluster_even_if_they_are_not_ready()
     {
         Assert.SkipUnless(Environment.GetEnvironmentVariable("PATH")!.Split(':').Any(folder => File.Exists(Path.Combine(folder, "promtool"))), "promtool is not on the PATH (prometheus).");
         Assert.Contains(Discovery, Configuration, StringComparison.Ordinal);
         using var folder = new TemporaryFolder();
-        var pods = Manifests.Pods.Where(pod => pod.Value.Metadata.Labels.TryGetValue("app.kubernetes.io/part-of", out var whole) && whole == "orleanspim");
-        var targets = string.Concat(pods.SelectMany(pod => pod.Value.Spec.Containers[0].Ports.Select(port => $$"""
+        var targets = string.Concat(
+            from pod in Manifests.Pods
+            where pod.Value.Metadata.Labels.Contains(new("app.kubernetes.io/part-of", "orleanspim"))
+            from container in pod.Value.Spec.Containers.Concat(pod.Value.Spec.InitContainers ?? [])
+            from port in container.Ports ?? []
+            from phase in Phases
+            select $$"""
                   - targets: ["{{pod.Key}}:{{port.ContainerPort}}"]
                     labels:
+                      __meta_kubernetes_namespace: orleanspim-east
                       __meta_kubernetes_pod_container_port_name: {{port.Name}}
                       __meta_kubernetes_pod_label_app_kubernetes_io_name: {{pod.Value.Metadata.Labels["app.kubernetes.io/name"]}}
-                      __meta_kubernetes_pod_name: {{pod.Key}}-1
+                      __meta_kubernetes_pod_name: {{pod.Key}}-{{phase}}
+                      __meta_kubernetes_pod_phase: {{phase}}
+                      __meta_kubernetes_pod_ready: "false"
 
-            """)));
+            """);
 
         // There is no Kubernetes to ask, so the pods of the manifests stand in the place of its answer.
         File.WriteAllText(Path.Combine(folder.Path, "prometheus.yaml"), Configuration.Replace(Discovery, $"    static_configs:\n{targets}", StringComparison.Ordinal));
@@ -39,10 +48,16 @@ public sealed partial class ScrapeTests
 
         Assert.Contains("SUCCESS", judged, StringComparison.Ordinal);
         using var answer = JsonDocument.Parse(found);
+        var scraped = answer.RootElement.EnumerateArray().Select(target => target.GetProperty("labels"))
+            .Where(labels => labels.TryGetProperty("job", out _)).ToList();
         Assert.Equal(
-            ["orleanspim-gateway orleanspim-gateway-1 8081", "orleanspim-silo orleanspim-silo-1 8081", "orleanspim-vault orleanspim-vault-1 8081"],
-            answer.RootElement.EnumerateArray().Select(target => target.GetProperty("labels")).Where(labels => labels.TryGetProperty("job", out _))
-                .Select(labels => $"{labels.GetProperty("job")} {labels.GetProperty("instance")} {labels.GetProperty("__address__").GetString()!.Split(':')[1]}").Order(StringComparer.Ordinal));
+            [
+                "orleanspim-gateway orleanspim-gateway-Running 8081", "orleanspim-silo orleanspim-collector-Running 8081",
+                "orleanspim-silo orleanspim-silo-Running 8081", "orleanspim-vault orleanspim-vault-Running 8081",
+            ],
+            scraped.Select(labels => $"{labels.GetProperty("job")} {labels.GetProperty("instance")} {$"{labels.GetProperty("__address__")}".Split(':')[1]}")
+                .Order(StringComparer.Ordinal));
+        Assert.All(scraped, labels => Assert.Equal("orleanspim-east east", $"{labels.GetProperty("namespace")} {labels.GetProperty("cluster")}"));
     }
 
     [Fact]
@@ -52,13 +67,15 @@ public sealed partial class ScrapeTests
 
         Assert.Contains("app.kubernetes.io/part-of: orleanspim\n", monitor, StringComparison.Ordinal);
         Assert.Contains("- port: admin\n", monitor, StringComparison.Ordinal);
-        var names = NamesIn(monitor).ToList();
-        Assert.Equal(["job", "instance"], names.Select(name => name.Label));
-        Assert.All(names, name => Assert.Contains(name, NamesIn(Configuration)));
+        Assert.Contains("targetlabel: cluster", string.Join('\n', RulesIn(monitor)), StringComparison.OrdinalIgnoreCase);
+
+        // The first rule selects the port, which the operator does with a field of its own.
+        Assert.Equal(RulesIn(Configuration).Skip(1), RulesIn(monitor), StringComparer.OrdinalIgnoreCase);
     }
 
-    private static IEnumerable<(string Source, string Label, string Text)> NamesIn(string text) =>
-        Name().Matches(text).Select(match => (match.Groups[1].Value, match.Groups[2].Value, match.Groups[3].Value));
+    // The operator writes sourceLabels where Prometheus writes source_labels.
+    private static IEnumerable<string> RulesIn(string text) => Rule().Matches(text)
+        .Select(match => string.Join(' ', match.Value.Replace("_label", "label", StringComparison.Ordinal).Split('\n', StringSplitOptions.TrimEntries)));
 
     private static async Task<string> RunAsync(TemporaryFolder folder, params string[] arguments)
     {
@@ -68,6 +85,6 @@ public sealed partial class ScrapeTests
         return output;
     }
 
-    [GeneratedRegex(@"\[(__meta_\w+)\]\n\s+target_?[lL]abel: (\w+)(?:\n\s+replacement: (\S+))?")]
-    private static partial Regex Name();
+    [GeneratedRegex(@"source_?[lL]abels: \[__meta_\w+\](?:\n +\w+: .+)+")]
+    private static partial Regex Rule();
 }

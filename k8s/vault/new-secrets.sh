@@ -1,0 +1,79 @@
+#!/usr/bin/env sh
+# Writes vault.secrets and pruner.secrets into this folder. Run it again after any input has changed; it keeps the vault's admin token.
+#   new-secrets.sh FOLDER
+# FOLDER holds one file for each credential, with a container URL and its SAS token:
+#   alpha, beta, gamma   the regions: read and list
+#   vault                the vault's container: read, list and create
+#   pruner               the vault's container: also delete
+#   recovery-keys        optional: the keys that `pim vault key` printed, one on each line, the newest first
+# For S3, the files vault and pruner hold Pim__Vault__S3__...=VALUE lines instead.
+set -eu
+[ $# -eq 1 ] || { echo "usage: new-secrets.sh FOLDER" >&2; exit 2; }
+input=$1 here=$(dirname "$0")
+deployment=$here/../deployment
+umask 077
+
+fail() {
+    echo "$* Nothing was changed." >&2
+    exit 1
+}
+
+# setting NAME FILE...: prints the last value of a setting.
+setting() {
+    key=$1
+    shift
+    sed -n "s/^$key=//p" "$@" | tail -n 1
+}
+
+url() {
+    [ -f "$input/$1" ] || fail "The file $input/$1 is missing: it must hold the container URL and SAS token for $1."
+    text=$(tr -d '[:space:]' <"$input/$1")
+    case $text in
+    https://*\?*sig=*) printf '%s' "$text" ;;
+    *) fail "$input/$1 must hold a container URL with its SAS token: https://ACCOUNT.blob.core.windows.net/CONTAINER?sv=...&sig=..." ;;
+    esac
+}
+
+storage() {
+    grep -s '^Pim__Vault__S3__' "$input/$1" && return
+    value=$(url "$1") || exit
+    printf 'Pim__Vault__Azure__ContainerUri=%s\n' "$value"
+}
+
+regions() {
+    index=0
+    while name=$(setting "Pim__Regions__${index}__Name" "$here/../base/silo.env" "$deployment/regions.env"); [ -n "$name" ]; do
+        own=$(setting "Pim__Regions__${index}__Name" "$here/vault.env")
+        [ "$own" = "$name" ] || fail "The silos call region $index '$name', but $here/vault.env calls it '$own'."
+        value=$(url "$name") || exit
+        container=$(setting "Pim__Regions__${index}__Azure__ContainerUri" "$deployment/regions.env")
+        if [ -n "$container" ] && [ "${value%%\?*}" != "${container%%\?*}" ]; then
+            fail "$input/$name is for ${value%%\?*}, but regions.env gives ${container%%\?*} for region $name."
+        fi
+        printf 'Pim__Regions__%s__Azure__ContainerUri=%s\n' "$index" "$value"
+        index=$((index + 1))
+    done
+}
+
+for file in silo.secrets gateway.secrets; do
+    [ -f "$deployment/$file" ] || fail "$deployment/$file is missing: run $deployment/new-secrets.sh first, or put your copy there."
+done
+regions=$(regions)
+vault=$(storage vault)
+pruner=$(storage pruner)
+integrity=$(grep '^Pim__Replication__\(Lost\)\{0,1\}RecordKeys__' "$deployment/silo.secrets") || fail "$deployment/silo.secrets has no integrity key."
+
+# A locked vault also backs up the sync token key, so that a full restore recovers it.
+recovery= sync=
+if [ -s "$input/recovery-keys" ]; then
+    recovery=$(tr -d '\r' <"$input/recovery-keys" | awk 'NF { print "Pim__Vault__RecoveryKeys__" count++ "=" $0 }')
+    sync=$(grep '^Pim__Gateway__SyncTokenKey=' "$deployment/gateway.secrets") || fail "$deployment/gateway.secrets has no sync token key."
+fi
+if [ -z "$recovery" ] && grep -qs '^Pim__Vault__RecoveryKeys__' "$here/vault.secrets"; then
+    fail "$here/vault.secrets has a recovery key, but $input/recovery-keys has none. The vault cannot be read without that key."
+fi
+
+token=$(setting Pim__Admin__Token "$here/vault.secrets" 2>/dev/null)
+[ -n "$token" ] || token=$(openssl rand -hex 32)
+printf '%s\n' "Pim__Admin__Token=$token" "$regions" "$vault" "$integrity" "$recovery" "$sync" | grep . >"$here/vault.secrets"
+printf '%s\n' "$pruner" "$recovery" | grep . >"$here/pruner.secrets"

@@ -1,0 +1,62 @@
+using System.Globalization;
+using k8s.Models;
+using OrleansPim.Tests.Tidy;
+
+namespace OrleansPim.Tests.Kubernetes;
+
+/// <summary>Goal: the manifests have the documented size, and that size carries the documented load. Method: read the tables of the docs.</summary>
+public sealed class SizingTests
+{
+    private const string Subscribers = "100,000";
+    private const string Planning = "docs/capacity-planning.md";
+    private const int PeakFactor = 4;
+
+    [Fact]
+    public void Page_lists_the_requests_and_limits_of_every_container()
+    {
+        var expected = Manifests.Pods.SelectMany(pod => pod.Value.Spec.Containers.Concat(pod.Value.Spec.InitContainers ?? []).Select(container =>
+            $"| `{pod.Key}` | {container.Name} | {container.Resources.Requests["cpu"]} | {container.Resources.Requests["memory"]} "
+            + $"| {container.Resources.Limits["memory"]} |"));
+        var page = Repository.Read("docs/kubernetes.md");
+
+        Assert.Contains($"sized for **{Subscribers} subscribers**", page, StringComparison.Ordinal);
+        Assert.Equal(
+            expected.Order(StringComparer.Ordinal),
+            page.Split('\n').Where(line => line.StartsWith("| `orleanspim-", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+    }
+
+    [Theory, InlineData("silo"), InlineData("gateway")]
+    public void Deployment_has_the_size_that_capacity_planning_gives(string role)
+    {
+        var deployment = Manifests.Named<V1Deployment>($"orleanspim-{role}").Spec;
+        var resources = Assert.Single(deployment.Template.Spec.Containers).Resources;
+        var (cores, gibibytes) = (resources.Requests["cpu"].ToDecimal(), resources.Limits["memory"].ToDecimal() / (1 << 30));
+
+        Assert.Equal($"{deployment.Replicas}", Planned($"{role}s"));
+        Assert.Equal(string.Create(CultureInfo.InvariantCulture, $"{cores:0.#} cores, {gibibytes:0.#} GiB"), Planned("CPU and memory of each"));
+    }
+
+    [Fact]
+    public void Silos_carry_the_peak_load_with_one_of_them_down()
+    {
+        var silos = Manifests.Named<V1Deployment>("orleanspim-silo").Spec;
+        var milliseconds = (Number(Planned("average polls a second")) * Measured("poll"))
+            + (Number(Planned("average changes and last-use records a second")) * Measured("PUT"));
+
+        var cores = (silos.Replicas!.Value - 1) * silos.Template.Spec.Containers[0].Resources.Requests["cpu"].ToDecimal();
+
+        Assert.InRange(PeakFactor * milliseconds / 1000, cores / 4, cores);
+    }
+
+    private static string Planned(string row) =>
+        Row(Planning, "## Sizing examples", row)[Array.IndexOf(Row(Planning, "## Sizing examples", "subscribers"), Subscribers)];
+
+    // The CPU time of one request, in milliseconds.
+    private static decimal Measured(string request) => Number(Row("docs/performance.md", "## Polling phones", request)[^1].Split(' ')[0]);
+
+    private static decimal Number(string text) => decimal.Parse(text, CultureInfo.InvariantCulture);
+
+    private static string[] Row(string page, string heading, string name) => Repository.Read(page).Split('\n').SkipWhile(line => line != heading)
+        .First(line => line.StartsWith($"| {name} |", StringComparison.Ordinal))
+        .Split('|', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+}

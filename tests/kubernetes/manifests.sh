@@ -1,0 +1,163 @@
+# The manifests on a real API server and its controllers. No kubelet runs: the sample regions name managed identities, so their pods must never start.
+. "$HERE/checks.sh"
+
+SILOS='app.kubernetes.io/name=silo'
+
+pod_count() { kubectl get pods "$@" --output name | wc -l; }
+
+# mark_ready NAMESPACE SELECTOR: reports pods as running and ready, as a kubelet would.
+mark_ready() {
+    local pod
+    for pod in $(kubectl --namespace "$1" get pods --selector "$2" --output name); do
+        kubectl --namespace "$1" patch "$pod" --subresource status --type merge \
+            --patch '{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}'
+    done
+}
+
+evict() {
+    jq -n --arg name "$1" '{apiVersion: "policy/v1", kind: "Eviction", metadata: {name: $name}}' |
+        kubectl create --raw "/api/v1/namespaces/orleanspim-west/pods/$1/eviction" --filename -
+}
+
+write_vault_inputs() {
+    local name
+    mkdir -p pim/vault
+    for name in alpha beta gamma vault pruner; do echo "https://pim$name.blob.core.windows.net/pim?sv=1&sig=$name" >"pim/vault/$name"; done
+}
+
+secrets_are_required() {
+    write_vault_inputs
+    fails_with 1 'silo.secrets: no such file' kubectl apply --kustomize k8s/overlays/region-east
+    fails_with 1 'silo.secrets is missing' k8s/vault/new-secrets.sh pim/vault
+}
+
+vault_inputs_are_checked() {
+    documented kubernetes.md 'First start' 3
+    mv pim/vault/gamma pim/vault/gama
+    fails_with 1 'pim/vault/gamma is missing' k8s/vault/new-secrets.sh pim/vault
+    cp pim/vault/beta pim/vault/gamma
+    fails_with 1 'is for https://pimbeta.* for region gamma' k8s/vault/new-secrets.sh pim/vault
+    write_vault_inputs
+    sed -i 's/=gamma/=delta/' k8s/vault/vault.env
+    fails_with 1 "call region 2 'gamma'" k8s/vault/new-secrets.sh pim/vault
+    sed -i 's/=delta/=gamma/' k8s/vault/vault.env
+    [[ ! -e k8s/vault/vault.secrets ]]
+
+    echo KEY >pim/vault/recovery-keys
+    k8s/vault/new-secrets.sh pim/vault
+    cp k8s/vault/vault.secrets first.secrets
+    k8s/vault/new-secrets.sh pim/vault
+    rm pim/vault/recovery-keys
+    fails_with 1 'has a recovery key' k8s/vault/new-secrets.sh pim/vault
+    cmp first.secrets k8s/vault/vault.secrets
+    grep -qx Pim__Vault__RecoveryKeys__0=KEY k8s/vault/pruner.secrets
+    prints 0 sh -c 'grep -c sig=pruner k8s/vault/vault.secrets || true'
+}
+
+identities() {
+    kubectl get deployments,priorityclasses --all-namespaces --output jsonpath='{range .items[*]}{.metadata.uid} {.spec.selector}{.value}{"\n"}{end}'
+}
+
+install_previous_version() {
+    mkdir previous
+    tar -C previous -xzf "$HERE/k8s-0.2.0.tar.gz"
+    cp k8s/deployment/*.secrets previous/k8s/deployment
+    cp k8s/vault/*.secrets previous/k8s/vault
+    kubectl apply --kustomize previous/k8s/overlays/region-east
+    kubectl apply --kustomize previous/k8s/vault
+    east create job --from=cronjob/orleanspim-collector old
+    await 120 prints 4 pod_count --namespace orleanspim-east --selector $SILOS
+    mark_ready orleanspim-east $SILOS
+    east rollout status deployment/orleanspim-silo --timeout 120s
+}
+
+upgrade() {
+    local before
+    before=$(identities)
+    documented upgrading.md 'Kubernetes manifests of 0.2.0' 1 2 3
+    kubectl apply --kustomize k8s/vault
+    prints "$before" identities
+    prints '' kubectl get priorityclass orleanspim --output jsonpath='{.metadata.labels}'
+
+    # The three old silos stay until their successor is ready, and the old collector is gone.
+    await 120 prints '0.2.0 0.2.0 0.2.0 new' silo_versions
+}
+
+silo_versions() {
+    east get pods --selector $SILOS --output json |
+        jq -r '[.items[].spec.containers[0].image | if endswith(":0.2.0") then "0.2.0" else "new" end] | sort | join(" ")'
+}
+
+install_second_cluster() {
+    local part
+    prepare_operator_inputs
+    CLUSTER=west documented kubernetes.md 'First start' 4 5 6
+    for part in overlays/region-west monitoring; do kubectl apply --server-side --validate=strict --warnings-as-errors --kustomize "k8s/$part"; done
+}
+
+# Pod Security judges pods, not templates, so this creates one of each.
+pods_are_admitted() {
+    local name
+    for name in collector region-init vault-restore; do west create job --from="cronjob/orleanspim-$name" "$name"; done
+    kubectl --namespace orleanspim-vault create job --from=cronjob/orleanspim-vault-pruner pruner
+    await 120 prints 8 pod_count --namespace orleanspim-west
+    await 120 prints 3 pod_count --namespace orleanspim-vault
+    fails_with 1 'violates PodSecurity "restricted' west run unrestricted --image none --dry-run=server
+}
+
+# selected KIND/NAME: prints the roles of the pods that a Service or a Deployment selects.
+selected() {
+    west get pods --output json --selector "$(west get "$1" --output json | jq -r '.spec.selector | .matchLabels // . | to_entries
+        | map("\(.key)=\(.value)") | join(",")')" | jq -r '[.items[].metadata.name | split("-")[1]] | join(" ")'
+}
+
+selectors_take_silos_only() {
+    local object
+    for object in deployment/orleanspim-silo service/orleanspim-silo service/orleanspim-admin; do prints 'silo silo silo' selected $object; done
+    prints 'gateway gateway' selected service/orleanspim-gateway
+}
+
+# budget_allows_one_eviction ROLE PODS
+budget_allows_one_eviction() {
+    local pods
+    mark_ready orleanspim-west "app.kubernetes.io/name in (collector,$1)"
+    await 120 prints "$2 1" west get pdb "orleanspim-$1" --output jsonpath='{.status.currentHealthy} {.status.disruptionsAllowed}'
+    read -ra pods <<<"$(west get pods --selector "app.kubernetes.io/name=$1" --output jsonpath='{.items[*].metadata.name}')"
+    evict "${pods[0]}"
+    fails_with 1 'disruption budget' evict "${pods[1]}"
+}
+
+refused_restore_is_not_retried() {
+    west patch "$(west get pods --selector job-name=vault-restore --output name)" --subresource status --type merge --patch \
+        '{"status": {"phase": "Failed", "containerStatuses": [{"name": "restore", "state": {"terminated": {"exitCode": 3}}}]}}'
+    await 120 prints PodFailurePolicy west get job vault-restore --output jsonpath='{.status.conditions[?(@.type=="Failed")].reason}'
+    prints 1 pod_count --namespace orleanspim-west --selector job-name=vault-restore
+}
+
+scripts_name_the_cause() {
+    fails_with 1 'Secret orleanspim-vault-reader is missing' k8s/scripts/run-job.sh orleanspim-west vault-restore
+    fails_with 1 '"orleanspim-north" not found' k8s/scripts/run-job.sh orleanspim-north region-init
+    fails_with 1 'orleanspim-north has no Deployment' k8s/scripts/wait-ready.sh orleanspim-north
+}
+
+deleting_one_cluster_leaves_the_other() {
+    kubectl delete --kustomize k8s/overlays/region-east --wait=false
+    kubectl get priorityclass orleanspim
+    west scale deployment orleanspim-silo --replicas 4
+    await 120 prints 4 pod_count --namespace orleanspim-west --selector $SILOS
+}
+
+require 'the control plane starts' start_control_plane
+check 'a missing secret file fails the step and is named' secrets_are_required
+require "the vault's script refuses a wrong region, and never drops a recovery key" vault_inputs_are_checked
+require "the manifests of 0.2.0 apply, and their selector takes the collector's pod too" install_previous_version
+check 'the documented upgrade keeps Deployments, selectors, pods and priority classes' upgrade
+require 'a second cluster with both components, and the monitoring, apply without a warning' install_second_cluster
+require 'Pod Security "restricted" admits the pods of all Deployments and jobs' pods_are_admitted
+check 'the Deployment and the Services select no collector' selectors_take_silos_only
+check 'one silo of three may be evicted while the collector runs, but not two' budget_allows_one_eviction silo 3
+check 'one gateway of two may be evicted, but not both' budget_allows_one_eviction gateway 2
+check 'a restore that exits with code 3 is not retried' refused_restore_is_not_retried
+check 'a missing Secret or a wrong namespace fails the scripts and is named' scripts_name_the_cause
+check 'after one cluster is deleted, the other still gets new pods' deleting_one_cluster_leaves_the_other
+summarize
