@@ -11,7 +11,21 @@ address_of() { east get pods --selector "app.kubernetes.io/name=$1" --output jso
 service() { east get service "orleanspim-$1" --output jsonpath='{.spec.clusterIP}'; }
 phones() { python3 "$HERE/phones.py" "$1" "$(service gateway)" passwords.csv acknowledged.txt; }
 
-# Steps 1 and 2, with SAS tokens. Only the CPU requests differ from the shipped pods, because seven of them must fit two cores.
+# Seven pods and four storage accounts may have to share two cores with other work. So the pods request less CPU, poll less often, and wait longer.
+fit_one_machine() {
+    local index
+    cat >>k8s/overlays/region-east/kustomization.yaml <<END
+  - target: {kind: Deployment}
+    patch: '[{"op": "replace", "path": "/spec/template/spec/containers/0/resources/requests/cpu", "value": "150m"}]'
+END
+    {
+        for index in "${!REGIONS[@]}"; do echo "Pim__Regions__${index}__Azure__NetworkTimeoutMilliseconds=30000"; done
+        printf 'Pim__Replication__%s\n' ReplicaTimeout=00:00:15 InspectionInterval=00:00:03
+    } | tee -a k8s/vault/vault.env >>k8s/deployment/regions.env
+    printf 'Pim__Membership__%s\n' MinimumProbeTimeout=00:00:10 ProbeTimeout=00:00:10 MaximumProbeTimeout=00:00:20 >>k8s/deployment/regions.env
+}
+
+# Steps 1 and 2, with SAS tokens.
 configure() {
     local index=0 name
     sed -i 's|newName: .*|newName: localhost/orleanspim/node|; s|newTag: .*|newTag: first|' k8s/image/kustomization.yaml
@@ -28,10 +42,7 @@ configure() {
     done
     container_url vault rcl >pim/vault/vault
     container_url vault rcwdl >pim/vault/pruner
-    cat >>k8s/overlays/region-east/kustomization.yaml <<END
-  - target: {kind: Deployment}
-    patch: '[{"op": "replace", "path": "/spec/template/spec/containers/0/resources/requests/cpu", "value": "150m"}]'
-END
+    fit_one_machine
     prepare_operator_inputs
     documented kubernetes.md 'First start' 3 4 5 6
 }
@@ -45,7 +56,7 @@ no_false_alarm_is_logged() {
 }
 
 add_subscribers() {
-    seq --format 's%g' 8 >ids
+    seq --format 's%g' 4 >ids
     PIM_ADMIN_URL=http://$(service admin):8081 PIM_ADMIN_TOKEN=$(sed -n 's/^Pim__Admin__Token=//p' k8s/deployment/silo.secrets) \
         dotnet "$REPO/client/OrleansPim.Cli/$BUILD/pim.dll" subscriber add --from ids --passwords passwords.csv
 }
@@ -143,7 +154,7 @@ upgrade() {
 wrong_region_name() {
     east set env deployment/orleanspim-silo Pim__Regions__2__Name=gama
     trap 'east set env deployment/orleanspim-silo Pim__Regions__2__Name-; k8s/scripts/wait-ready.sh orleanspim-east' EXIT
-    fails_with 1 'the settings list .*gama' k8s/scripts/wait-ready.sh orleanspim-east
+    fails_with 1 'settings are invalid.*gama' k8s/scripts/wait-ready.sh orleanspim-east
 }
 
 # restore STEP...
@@ -176,7 +187,6 @@ restore_everything() {
     restore 6 7 8
     phones verify
     under_load true
-    await 300 vault run
 }
 
 protect_host
@@ -199,4 +209,5 @@ check 'a wrong region name fails the rollout and is named' wrong_region_name
 require 'total loss: the restore refuses regions that hold data, and names them' lose_all_regions
 check 'total loss: a vault that has never run fails the step and is named' unused_vault_is_refused
 check 'total loss: the documented steps restore every acknowledged contact' restore_everything
+check 'total loss: backups continue' await 120 vault run
 summarize

@@ -174,7 +174,8 @@ container() {
 start_storage() {
     local name last=10
     openssl req -x509 -newkey rsa:2048 -nodes -days 30 -subj /CN=storage-ca -keyout storage-ca.key -out storage-ca.crt
-    openssl req -newkey rsa:2048 -nodes -subj /CN=storage -addext 'subjectAltName=DNS:*.blob.storage.test' -keyout storage-tls.key |
+    openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=storage \
+        -addext 'subjectAltName=DNS:*.blob.storage.test' -keyout storage-tls.key |
         openssl x509 -req -CA storage-ca.crt -CAkey storage-ca.key -days 30 -copy_extensions copy -out storage-tls.crt
     openssl rand -base64 32 >storage.key
     for name in "${ACCOUNTS[@]}"; do
