@@ -19,6 +19,10 @@ internal sealed record CliEnvironment(TextWriter Output, TextWriter Error, Func<
     /// <summary>The folder of this program, where the search for the node's begins.</summary>
     public string ProgramFolder { get; init; } = AppContext.BaseDirectory;
 
+    /// <summary>The paths that a program would have in each folder of the PATH.</summary>
+    public IEnumerable<string> OnPath(string program) =>
+        (Variable("PATH") ?? string.Empty).Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries).Select(entry => Path.Combine(entry, program));
+
     /// <summary>That of this process.</summary>
     public static CliEnvironment OfProcess() =>
         new(Console.Out, Console.Error, Environment.GetEnvironmentVariable, Environment.CurrentDirectory) { Input = Console.In, IsInteractive = !Console.IsInputRedirected };

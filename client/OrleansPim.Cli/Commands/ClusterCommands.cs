@@ -1,4 +1,5 @@
 using System.CommandLine;
+using OrleansPim.Cli.Monitoring;
 using OrleansPim.Cli.Processes;
 
 namespace OrleansPim.Cli.Commands;
@@ -28,9 +29,14 @@ internal static class ClusterCommands
         };
         var restart = new Option<bool>("--restart") { Description = "Restart a process when it exits, as an orchestrator would." };
         var anyPort = new Option<bool>("--any-port") { Description = "Use any free ports instead of 8080, 8090 and so on." };
+        var vault = new Option<bool>("--vault") { Description = "Also start the vault process, which backs the cluster up." };
+        var monitoring = new Option<bool>("--monitoring")
+        {
+            Description = "Also start the vault process and Prometheus with the shipped alert rules, and write Grafana's provisioning files.",
+        };
         var program = NodeProgramPath.NewOption();
         var up = new Command("up", "Start silos and gateways as separate processes, each with its own log. Ctrl+C drains and stops them all.");
-        foreach (var option in new Option[] { silos, gateways, data, name, azurite, azuriteProgram, anyPort, restart, program })
+        foreach (var option in new Option[] { silos, gateways, data, name, azurite, azuriteProgram, anyPort, restart, vault, monitoring, program })
             up.Options.Add(option);
         up.SetAction(async (parsed, cancellationToken) =>
         {
@@ -42,15 +48,33 @@ internal static class ClusterCommands
                 parsed.GetValue(gateways),
                 parsed.GetValue(azurite) ? AzuriteProgramPath.Find(parsed.GetValue(azuriteProgram), environment) : null,
                 parsed.GetValue(anyPort),
-                parsed.GetValue(restart));
-            var cluster = new LocalCluster(plan, environment);
-            await using (cluster.ConfigureAwait(false))
-                await cluster.RunAsync(cancellationToken).ConfigureAwait(false);
-            return (int)ExitCode.Ok;
+                parsed.GetValue(restart))
+            {
+                // Without a vault process, the shipped rules page for the missing backup.
+                HasVault = parsed.GetValue(vault) || parsed.GetValue(monitoring),
+                Prometheus = parsed.GetValue(monitoring) ? FindPrometheus(environment) : null,
+            };
+            return await RunAsync(plan, environment, cancellationToken).ConfigureAwait(false);
         });
         var command = new Command("cluster", "Run a cluster on this machine.");
         command.Subcommands.Add(up);
         return command;
+    }
+
+    private static async Task<int> RunAsync(ClusterPlan plan, CliEnvironment environment, CancellationToken cancellationToken)
+    {
+        var cluster = new LocalCluster(plan, environment);
+        await using (cluster.ConfigureAwait(false))
+            await cluster.RunAsync(cancellationToken).ConfigureAwait(false);
+        return (int)ExitCode.Ok;
+    }
+
+    private static string? FindPrometheus(CliEnvironment environment)
+    {
+        var program = LocalPrometheus.Find(environment);
+        if (program is null)
+            environment.Error.WriteLine($"The cluster starts without alerts and dashboards: {LocalPrometheus.Missing}");
+        return program;
     }
 
     private static Option<int> NewCount(string name, int usual, string description)

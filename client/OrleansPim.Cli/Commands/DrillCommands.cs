@@ -13,7 +13,7 @@ namespace OrleansPim.Cli.Commands;
 internal static class DrillCommands
 {
     /// <summary>The longest that all drills together may take.</summary>
-    private static readonly TimeSpan GameDay = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan GameDay = TimeSpan.FromMinutes(45);
 
     /// <summary>How long a drill waits for what the one before it has left to be repaired.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromMinutes(2);
@@ -58,7 +58,7 @@ internal static class DrillCommands
     {
         var options = new DrillRunOptions();
         var targets = new DrillTargetOptions();
-        var command = new Command("run", "Run one drill or all drills. Faults are always removed. Exits with 1 if a drill failed, 7 if one was inconclusive.");
+        var command = new Command("run", "Run one or more drills. Faults are always removed. Exits with 1 if a drill failed, 7 if one was inconclusive.");
         options.AddTo(command);
         targets.AddTo(command);
         command.SetAction(async (parsed, cancellationToken) =>
@@ -66,26 +66,20 @@ internal static class DrillCommands
             var environment = context.Environment;
             var drills = options.Drills(parsed, environment);
             var folder = options.Folder(parsed, environment);
-            _ = options.Settings(parsed, null, environment);
+            var settings = options.Settings(parsed, environment);
+            if (drills.Count > 1)
+                settings = settings with { HealthPatience = Aftermath };
+            var prometheus = options.PrometheusProgram(parsed, drills.Count > 1 && targets.IsLocalCluster(parsed), environment);
             var grounds = new DrillGrounds(
                 () => targets.OpenAsync(parsed, context, folder, cancellationToken),
                 (name, settings) => targets.StartNodeAsync(parsed, environment, Path.Combine(folder, name), settings, cancellationToken));
             await using (grounds.ConfigureAwait(false))
             {
-                var first = await grounds.OpenAsync(drills[0]).ConfigureAwait(false);
-                if (options.StartsPrometheus(parsed))
-                    await first.StartPrometheusAsync(Path.Combine(folder, "prometheus"), environment, cancellationToken).ConfigureAwait(false);
-                var settings = options.Settings(parsed, first.Prometheus, environment);
-                if (drills.Count > 1)
-                    settings = settings with { HealthPatience = Aftermath };
-                var reports = await DrillConsole.ShowAsync(environment.Error, say => RunAllAsync(
-                    async drill =>
-                    {
-                        // A Prometheus looks at what the operator named.
-                        var ground = await grounds.OpenAsync(drill).ConfigureAwait(false);
-                        return new DrillRunner(ground.Target, ground == first ? settings : settings with { Prometheus = null }, say, TimeProvider.System);
-                    },
-                    drills, options.Victim(parsed), say, cancellationToken)).ConfigureAwait(false);
+                // A target that cannot be opened is an error of the command, and no verdict on a drill.
+                await grounds.OpenAsync(drills[0]).ConfigureAwait(false);
+                var session = new DrillSession(grounds, settings, prometheus, options.Victim(parsed), TimeProvider.System);
+                var reports = await DrillConsole.ShowAsync(environment.Error, say => RunAllAsync(session, drills, say, cancellationToken))
+                    .ConfigureAwait(false);
                 var page = ReportFile.Write(folder, DrillRunOptions.ReportName(drills), reports);
                 Print(context, parsed, reports);
                 context.NewPrinter().Hint($"Report: {page}");
@@ -118,7 +112,7 @@ internal static class DrillCommands
     }
 
     private static async Task<IReadOnlyList<DrillReport>> RunAllAsync(
-        Func<DrillDefinition, Task<DrillRunner>> open, IReadOnlyList<DrillDefinition> drills, DrillVictim victim, Action<string> say, CancellationToken cancellationToken)
+        DrillSession session, IReadOnlyList<DrillDefinition> drills, Action<string> say, CancellationToken cancellationToken)
     {
         using var end = new CancellationTokenSource(GameDay);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(end.Token, cancellationToken);
@@ -127,8 +121,7 @@ internal static class DrillCommands
         {
             try
             {
-                var runner = await open(drill).ConfigureAwait(false);
-                reports.Add(await runner.RunAsync(drill, victim, either.Token).ConfigureAwait(false));
+                reports.Add(await session.RunAsync(drill, say, either.Token).ConfigureAwait(false));
                 say($"{drill.Name}: {reports[^1].Outcome}. {reports[^1].Reason}");
             }
             catch (OperationCanceledException) when (either.IsCancellationRequested)

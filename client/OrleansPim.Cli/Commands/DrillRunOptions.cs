@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using OrleansPim.Cli.Monitoring;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Running;
 using OrleansPim.Drills.Workload;
@@ -9,7 +10,7 @@ namespace OrleansPim.Cli.Commands;
 /// <summary>The options of <c>pim drill run</c> that say what is run.</summary>
 internal sealed class DrillRunOptions
 {
-    private readonly Argument<string?> _name = new("name") { Description = "The drill's name.", Arity = ArgumentArity.ZeroOrOne };
+    private readonly Argument<string[]> _name = new("name") { Description = "The drill's name, or several names.", Arity = ArgumentArity.ZeroOrMore };
     private readonly Option<bool> _all = new("--all") { Description = "Run all drills and write one report. Takes at most 45 minutes." };
     private readonly Option<string> _file = new("--file")
     {
@@ -34,10 +35,14 @@ internal sealed class DrillRunOptions
     };
     private readonly Option<string> _prometheus = new("--prometheus")
     {
-        Description = "A Prometheus server with the OrleansPim alert rules. Without one, alerts are not checked.",
+        Description = "Check alerts on this Prometheus server, which has the OrleansPim alert rules and scrapes the target.",
         HelpName = "URL",
     };
-    private readonly Option<bool> _startPrometheus = new("--start-prometheus") { Description = "Start a temporary Prometheus server and check alerts." };
+    private readonly Option<bool> _startPrometheus = new("--start-prometheus")
+    {
+        Description = "Check alerts on a temporary Prometheus server. Default for several drills with --start or --cluster, if prometheus is on the PATH; "
+            + "--start-prometheus false turns it off.",
+    };
 
     /// <summary>Adds them.</summary>
     public void AddTo(Command command)
@@ -53,12 +58,12 @@ internal sealed class DrillRunOptions
     {
         // What drills pile up stays. Those that rebuild a store come before it, and then the one that has everything compared twice. The one that seals the
         // regions comes last, since an older release may not be able to serve them afterwards.
-        (null, true, null) => [.. DrillCatalog.All.OrderBy(drill =>
+        (null or [], true, null) => [.. DrillCatalog.All.OrderBy(drill =>
             drill.Injection.NeedsVault || drill.Injection.NeedsSmallNode ? 4
             : drill.Criteria.BeginsNewLife ? 0 : drill.Injection.Fault == "forgery" ? 3 : drill.Injection.Blobs is not null ? 1 : 2)],
-        ({ } name, false, null) => [Find(name)],
-        (null, false, { } file) => [Read(Path.GetFullPath(file, environment.Folder))],
-        _ => throw new CliException(ExitCode.Usage, "Specify one drill name, --all, or --file PATH."),
+        ({ Length: > 0 } names, false, null) => [.. names.Distinct().Select(Find)],
+        (null or [], false, { } file) => [Read(Path.GetFullPath(file, environment.Folder))],
+        _ => throw new CliException(ExitCode.Usage, "Specify drill names, --all, or --file PATH."),
     };
 
     /// <summary>A drill that this program knows.</summary>
@@ -70,17 +75,33 @@ internal sealed class DrillRunOptions
     /// <summary>What a person chose to have broken.</summary>
     public DrillVictim Victim(ParseResult parsed) => new(parsed.GetValue(_region), parsed.GetValue(_silo));
 
-    /// <summary>Whether a Prometheus is to be started.</summary>
-    public bool StartsPrometheus(ParseResult parsed) => parsed.GetValue(_startPrometheus);
+    /// <summary>The Prometheus executable to start for each drill that no other Prometheus sees; <see langword="null"/> to start none.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="isLocalGameDay">Whether several drills run against a cluster on this machine.</param>
+    /// <param name="environment">The PATH, and the console for a hint.</param>
+    /// <exception cref="CliException">The option asks for Prometheus, and it is not installed.</exception>
+    public string? PrometheusProgram(ParseResult parsed, bool isLocalGameDay, CliEnvironment environment)
+    {
+        var program = LocalPrometheus.Find(environment);
+        if (parsed.GetResult(_startPrometheus) is { Implicit: false })
+            return parsed.GetValue(_startPrometheus) ? program ?? throw new CliException(ExitCode.Failed, LocalPrometheus.Missing) : null;
+
+        // The operator's own Prometheus does not scrape dedicated drill nodes.
+        if (parsed.GetValue(_prometheus) is not null)
+            return program;
+        if (isLocalGameDay && program is null)
+            environment.Error.WriteLine($"Alerts are not checked: {LocalPrometheus.Missing}");
+        return isLocalGameDay ? program : null;
+    }
 
     /// <summary>Where reports go.</summary>
     public string Folder(ParseResult parsed, CliEnvironment environment) => Path.GetFullPath(parsed.GetValue(_folder) ?? "drills", environment.Folder);
 
     /// <summary>How drills are run.</summary>
     /// <exception cref="CliException">An address or a program is none.</exception>
-    public DrillSettings Settings(ParseResult parsed, Uri? startedPrometheus, CliEnvironment environment) => new(
+    public DrillSettings Settings(ParseResult parsed, CliEnvironment environment) => new(
         Folder(parsed, environment),
-        startedPrometheus ?? (parsed.GetValue(_prometheus) is { } prometheus ? DrillTargetOptions.Address(prometheus) : null),
+        parsed.GetValue(_prometheus) is { } prometheus && !parsed.GetValue(_startPrometheus) ? DrillTargetOptions.Address(prometheus) : null,
         PreviousProgram(parsed, environment),
         new WorkloadOptions());
 

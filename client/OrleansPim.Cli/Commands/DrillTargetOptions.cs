@@ -51,6 +51,9 @@ internal sealed class DrillTargetOptions
             command.Options.Add(option);
     }
 
+    /// <summary>Whether the target is a cluster on this machine, so that the addresses of all its processes are known.</summary>
+    public bool IsLocalCluster(ParseResult parsed) => parsed.GetValue(_start) || parsed.GetValue(_cluster) is not null;
+
     /// <summary>Starts a node for drills that destroy all that there is.</summary>
     /// <exception cref="CliException">It could not be started.</exception>
     public Task<DrillGround> StartNodeAsync(

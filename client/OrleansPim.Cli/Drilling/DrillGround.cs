@@ -1,5 +1,6 @@
 using System.Net;
 using OrleansPim.Cli.Commands;
+using OrleansPim.Cli.Monitoring;
 using OrleansPim.Cli.Processes;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Targets;
@@ -27,17 +28,18 @@ internal sealed class DrillGround : IAsyncDisposable
     /// <summary>What is drilled.</summary>
     public DrillTarget Target { get; private set; } = null!;
 
-    /// <summary>Where its figures are.</summary>
-    public IReadOnlyList<Uri> Scraped { get; private set; } = [];
-
-    /// <summary>A Prometheus that was started for it; <see langword="null"/> if none was.</summary>
-    public Uri? Prometheus { get; private set; }
+    /// <summary>The processes that a Prometheus scrapes.</summary>
+    public IReadOnlyList<ScrapeTarget> Scraped { get; private set; } = [];
 
     /// <summary>Silos that run somewhere, known by the addresses of their administrations.</summary>
     public static DrillGround OfAddresses(
         IReadOnlyList<Uri> silos, string token, IReadOnlyList<Uri> gateways, IReadOnlyList<IPEndPoint> grains, string cluster, string? authority = null)
     {
-        var ground = new DrillGround { Scraped = silos, _authority = authority };
+        var ground = new DrillGround
+        {
+            Scraped = [.. silos.Select(silo => new ScrapeTarget(silo, ScrapeTarget.NodeJob, silo.Authority, cluster))],
+            _authority = authority,
+        };
         ground.Target = new DrillTarget(
             new SiloGroup([.. silos.Select((silo, index) => ground.NewSilo(silos.Count == 1 ? "node" : $"silo-{index}", silo, token))]), gateways,
             grains.Count > 0 ? new ListedSilos(grains) : null, cluster, null);
@@ -56,7 +58,7 @@ internal sealed class DrillGround : IAsyncDisposable
             ExitCode.Unavailable, $"No cluster is running in that folder: {file.Path} does not exist. Start one with pim cluster up --restart.");
         var token = Token(state) ?? givenToken();
         var silos = state.Processes.Where(process => process.Kind == MemberKind.Silo).ToList();
-        var ground = new DrillGround { Scraped = [.. state.Processes.Where(process => process.Kind != MemberKind.Region).Select(process => process.Address)] };
+        var ground = new DrillGround { Scraped = ScrapeTarget.Of(state) };
         ground.Target = new DrillTarget(
             new SiloGroup([.. silos.Select(silo => ground.NewSilo(silo.Name, silo.Address, token))]),
             [.. state.Processes.Select(process => process.Phones).OfType<Uri>()],
@@ -95,15 +97,6 @@ internal sealed class DrillGround : IAsyncDisposable
         ground._started.Add(node);
         ground.Target = ground.Target with { Node = node };
         return ground;
-    }
-
-    /// <summary>Starts a Prometheus that scrapes all of it.</summary>
-    /// <exception cref="CliException">It could not be started.</exception>
-    public async Task StartPrometheusAsync(string folder, CliEnvironment environment, CancellationToken cancellationToken)
-    {
-        var prometheus = await LocalPrometheus.StartAsync(folder, Scraped, environment.Time, cancellationToken).ConfigureAwait(false);
-        _started.Insert(0, prometheus);
-        Prometheus = prometheus.Address;
     }
 
     /// <inheritdoc/>

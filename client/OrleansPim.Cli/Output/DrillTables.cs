@@ -31,6 +31,17 @@ internal static class DrillTables
                 printer.Line($"FOUND: {finding}");
             printer.Line($"{report.Drill.Name}: {report.Outcome.ToString().ToUpperInvariant()}. {report.Reason}{Figures(report.Figures)}");
         }
+
+        PrintAlertSummary(printer, reports);
+    }
+
+    private static void PrintAlertSummary(Printer printer, IReadOnlyList<DrillReport> reports)
+    {
+        var table = new Table().Border(TableBorder.Rounded).Title("Alerts").AddColumns([.. AlertSummary.Columns.Select(column => new TableColumn(column))]);
+        foreach (var row in AlertSummary.Rows(reports))
+            table.AddRow(row.Select(cell => new Text(cell)));
+        if (table.Rows.Count > 0)
+            printer.Show(table);
     }
 
     private static Text Met(bool? passed) => passed switch
@@ -45,5 +56,7 @@ internal static class DrillTables
         $" {figures.Requests} requests, {figures.Acknowledged} acknowledged, {figures.Unknown} unknown, {figures.Lost} lost, recovery "
         + $"{figures.ServedAgainSeconds ?? figures.RecoverySeconds} s, repair {figures.RepairSeconds} s, by protocol: "
         + $"{string.Join(", ", figures.AcknowledgedByDoor.Select(door => $"{door.Key} {door.Value}"))}, alerts fired: "
-        + $"{(figures.AlertsFired.Count == 0 ? "none" : string.Join(", ", figures.AlertsFired))}.");
+        + $"{(figures.AlertsFired.Count == 0 ? "none" : string.Join(", ", Alerts(figures)))}.");
+
+    private static IEnumerable<string> Alerts(DrillFigures figures) => figures.Monitoring?.Fired.Select(alert => alert.ToString()) ?? figures.AlertsFired;
 }

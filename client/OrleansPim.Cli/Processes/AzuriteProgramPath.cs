@@ -16,12 +16,9 @@ internal static class AzuriteProgramPath
             return File.Exists(path) ? path : throw new CliException(ExitCode.Usage, $"Program not found: {path}.");
         }
 
-        return OnPath(environment).Concat(InSourceTree()).FirstOrDefault(File.Exists)
+        return environment.OnPath(Name).Concat(InSourceTree()).FirstOrDefault(File.Exists)
             ?? throw new CliException(ExitCode.Usage, $"{Name} was not found. Install Azurite (npm), or specify it with --azurite-program.");
     }
-
-    private static IEnumerable<string> OnPath(CliEnvironment environment) =>
-        (environment.Variable("PATH") ?? string.Empty).Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries).Select(folder => Path.Combine(folder, Name));
 
     private static IEnumerable<string> InSourceTree()
     {

@@ -1,3 +1,4 @@
+using OrleansPim.Cli.Monitoring;
 using OrleansPim.Clustering.Hosting;
 
 namespace OrleansPim.Cli.Processes;
@@ -5,6 +6,8 @@ namespace OrleansPim.Cli.Processes;
 /// <summary>The processes of a local cluster, with their ports and settings; starts none of them.</summary>
 internal sealed class ClusterLayout
 {
+    private const int ScrapeSeconds = 5;
+
     /// <summary>Lays a cluster out.</summary>
     public ClusterLayout(ClusterPlan plan)
     {
@@ -26,8 +29,18 @@ internal sealed class ClusterLayout
         settings.AddRange(plan.Settings);
 
         (Settings, Regions) = (settings, regions);
+        Vaults = plan.HasVault ? [NewVault(plan, ports)] : [];
         Silos = [.. Enumerable.Range(0, plan.Silos).Select(index => NewSilo(plan, ports, index))];
         Gateways = [.. Enumerable.Range(0, plan.Gateways).Select(index => NewGateway(plan, ports, index))];
+        if (plan.Prometheus is { } program)
+        {
+            Prometheus = new LocalPrometheus(program, Path.Combine(plan.Monitoring, "prometheus"), plan.Targets, ScrapeSeconds, ports.Prometheus())
+            {
+                RunbookServer = Gateways[0].Address,
+            };
+        }
+
+        Monitors = Prometheus is null ? [] : [Prometheus.NewMember(Path.Combine(plan.Logs, "prometheus.log"))];
     }
 
     /// <summary>What every node is told.</summary>
@@ -42,8 +55,29 @@ internal sealed class ClusterLayout
     /// <summary>The gateways.</summary>
     public IReadOnlyList<ClusterMember> Gateways { get; }
 
+    /// <summary>The vault process, if the plan has one.</summary>
+    public IReadOnlyList<ClusterMember> Vaults { get; }
+
+    /// <summary>The configuration of Prometheus; <see langword="null"/> if the plan has none.</summary>
+    public LocalPrometheus? Prometheus { get; }
+
+    /// <summary>The process of Prometheus, if the plan has one.</summary>
+    public IReadOnlyList<ClusterMember> Monitors { get; }
+
+    /// <summary>The processes that serve phones.</summary>
+    public IReadOnlyList<ClusterMember> Serving => [.. Regions, .. Silos, .. Gateways];
+
+    /// <summary>The processes that back up and monitor the others.</summary>
+    public IReadOnlyList<ClusterMember> Companions => [.. Vaults, .. Monitors];
+
     /// <summary>All, in the order in which they start.</summary>
-    public IReadOnlyList<ClusterMember> All => [.. Regions, .. Silos, .. Gateways];
+    public IReadOnlyList<ClusterMember> All => [.. Serving, .. Companions];
+
+    private ClusterMember NewVault(ClusterPlan plan, ClusterPorts ports)
+    {
+        var administration = $"http://127.0.0.1:{ports.VaultAdministration()}";
+        return NewNode(plan, "vault", MemberKind.Vault, new Uri(administration), phones: null, [("Pim__Role", "vault"), ("Pim__Admin__Url", administration)]);
+    }
 
     private ClusterMember NewSilo(ClusterPlan plan, ClusterPorts ports, int index)
     {
@@ -53,6 +87,7 @@ internal sealed class ClusterLayout
         [
             ("Pim__Role", "silo"), ("Pim__Admin__Url", administration),
             ("Pim__Silo__Port", $"{ports.Silo(index)}"), ("Pim__Silo__GatewayPort", $"{grains}"),
+            .. Vaults.Select(vault => ("Pim__Vault__Url", vault.Address.GetLeftPart(UriPartial.Authority))),
         ],
         $"127.0.0.1:{grains}");
     }
@@ -95,6 +130,12 @@ internal sealed class ClusterPorts(bool anyPort)
 
     /// <summary>Where a region's Azurite listens.</summary>
     public int Azurite(int index) => Choose(10_000 + index);
+
+    /// <summary>The vault process's admin port.</summary>
+    public int VaultAdministration() => Choose(8_281);
+
+    /// <summary>The port of Prometheus. Installing its package often starts a system service on the usual port, 9090.</summary>
+    public int Prometheus() => Choose(9_190);
 
     private int Choose(int usual) => anyPort ? FreePort.Take() : usual;
 }

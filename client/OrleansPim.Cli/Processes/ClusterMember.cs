@@ -11,6 +11,14 @@ namespace OrleansPim.Cli.Processes;
 internal sealed class ClusterMember(
     string name, MemberKind kind, IReadOnlyList<string> command, IReadOnlyList<(string Name, string Value)> settings, string log) : IAsyncDisposable
 {
+    /// <summary>How many lines of its log an error message quotes.</summary>
+    public const int TailLines = 20;
+
+    /// <summary>How long a process may take until it is ready.</summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
     private ChildProcess? _process;
 
     /// <summary>What it is called.</summary>
@@ -59,14 +67,30 @@ internal sealed class ClusterMember(
     /// <summary>What others may know of it.</summary>
     public MemberState Describe() => new(name, kind, Process.Id, log, Address, Phones, Grains);
 
-    /// <summary>Whether it says that it may be used.</summary>
-    public async Task<bool> IsReadyAsync(HttpClient http, CancellationToken cancellationToken)
+    /// <summary>Waits until it is ready.</summary>
+    /// <exception cref="CliException">It exited or is not ready in time; the message has the end of its log.</exception>
+    public async Task AwaitReadyAsync(TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(5) };
+        var begin = time.GetTimestamp();
+        while (!await IsReadyAsync(http, cancellationToken).ConfigureAwait(false))
+        {
+            if (Process.ExitCode is { } code)
+                throw new CliException(ExitCode.Failed, $"{name} exited with code {code} during startup:{Environment.NewLine}{Process.Tail(TailLines)}");
+            if (time.GetElapsedTime(begin) > StartLimit)
+                throw new CliException(ExitCode.Failed, $"{name} is not ready after {StartLimit}:{Environment.NewLine}{Process.Tail(TailLines)}");
+            await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> IsReadyAsync(HttpClient http, CancellationToken cancellationToken)
     {
         try
         {
             if (kind == MemberKind.Region)
                 return await IsAnsweringAsync(Address, cancellationToken).ConfigureAwait(false);
-            using var answer = await http.GetAsync(new Uri(Address, "/health/ready"), cancellationToken).ConfigureAwait(false);
+            var route = kind == MemberKind.Prometheus ? "/-/ready" : "/health/ready";
+            using var answer = await http.GetAsync(new Uri(Address, route), cancellationToken).ConfigureAwait(false);
             return answer.IsSuccessStatusCode;
         }
         catch (Exception exception) when (exception is HttpRequestException or SocketException)
@@ -118,4 +142,10 @@ internal enum MemberKind
 
     /// <summary>A gateway.</summary>
     Gateway,
+
+    /// <summary>The process that writes the backup.</summary>
+    Vault,
+
+    /// <summary>Prometheus.</summary>
+    Prometheus,
 }

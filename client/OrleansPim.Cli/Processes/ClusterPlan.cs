@@ -18,9 +18,21 @@ internal sealed record ClusterPlan(
     /// <summary>The ports of the regions' Azurites, if another cluster started them; otherwise none.</summary>
     public IReadOnlyList<int> RunningAzurites { get; init; } = [];
 
+    /// <summary>Whether a vault process backs the cluster up.</summary>
+    public bool HasVault { get; init; }
+
+    /// <summary>The executable of the Prometheus that monitors the cluster; <see langword="null"/> for none.</summary>
+    public string? Prometheus { get; init; }
+
     /// <summary>The regions.</summary>
     public static IReadOnlyList<string> Regions { get; } = ["alpha", "beta", "gamma"];
 
     /// <summary>Where the logs lie.</summary>
     public string Logs => Path.Combine(Folder, "logs", Name);
+
+    /// <summary>The folder for the files of Prometheus and Grafana.</summary>
+    public string Monitoring => Path.Combine(Folder, "monitoring", Name);
+
+    /// <summary>The folder in which every cluster on these regions lists its scrape targets, so that one Prometheus finds them all.</summary>
+    public string Targets => Path.Combine(Folder, "targets");
 }

@@ -8,7 +8,9 @@ namespace OrleansPim.Cli.Processes;
 /// <param name="Data">The folder in which everything lies, the administration's token among it.</param>
 /// <param name="Restarts">Whether a process that ends is started again.</param>
 /// <param name="Processes">Its processes: regions, silos, gateways.</param>
-internal sealed record ClusterState(string Cluster, string Data, bool Restarts, IReadOnlyList<MemberState> Processes);
+/// <param name="Companions">The vault process and Prometheus. They are listed apart, because older versions reject their kinds among the processes.</param>
+internal sealed record ClusterState(
+    string Cluster, string Data, bool Restarts, IReadOnlyList<MemberState> Processes, IReadOnlyList<MemberState>? Companions = null);
 
 /// <summary>Keeps a <see cref="ClusterState"/> as <c>clusters/{name}.json</c> in the cluster's folder, as long as the cluster runs.</summary>
 /// <param name="folder">The cluster's folder.</param>

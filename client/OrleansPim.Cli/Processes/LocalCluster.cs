@@ -1,17 +1,15 @@
+using OrleansPim.Cli.Monitoring;
+
 namespace OrleansPim.Cli.Processes;
 
 /// <summary>A cluster on this machine: silos and gateways as processes, on regions that they share.</summary>
 internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment) : IAsyncDisposable
 {
-    /// <summary>How long a process may take until it is ready.</summary>
-    public static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
-
-    private const int TailLines = 20;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private readonly ClusterLayout _layout = new(plan);
     private readonly ClusterStateFile _state = new(plan.Folder, plan.Name);
-    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(5) };
+    private readonly string _targets = Path.Combine(plan.Targets, plan.Name + ".json");
     private bool _isWritten;
 
     /// <summary>Starts everything, says where it is, and waits until it is told to stop.</summary>
@@ -30,10 +28,10 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         }
     }
 
-    /// <summary>Stops the gateways, then the silos, then the regions, each in peace if it can be.</summary>
+    /// <summary>Stops Prometheus, the gateways, the silos, the vault process and the regions, in this order and gracefully if possible.</summary>
     public async ValueTask DisposeAsync()
     {
-        foreach (var group in new[] { _layout.Gateways, _layout.Silos, _layout.Regions })
+        foreach (var group in new[] { _layout.Monitors, _layout.Gateways, _layout.Silos, _layout.Vaults, _layout.Regions })
         {
             foreach (var ended in await Task.WhenAll(group.Select(member => member.StopAsync(environment.Time))).ConfigureAwait(false))
             {
@@ -46,9 +44,11 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         }
 
         // One that never began may not take away what another one says of itself.
-        if (_isWritten)
-            _state.Delete();
-        _http.Dispose();
+        if (!_isWritten)
+            return;
+        _state.Delete();
+        if (File.Exists(_targets))
+            File.Delete(_targets);
     }
 
     private async Task StartAsync(CancellationToken cancellationToken)
@@ -60,12 +60,26 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         // Older releases can join a local cluster until somebody finalizes it; the rolling-upgrade drill depends on that.
         (string Name, string Value)[] init = [.. _layout.Settings, ("Pim__Role", "init"), ("Pim__Replication__FormsFinalized", "false")];
         if (await NodeTask.RunAsync(plan.Program, init, environment, cancellationToken).ConfigureAwait(false) != (int)ExitCode.Ok)
-            throw new CliException(
-                ExitCode.Failed, $"The regions could not be created. {string.Join(' ', _layout.Regions.Select(member => member.Process.Tail(TailLines)))}");
+        {
+            var logs = _layout.Regions.Select(member => member.Process.Tail(ClusterMember.TailLines));
+            throw new CliException(ExitCode.Failed, $"The regions could not be created. {string.Join(' ', logs)}");
+        }
+
         ClusterRecordKey.EnsureIn(plan.Folder);
         await StartGroupAsync(_layout.Silos, cancellationToken).ConfigureAwait(false);
-        await StartGroupAsync(_layout.Gateways, cancellationToken).ConfigureAwait(false);
+        await StartGroupAsync([.. _layout.Gateways, .. _layout.Vaults], cancellationToken).ConfigureAwait(false);
+        if (_layout.Prometheus is { } prometheus)
+            await StartMonitoringAsync(prometheus, cancellationToken).ConfigureAwait(false);
         WriteState();
+    }
+
+    private async Task StartMonitoringAsync(LocalPrometheus prometheus, CancellationToken cancellationToken)
+    {
+        prometheus.WriteFiles();
+        await StartGroupAsync(_layout.Monitors, cancellationToken).ConfigureAwait(false);
+        var grafana = new GrafanaFiles(Path.Combine(plan.Monitoring, "grafana"));
+        grafana.Write(prometheus);
+        await SayAsync($"For dashboards at {GrafanaFiles.Address}dashboards, run: {grafana.Command}").ConfigureAwait(false);
     }
 
     private async Task StartGroupAsync(IReadOnlyList<ClusterMember> group, CancellationToken cancellationToken)
@@ -76,21 +90,7 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
             await SayAsync(Where(member)).ConfigureAwait(false);
         }
 
-        await Task.WhenAll(group.Select(member => AwaitAsync(member, cancellationToken))).ConfigureAwait(false);
-    }
-
-    private async Task AwaitAsync(ClusterMember member, CancellationToken cancellationToken)
-    {
-        var begin = environment.Time.GetTimestamp();
-        while (!await member.IsReadyAsync(_http, cancellationToken).ConfigureAwait(false))
-        {
-            if (member.Process.ExitCode is { } code)
-                throw new CliException(
-                    ExitCode.Failed, $"{member.Name} exited with code {code} during startup:{Environment.NewLine}{member.Process.Tail(TailLines)}");
-            if (environment.Time.GetElapsedTime(begin) > StartLimit)
-                throw new CliException(ExitCode.Failed, $"{member.Name} is not ready after {StartLimit}:{Environment.NewLine}{member.Process.Tail(TailLines)}");
-            await Task.Delay(Pause, environment.Time, cancellationToken).ConfigureAwait(false);
-        }
+        await Task.WhenAll(group.Select(member => member.AwaitReadyAsync(environment.Time, cancellationToken))).ConfigureAwait(false);
     }
 
     // Whoever kills a process here wants to see what happens then, so the others go on; and so does this one, if it was asked for.
@@ -122,13 +122,21 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
     private void WriteState()
     {
         _isWritten = true;
-        _state.Write(new ClusterState(plan.Name, plan.Folder, plan.Restarts, [.. _layout.All.Select(member => member.Describe())]));
+        var state = new ClusterState(
+            plan.Name,
+            plan.Folder,
+            plan.Restarts,
+            [.. _layout.Serving.Select(member => member.Describe())],
+            [.. _layout.Companions.Select(member => member.Describe())]);
+        ScrapeTarget.Write(_targets, ScrapeTarget.Of(state));
+        _state.Write(state);
     }
 
     private static string Where(ClusterMember member) => member.Kind switch
     {
         MemberKind.Region => $"{member.Name}: process {member.Process.Id}, {member.Address}",
-        MemberKind.Silo => $"{member.Name}: process {member.Process.Id}, admin API {member.Address}",
+        MemberKind.Prometheus => $"{member.Name}: process {member.Process.Id}, alerts {member.Address}alerts, queries {member.Address}graph",
+        MemberKind.Silo or MemberKind.Vault => $"{member.Name}: process {member.Process.Id}, admin API {member.Address}",
         _ => $"{member.Name}: process {member.Process.Id}, clients {member.Phones}, admin API {member.Address}",
     };
 

@@ -11,6 +11,7 @@ namespace OrleansPim.Drills.Catalog;
 /// <param name="Alerts">The alerts that it must fire.</param>
 /// <param name="PendingAlerts">Those that wait for longer than the drill lasts: they must be pending, or fire.</param>
 /// <param name="SilentAlerts">Those that would be false: they must not fire.</param>
+/// <param name="Monitoring">Whether the fault should page; <see langword="null"/> if that is not documented.</param>
 internal sealed record DrillDefinition(
     string Name,
     string Hypothesis,
@@ -21,4 +22,10 @@ internal sealed record DrillDefinition(
     DrillCriteria Criteria,
     IReadOnlyList<string> Alerts,
     IReadOnlyList<string>? PendingAlerts = null,
-    IReadOnlyList<string>? SilentAlerts = null);
+    IReadOnlyList<string>? SilentAlerts = null,
+    DrillMonitoring? Monitoring = null)
+{
+    /// <summary>The drill as it runs while alerts are checked: its fault lasts long enough for them to fire.</summary>
+    public DrillDefinition HeldForAlerts() =>
+        Monitoring?.HoldSeconds is { } seconds && seconds > Injection.Seconds ? this with { Injection = Injection with { Seconds = seconds } } : this;
+}

@@ -35,6 +35,10 @@ internal static class DrillRules
             return "Faults that simulate a bad version or an insider need blobs to damage.";
         if (injection.NeedsSmallNode && injection is not { Subscribers: > 0 and <= MaximumCrowd, Pulses: 1 })
             return $"A crowd must have 1 to {MaximumCrowd} subscribers and exactly one pulse.";
+        if (drill.Monitoring is { HoldSeconds: < 1 or > MaximumSeconds })
+            return $"The monitoring section's holdSeconds must be 1 to {MaximumSeconds}.";
+        if (drill.Monitoring is { } monitoring && string.IsNullOrWhiteSpace(monitoring.Reason))
+            return "The monitoring section must give the reason why the fault pages, or why it does not.";
         return drill.Criteria is { EqualWithinSeconds: > 0, RecoveredWithinSeconds: > 0 } ? null : "The time limits in the criteria must be greater than 0.";
     }
 }

@@ -18,6 +18,7 @@ namespace OrleansPim.Drills.Reports;
 /// <param name="Replayed">Acknowledged writes that were sent once more under their request ids in the end.</param>
 /// <param name="AcknowledgedByDoor">Acknowledged writes by the way in that they took.</param>
 /// <param name="AlertsFired">Alerts that began to fire during the drill.</param>
+/// <param name="Monitoring">The outage and the alerts' delays; <see langword="null"/> if the drill ran without Prometheus.</param>
 internal sealed record DrillFigures(
     int Requests,
     int Acknowledged,
@@ -35,4 +36,5 @@ internal sealed record DrillFigures(
     long RepairedBlobs,
     int Replayed,
     IReadOnlyDictionary<string, int> AcknowledgedByDoor,
-    IReadOnlyList<string> AlertsFired);
+    IReadOnlyList<string> AlertsFired,
+    MonitoringFigures? Monitoring = null);

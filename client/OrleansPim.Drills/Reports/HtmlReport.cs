@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
+using OrleansPim.Drills.Running.Alerts;
 
 namespace OrleansPim.Drills.Reports;
 
@@ -12,6 +13,8 @@ internal static class HtmlReport
         body { font: 16px/1.5 system-ui, sans-serif; margin: 0 auto; max-width: 60rem; padding: 1rem; overflow-wrap: anywhere; }
         h1 { font-size: 1.5rem; } h2 { font-size: 1.2rem; margin-top: 2.5rem; }
         table { border-collapse: collapse; width: 100%; } th, td { text-align: left; padding: .25rem .5rem; border-bottom: 1px solid var(--line); vertical-align: top; }
+        .summary th, .summary td { white-space: nowrap; } .summary td:last-child { white-space: normal; overflow-wrap: normal; }
+        .checks td:nth-child(2), .checks th { white-space: nowrap; }
         .wide { overflow-x: auto; } svg { width: 100%; height: auto; }
         .Passed, .yes { color: var(--ok); font-weight: 600; } .Failed, .no { color: var(--bad); font-weight: 600; } .Inconclusive { color: var(--warn); font-weight: 600; }
         .fault { fill: #c6282822; } .ok { fill: var(--ok); } .bad { fill: var(--bad); }
@@ -35,6 +38,7 @@ internal static class HtmlReport
 
             """);
         AppendSummary(page, reports);
+        AppendAlertSummary(page, reports);
         foreach (var report in reports)
             AppendDrill(page, report);
         return page.Append("</body></html>\n").ToString();
@@ -42,7 +46,10 @@ internal static class HtmlReport
 
     private static void AppendSummary(StringBuilder page, IReadOnlyList<DrillReport> reports)
     {
-        page.Append("""<div class="wide"><table><tr><th>Drill</th><th>Verdict</th><th>Requests</th><th>Acknowledged</th><th>Unknown</th><th>Lost</th><th>Recovery</th><th>Repair</th><th>Alerts fired</th></tr>""");
+        page.Append("""
+            <div class="wide"><table class="summary"><tr><th>Drill</th><th>Verdict</th><th>Requests</th><th>Acknowledged</th><th>Unknown</th><th>Lost</th>
+            <th>Recovery</th><th>Repair</th><th>Alerts fired</th></tr>
+            """);
         foreach (var report in reports)
         {
             var figures = report.Figures;
@@ -58,6 +65,36 @@ internal static class HtmlReport
         page.Append("</table></div>\n");
     }
 
+    private static void AppendAlertSummary(StringBuilder page, IReadOnlyList<DrillReport> reports)
+    {
+        var rows = AlertSummary.Rows(reports);
+        if (rows.Count == 0)
+            return;
+        page.Append(CultureInfo.InvariantCulture, $"""
+            <h2>Alerts</h2>
+            <p>Delays count from the injection. "Phones" is how long the average phone was not served; from {PhoneOutage.PageSeconds:0} s,
+            a page is required.</p>
+            <div class="wide"><table class="summary"><tr>{string.Concat(AlertSummary.Columns.Select(column => $"<th>{column}</th>"))}</tr>
+
+            """);
+        foreach (var row in rows)
+        {
+            var cells = string.Concat(row.SkipLast(1).Select(cell => $"<td>{Text(cell)}</td>"));
+            page.Append(CultureInfo.InvariantCulture, $"<tr>{cells}<td class=\"{row[^1]}\">{row[^1]}</td></tr>\n");
+        }
+
+        page.Append("</table></div>\n");
+    }
+
+    private static void AppendAlerts(StringBuilder page, DrillReport report)
+    {
+        if (report.Figures?.Monitoring is not { } monitoring)
+            return;
+        var fired = monitoring.Fired.Count == 0 ? "none" : string.Join(", ", monitoring.Fired);
+        var earlier = monitoring.Earlier.Count == 0 ? "" : $" Already firing before the drill: {string.Join(", ", monitoring.Earlier)}.";
+        page.Append(CultureInfo.InvariantCulture, $"<p>Alerts: {Text(fired)}.{Text(earlier)} {Text(report.Drill.Monitoring?.Reason ?? "")}</p>\n");
+    }
+
     private static void AppendDrill(StringBuilder page, DrillReport report)
     {
         page.Append(CultureInfo.InvariantCulture, $"""
@@ -70,6 +107,7 @@ internal static class HtmlReport
             violet quarantined, red down, grey unknown. Shaded: fault active.</p>
 
             """);
+        AppendAlerts(page, report);
         AppendChecks(page, report);
         if (report.Lost.Count + report.Findings.Count > 0)
         {

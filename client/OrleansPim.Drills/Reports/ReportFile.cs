@@ -35,9 +35,7 @@ internal static class ReportFile
         {
             Regions = report.Regions ?? [],
             Reason = report.Reason ?? string.Empty,
-            Figures = report.Figures is { } figures
-                ? figures with { AcknowledgedByDoor = figures.AcknowledgedByDoor ?? new Dictionary<string, int>(), AlertsFired = figures.AlertsFired ?? [] }
-                : null,
+            Figures = report.Figures is { } figures ? Complete(figures) : null,
             Checks = report.Checks ?? [],
             Lost = report.Lost ?? [],
             Findings = report.Findings ?? [],
@@ -47,4 +45,11 @@ internal static class ReportFile
             History = report.History ?? string.Empty,
         }
         : throw new JsonException("A report must be a JSON array of drills with their names and injections.");
+
+    private static DrillFigures Complete(DrillFigures figures) => figures with
+    {
+        AcknowledgedByDoor = figures.AcknowledgedByDoor ?? new Dictionary<string, int>(),
+        AlertsFired = figures.AlertsFired ?? [],
+        Monitoring = figures.Monitoring is { } monitoring ? monitoring with { Fired = monitoring.Fired ?? [], Earlier = monitoring.Earlier ?? [] } : null,
+    };
 }

@@ -1,6 +1,7 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
+using OrleansPim.Drills.Running.Alerts;
 using OrleansPim.Drills.Running.Injections;
 using OrleansPim.Drills.Targets;
 using OrleansPim.Drills.Workload;
@@ -8,7 +9,7 @@ using OrleansPim.Drills.Workload;
 namespace OrleansPim.Drills.Running;
 
 /// <summary>One drill from its steady state to its verdict.</summary>
-internal sealed class DrillRun : IDisposable
+internal sealed class DrillRun
 {
     /// <summary>How long the workload goes on after the last healing.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(4);
@@ -21,7 +22,8 @@ internal sealed class DrillRun : IDisposable
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
-    private static readonly string[] DataAlerts = ["PimIntegrityViolation", "PimSubscribersHeld", "PimAmnesiaGuardTripped"];
+    /// <summary>How long a missing page is awaited after the fault's removal: a burn-rate alert can fire minutes after a short outage.</summary>
+    private static readonly TimeSpan PageLimit = TimeSpan.FromMinutes(3);
 
     private readonly DrillDefinition _drill;
     private readonly IInjection _injection;
@@ -36,6 +38,8 @@ internal sealed class DrillRun : IDisposable
     private IReadOnlyList<string> _differences = [];
     private double? _repairSeconds;
     private double _healingFrom;
+    private double? _injectingFrom;
+    private double _watchedUntil;
     private string? _aborted;
 
     public DrillRun(
@@ -57,7 +61,7 @@ internal sealed class DrillRun : IDisposable
     public async Task<DrillReport> ExecuteAsync(DateTimeOffset started, string history, CancellationToken cancellationToken)
     {
         using var stop = new CancellationTokenSource();
-        var watching = Task.WhenAll(_watch.RunAsync(stop.Token), _alerts?.RunAsync(stop.Token) ?? Task.CompletedTask);
+        var watching = Task.WhenAll(_watch.RunAsync(stop.Token), _alerts?.RunAsync(() => Now / 1000, stop.Token) ?? Task.CompletedTask);
         string? obstacle;
         try
         {
@@ -79,15 +83,13 @@ internal sealed class DrillRun : IDisposable
         {
             await _injection.HealAsync(Say).ConfigureAwait(false);
             await _workload.StopAsync().ConfigureAwait(false);
+            _watchedUntil = Now;
             await stop.CancelAsync().ConfigureAwait(false);
             await watching.ConfigureAwait(false);
         }
 
         return await ConcludeAsync(started, history, obstacle, cancellationToken).ConfigureAwait(false);
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _alerts?.Dispose();
 
     private async Task<string?> RunAsync(CancellationToken cancellationToken)
     {
@@ -112,8 +114,23 @@ internal sealed class DrillRun : IDisposable
         await Task.Delay(_drill.Criteria.ServedAgainWithinSeconds is null ? Aftermath : LongAftermath, _time, cancellationToken).ConfigureAwait(false);
         await _workload.StopAsync().ConfigureAwait(false);
         await AwaitEqualAsync(cancellationToken).ConfigureAwait(false);
+        await AwaitPageAsync(cancellationToken).ConfigureAwait(false);
         return null;
     }
+
+    private async Task AwaitPageAsync(CancellationToken cancellationToken)
+    {
+        var outage = OutageSeconds();
+        bool IsMissing() => MonitoringJudge.Judge(_drill, ObserveAlerts(Now), outage).Figures is { ReachedPhones: true, FirstPage: null };
+        if (IsMissing())
+            Say($"the fault reached phones; waiting up to {PageLimit.TotalMinutes:0} minutes for a page");
+        while (IsMissing() && Now < _faults[^1].To + PageLimit.TotalMilliseconds)
+            await Task.Delay(Step, _time, cancellationToken).ConfigureAwait(false);
+    }
+
+    private double OutageSeconds() => PhoneOutage.Seconds(PhoneOutage.OfGateways(_workload.History.Requests).Concat(_injection.PhoneRequests));
+
+    private ObservedAlerts? ObserveAlerts(double until) => _alerts?.History.Summarize(_injectingFrom!.Value / 1000, _faults[0].From / 1000, until / 1000);
 
     private string? Unsteady()
     {
@@ -128,6 +145,7 @@ internal sealed class DrillRun : IDisposable
         if (_drill.Injection.IsOfRegions)
             _watch.Expect(_injection.Targets, _drill.Criteria.BeginsNewLife ? ["quarantined"] : ["down", "quarantined"]);
         Say($"injecting {_drill.Injection.Fault} into {string.Join(" and ", _injection.Targets)}");
+        _injectingFrom ??= Now;
         await _injection.BreakAsync(pulse, cancellationToken).ConfigureAwait(false);
         Mark("injected");
         var from = Now;
@@ -232,18 +250,22 @@ internal sealed class DrillRun : IDisposable
 
     private DrillReport Judged(DrillReport report, WorkloadVerdict verdict, IReadOnlyList<RequestRecord> requests)
     {
-        var figures = Measure(verdict, requests);
+        var monitoring = MonitoringJudge.Judge(_drill, ObserveAlerts(_watchedUntil), OutageSeconds());
+        var figures = Measure(verdict, requests, monitoring.Figures);
         List<DrillCheck> checks = [.. new DrillJudge(_drill).Judge(
-            figures, verdict, requests, _faults, _injection.Findings, Timeline.ServedAgain(requests, _healingFrom, requests.Max(request => request.At))), .. CheckAlerts()];
+            figures, verdict, requests, _faults, _injection.Findings, Timeline.ServedAgain(requests, _healingFrom, requests.Max(request => request.At)))];
         if (_aborted is not null)
             checks.Insert(0, new DrillCheck("no abort condition is met", false, _aborted));
-        var failed = checks.Where(check => check.Passed == false).ToList();
+        if (monitoring.Figures?.FirstAlert is { } alert)
+            _marks.Add(new DrillMark(Math.Round((_faults[0].From / 1000) + alert.Seconds, 1), "alert"));
+        var (outcome, reason) = monitoring.Conclude(checks);
         return report with
         {
-            Outcome = failed.Count == 0 ? DrillOutcome.Passed : DrillOutcome.Failed,
-            Reason = failed.Count == 0 ? "Every criterion was met." : string.Join(" ", failed.Select(check => $"Not met: {check.Criterion} ({check.Measured}).")),
+            Outcome = outcome,
+            Reason = reason,
             Figures = figures,
-            Checks = checks,
+            Checks = [.. checks, .. monitoring.Checks],
+            Marks = [.. _marks.OrderBy(mark => mark.At)],
             Lost = verdict.Lost,
             Findings = [.. verdict.Violations, .. verdict.Deleted.Select(item => $"{item} is missing"), .. verdict.Unread.Select(item => $"{item} cannot be read"), .. Remaining()],
         };
@@ -252,7 +274,7 @@ internal sealed class DrillRun : IDisposable
     // Whoever finds that a region lacks something has to know what, or the next run has to find it once more.
     private IEnumerable<string> Remaining() => _repairSeconds is null ? _differences.Select(difference => $"still different at the end: {difference}") : [];
 
-    private DrillFigures Measure(WorkloadVerdict verdict, IReadOnlyList<RequestRecord> requests)
+    private DrillFigures Measure(WorkloadVerdict verdict, IReadOnlyList<RequestRecord> requests, MonitoringFigures? monitoring)
     {
         var (first, last) = (_faults[0].From, _faults[^1].To);
         var failures = requests.Where(request => !request.IsAnswered && request.End > last).ToList();
@@ -276,32 +298,8 @@ internal sealed class DrillRun : IDisposable
             _injection.Findings.RepairedBlobs,
             verdict.Replayed,
             requests.Where(request => request.IsAcknowledged).CountBy(request => request.Door).OrderBy(door => door.Key, StringComparer.Ordinal).ToDictionary(),
-            _alerts?.Fired ?? []);
-    }
-
-    private IEnumerable<DrillCheck> CheckAlerts() => _drill.Alerts.Select(alert => CheckAlert(alert, mayBePending: false))
-        .Concat((_drill.PendingAlerts ?? []).Select(alert => CheckAlert(alert, mayBePending: true)))
-        .Concat(_alerts is { HasAnswered: true } ? [CheckSilence(_alerts.Fired)] : []);
-
-    private DrillCheck CheckSilence(IEnumerable<string> fired)
-    {
-        var surprises = fired.Intersect(DataAlerts.Concat(_drill.SilentAlerts ?? [])).Except(_drill.Alerts).ToList();
-        return new DrillCheck(
-            "no unexpected data alert fires", surprises.Count == 0, surprises.Count == 0 ? "none fired" : string.Join(", ", surprises));
-    }
-
-    private DrillCheck CheckAlert(string alert, bool mayBePending)
-    {
-        var criterion = mayBePending ? $"alert {alert} is pending or fires" : $"alert {alert} fires";
-        if (_alerts is null)
-            return new DrillCheck(criterion, null, "not checked: --prometheus was not specified");
-        if (!_alerts.HasAnswered)
-            return new DrillCheck(criterion, null, "not checked: Prometheus did not respond");
-        if (!_alerts.States.TryGetValue(alert, out var state))
-            return _alerts.Older.Contains(alert)
-                ? new DrillCheck(criterion, null, "not checked: already active before the drill started")
-                : new DrillCheck(criterion, false, "did not fire");
-        return new DrillCheck(criterion, mayBePending || state == "firing", state);
+            [.. (monitoring?.Fired ?? []).Select(alert => alert.Name).Order(StringComparer.Ordinal)],
+            monitoring);
     }
 
     private void Mark(string name) => _marks.Add(new DrillMark(Math.Round(Now / 1000, 1), name));

@@ -1,6 +1,7 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
+using OrleansPim.Drills.Running.Alerts;
 using OrleansPim.Drills.Targets;
 using OrleansPim.Drills.Workload;
 
@@ -27,6 +28,8 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
     /// <exception cref="AdministrationException">The cluster did not answer before anything was begun.</exception>
     public async Task<DrillReport> RunAsync(DrillDefinition drill, DrillVictim victim, CancellationToken cancellationToken)
     {
+        if (settings.Prometheus is not null)
+            drill = drill.HeldForAlerts();
         var report = await ReadyAsync(cancellationToken).ConfigureAwait(false);
         var newInjection = new InjectionFactory(drill, target, settings, time).Choose(victim, report);
         var told = new List<DrillSilo>();
@@ -57,18 +60,26 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
             await new BlobPile(target.Silos, target.Gateways[0], settings.Workload.Patience).PrepareAsync(blobs, cancellationToken).ConfigureAwait(false);
         }
 
+        using var alerts = await WatchAlertsAsync(drill, cancellationToken).ConfigureAwait(false);
         progress($"{drill.Name}: provisioning {settings.Workload.Subscribers} subscribers");
         var options = settings.Workload with { HasRival = drill.Injection.Fault == "rival" };
         var workload = await DrillWorkload.StartAsync(target, options, history, time, cancellationToken).ConfigureAwait(false);
         await using (workload.ConfigureAwait(false))
         {
-            var alerts = settings.Prometheus is { } prometheus ? new AlertWatch(prometheus, time.GetUtcNow(), time) : null;
-            using var run = new DrillRun(
+            var run = new DrillRun(
                 drill, watch => newInjection(workload, watch, text => progress($"{drill.Name}: {text}")), target.Silos, alerts, workload, progress, time);
             var report = await run.ExecuteAsync(started, history, cancellationToken).ConfigureAwait(false);
             await TellAsync(report).ConfigureAwait(false);
             return report;
         }
+    }
+
+    private async Task<AlertWatch?> WatchAlertsAsync(DrillDefinition drill, CancellationToken cancellationToken)
+    {
+        if (settings.Prometheus is not { } prometheus)
+            return null;
+        progress($"{drill.Name}: waiting until Prometheus at {prometheus} scrapes the cluster");
+        return await AlertWatch.OpenAsync(prometheus, drill.Name, time, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task AnnounceAsync(DrillDefinition drill, List<DrillSilo> told, CancellationToken cancellationToken)

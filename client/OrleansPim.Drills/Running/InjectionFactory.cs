@@ -29,7 +29,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         {
             return target.Node is null
                 ? throw new DrillRefusedException($"{drill.Name} needs a dedicated node with little memory; pim drill run starts one.")
-                : (_, _, _) => new CrowdInjection(Injection, [.. report.Regions.Select(region => region.Name)], target, time);
+                : (workload, _, _) => new CrowdInjection(Injection, [.. report.Regions.Select(region => region.Name)], target, workload.History, time);
         }
 
         var regions = ChooseRegions(victim.Region, report);

@@ -14,9 +14,12 @@ namespace OrleansPim.Drills.Workload;
 /// <param name="patience">How long it waits for an answer.</param>
 internal sealed class GrainDoor(PimClient client, string place, string subscriber, string device, TimeSpan patience) : IDoor
 {
+    /// <summary>Its name in a history.</summary>
+    public const string DoorName = "grain";
+
     private readonly SubscriberClient _subscriber = client.Subscriber(SubscriberId.Parse(subscriber));
 
-    public string Name => "grain";
+    public string Name => DoorName;
 
     public string Place => place;
 

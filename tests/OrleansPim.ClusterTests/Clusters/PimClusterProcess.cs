@@ -43,10 +43,11 @@ internal sealed class PimClusterProcess : IAsyncDisposable
     }, Log.ToString);
 
     /// <summary>The processes, as the file says that others read.</summary>
-    public IReadOnlyList<(string Name, string Kind, int Id, Uri Address, Uri? Phones)> Processes()
+    /// <param name="list">The file's list: <c>processes</c> or <c>companions</c>.</param>
+    public IReadOnlyList<(string Name, string Kind, int Id, Uri Address, Uri? Phones)> Processes(string list = "processes")
     {
         using var state = JsonDocument.Parse(File.ReadAllBytes(StateFile));
-        return [.. state.RootElement.GetProperty("processes").EnumerateArray().Select(process => (
+        return [.. state.RootElement.GetProperty(list).EnumerateArray().Select(process => (
             process.GetProperty("name").GetString()!,
             process.GetProperty("kind").GetString()!,
             process.GetProperty("id").GetInt32(),

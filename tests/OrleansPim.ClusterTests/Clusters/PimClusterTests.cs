@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.ClusterTests.Programs;
 using OrleansPim.TestKit.Azurite;
 
 namespace OrleansPim.ClusterTests.Clusters;
@@ -52,6 +54,33 @@ public sealed class PimClusterTests
         Assert.Equal(0, await cluster.HangUpAsync());
 
         Assert.All(processes, process => Assert.False(Directory.Exists($"/proc/{process.Id}"), $"{process.Name} still runs."));
+    }
+
+    [Fact]
+    public async Task Monitoring_option_adds_a_vault_and_a_Prometheus_that_scrapes_every_process_and_ends_with_the_cluster()
+    {
+        ExternalProgram.Require("prometheus");
+        var stop = TestContext.Current.CancellationToken;
+        await using var cluster = new PimClusterProcess("--silos", "1", "--gateways", "1", "--monitoring");
+        await cluster.IsReadyAsync();
+        var (processes, companions) = (cluster.Processes(), cluster.Processes("companions"));
+        Assert.Equal(["silo", "gateway"], processes.Select(process => process.Kind));
+        Assert.Equal(["vault", "prometheus"], companions.Select(process => process.Kind));
+        Assert.True(cluster.Log.Contains($"{companions[1].Address}alerts") && cluster.Log.Contains("grafana server"), cluster.Log.ToString());
+
+        using var prometheus = new HttpClient { BaseAddress = companions[1].Address };
+        async Task<JsonNode> GetAsync(string route) => JsonNode.Parse(await prometheus.GetStringAsync(new Uri(route, UriKind.Relative), stop))!["data"]!;
+        string[] expected = ["pim orleanspim-gateway gateway-0", "pim orleanspim-silo silo-0", "pim orleanspim-vault vault"];
+        await Eventually.HoldsAsync("every process is scraped", async () => (await GetAsync("api/v1/query?query=up%3D%3D1"))["result"]!.AsArray()
+            .Select(series => series!["metric"]!).Select(labels => $"{labels["namespace"]} {labels["job"]} {labels["instance"]}")
+            .Order(StringComparer.Ordinal).SequenceEqual(expected), cluster.Log.ToString);
+        Assert.Contains("PimNoQuorum", (await GetAsync("api/v1/rules")).ToJsonString(), StringComparison.Ordinal);
+
+        using var vault = new HttpClient { BaseAddress = companions[0].Address };
+        Assert.True(await new AdministrationClient(vault, NodeProcess.Token).RunVaultAsync(stop) is { Healthy: true, CompleteAt: not null });
+
+        Assert.Equal(0, await cluster.InterruptAsync());
+        Assert.All(processes.Concat(companions), process => Assert.False(Directory.Exists($"/proc/{process.Id}"), $"{process.Name} still runs."));
     }
 
     private static async Task<bool> IsReadyAsync(Uri administration)

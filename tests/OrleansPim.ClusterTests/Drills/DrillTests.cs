@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 using OrleansPim.Cli;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Nodes;
@@ -36,6 +38,23 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         Assert.Contains(report.Checks, check => check is { Criterion: "alert PimNoQuorum fires", Passed: true, Measured: "firing" });
         Assert.Contains(report.Checks, check => check is { Criterion: "alert PimRegionUnavailable is pending or fires", Passed: true });
         Assert.Contains("PimNoQuorum", report.Figures!.AlertsFired);
+        Assert.True(report.Figures.Monitoring is { OutageSeconds: > 5, FirstPage: not null }, $"{report.Figures.Monitoring}");
+        Assert.Contains(report.Figures.Monitoring.Fired, alert => alert is { Name: "PimNoQuorum", Severity: "page", Seconds: >= 0 });
+    }
+
+    [Fact]
+    public async Task Drill_is_refused_if_its_Prometheus_does_not_respond()
+    {
+        using var folder = new TemporaryFolder();
+        await _node.AllRegionsVoteAsync();
+
+        // A port that is bound without listening refuses every connection.
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var refusal = await TellAsync(folder, Unavailable, "run", "disk-full", "--prometheus", $"http://{closed.LocalEndPoint}/");
+
+        Assert.Contains($"Prometheus at http://{closed.LocalEndPoint}/ does not respond", refusal, StringComparison.Ordinal);
+        Assert.Null((await _node.Administration.GetFaultsAsync(Stop)).Drill);
     }
 
     [Fact]

@@ -22,6 +22,7 @@ internal static class ShortDrill
         steady["seconds"] = 2;
         steady["minimumAcknowledgedPerSecond"] = 1;
         drill["injection"]!["seconds"] = seconds;
+        drill["monitoring"]!.AsObject().Remove("holdSeconds");
         if (subscribers is not null)
             drill["injection"]!["subscribers"] = subscribers;
         Widen(drill["abort"]!.AsObject(), "withoutAcknowledgementSeconds");

@@ -44,6 +44,28 @@ public sealed class DrillCatalogTests
         Assert.True(longest < TimeSpan.FromMinutes(45).TotalSeconds, $"{longest} s");
     }
 
+    [Fact]
+    public void Every_drill_documents_whether_it_pages_and_names_only_alerts_that_do()
+    {
+        var rules = Repository.Read("k8s/monitoring/alerts.yaml").Split("- alert: ").Skip(1);
+        var pages = rules.Where(rule => rule.Contains("  severity: page\n", StringComparison.Ordinal)).Select(rule => rule.Split('\n')[0]).ToList();
+
+        Assert.All(DrillCatalog.All, drill =>
+        {
+            Assert.NotNull(drill.Monitoring);
+            Assert.Empty((drill.Monitoring.Pages ?? []).Except(pages));
+        });
+    }
+
+    [Fact]
+    public void Fault_is_held_longer_for_alerts_but_never_shorter()
+    {
+        var drill = DrillCatalog.Find("quorum-loss")!;
+
+        Assert.Equal((20, 75), (drill.Injection.Seconds, drill.HeldForAlerts().Injection.Seconds));
+        Assert.Equal(300, (drill with { Injection = drill.Injection with { Seconds = 300 } }).HeldForAlerts().Injection.Seconds);
+    }
+
     [Theory]
     [InlineData("\"fault\": \"full\"", "\"fault\": \"full\", \"surprise\": 1")]
     [InlineData("\"hypothesis\"", "\"hypotheses\"")]

@@ -14,6 +14,7 @@ public sealed class DrillRulesTests
     [InlineData("\"seconds\": 75", "\"seconds\": 75, \"regions\": 3", "one or two regions")]
     [InlineData("\"fault\": \"full\"", "\"fault\": \"clock\"", "one offset for each pulse")]
     [InlineData("\"equalWithinSeconds\": 60", "\"equalWithinSeconds\": 0", "time limits in the criteria must be greater than 0")]
+    [InlineData("\"reason\":", "\"holdSeconds\": 0, \"reason\":", "holdSeconds must be 1 to 1800")]
     public void Wrong_drill_is_refused_with_its_fault(string right, string wrong, string message)
     {
         var text = DrillCatalog.Text("disk-full");

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
+using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Drills;
@@ -45,6 +46,23 @@ public sealed class ReportFileTests
         });
     }
 
+    [Fact]
+    public async Task Console_JSON_and_HTML_name_the_first_alert_and_its_delay()
+    {
+        using var folder = new TemporaryFolder();
+        var page = ReportFile.Write(folder.Path, "report", [NewReport(), NewReport() with { Figures = null }]);
+
+        var console = await CommandLine.RunInAsync(folder.Path, [], "drill", "report", "report.json");
+        var json = await CommandLine.RunInAsync(folder.Path, [], "drill", "report", "report.json", "--json");
+
+        Assert.Matches(@"region-blackhole\W+blackhole\W+PimRegionUnavailable\W+ticket\W+63 s\W+none\W+absorbed, 0.4 s\W+Passed", console.Output);
+        Assert.Matches(@"blackhole\W+not checked", console.Output);
+        var first = JsonNode.Parse(json.Output)![0]!["figures"]!["monitoring"]!["firstAlert"]!;
+        Assert.Equal(("PimRegionUnavailable", "ticket", 63.2), ((string?)first["name"], (string?)first["severity"], (double)first["seconds"]!));
+        var html = await File.ReadAllTextAsync(page, TestContext.Current.CancellationToken);
+        Assert.Contains("<td>blackhole</td><td>PimRegionUnavailable</td><td>ticket</td><td>63 s</td>", html, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("null")]
     [InlineData("[null]")]
@@ -67,7 +85,10 @@ public sealed class ReportFileTests
         new DateTimeOffset(2030, 1, 2, 3, 4, 5, TimeSpan.Zero),
         DrillOutcome.Passed,
         "Every criterion was met.",
-        new DrillFigures(100, 50, 1, 0, 0, 0, 10, 20, 1, null, 2, 3, 0, 0, 40, new Dictionary<string, int> { ["dav"] = 50 }, ["PimRegionUnavailable"]),
+        new DrillFigures(100, 50, 1, 0, 0, 0, 10, 20, 1, null, 2, 3, 0, 0, 40, new Dictionary<string, int> { ["dav"] = 50 }, ["PimRegionUnavailable"])
+        {
+            Monitoring = new MonitoringFigures(0.4, false, [new FiredAlert("PimRegionUnavailable", "ticket", 63.2)], ["PimVaultBehind"]),
+        },
         [new DrillCheck("no acknowledged write is lost", true, "0 of 50 lost")],
         [],
         [],

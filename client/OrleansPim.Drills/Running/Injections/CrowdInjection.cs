@@ -2,13 +2,16 @@ using System.Collections.Concurrent;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
+using OrleansPim.Drills.Running.Alerts;
 using OrleansPim.Drills.Targets;
+using OrleansPim.Drills.Workload;
 using OrleansPim.Drills.Workload.Phones;
 
 namespace OrleansPim.Drills.Running.Injections;
 
 /// <summary>Lets more subscribers use a node than fit into its memory: a few at a time (<c>heap</c>), or all at once (<c>overload</c>).</summary>
-internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<string> regions, DrillTarget target, TimeProvider time) : IInjection
+internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<string> regions, DrillTarget target, WorkloadHistory history, TimeProvider time)
+    : IInjection
 {
     private const int Lanes = 4;
 
@@ -19,6 +22,7 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
     private static readonly TimeSpan MetricsTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentQueue<PhoneTurn> _turns = new();
+    private readonly ConcurrentQueue<PhoneRequest> _flood = new();
     private Task _running = Task.CompletedTask;
     private MetricSamples _metrics = new("");
     private volatile bool _ends;
@@ -27,6 +31,8 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
     public IReadOnlyList<string> Targets => [target.Silos.All[0].Name];
 
     public InjectionFindings Findings => new(0, 0, false, [CheckFailures(), .. IsOverload ? CheckOverload() : CheckHeap()]);
+
+    public IEnumerable<PhoneRequest> PhoneRequests => _flood;
 
     private bool IsOverload => injection.Fault == "overload";
 
@@ -105,9 +111,13 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
 
     private async ValueTask FloodAsync(PollingPhone phone, CancellationToken cancellationToken)
     {
+        var name = $"crowd-{SampleItems.NewUid()}";
         while (!_ends)
         {
-            _turns.Enqueue(await PhoneTurn.RunAsync(() => phone.GetAsync(cancellationToken), time).ConfigureAwait(false));
+            var at = history.Now;
+            var turn = await PhoneTurn.RunAsync(() => phone.GetAsync(cancellationToken), time).ConfigureAwait(false);
+            _turns.Enqueue(turn);
+            _flood.Enqueue(new PhoneRequest(name, at, history.Now, turn.IsServed));
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -1,3 +1,5 @@
+using OrleansPim.Drills.Running.Alerts;
+
 namespace OrleansPim.Drills.Running.Injections;
 
 /// <summary>One way to break something, and to heal it.</summary>
@@ -22,4 +24,7 @@ internal interface IInjection
 
     /// <summary>What it found out beside the workload.</summary>
     InjectionFindings Findings { get; }
+
+    /// <summary>The requests of phones that are part of the fault, such as an overloading crowd.</summary>
+    IEnumerable<PhoneRequest> PhoneRequests => [];
 }
