@@ -48,6 +48,17 @@ public sealed class SizingTests
         Assert.InRange(PeakFactor * milliseconds / 1000, cores / 4, cores);
     }
 
+    [Fact]
+    public void Vault_process_has_the_memory_and_the_collector_that_capacity_planning_gives()
+    {
+        var request = Assert.Single(Manifests.Pods["orleanspim-vault"].Spec.Containers).Resources.Requests["memory"].ToDecimal();
+        var planned = (256 << 20) + (4096 * Number(Subscribers));
+
+        Assert.Contains("256 MiB plus 4 KiB for each subscriber", Repository.Read(Planning), StringComparison.Ordinal);
+        Assert.InRange(request, planned, 2 * planned);
+        Assert.Equal("0", PodSettings.Of("orleanspim-vault")["DOTNET_gcServer"]);
+    }
+
     private static string Planned(string row) =>
         Row(Planning, "## Sizing examples", row)[Array.IndexOf(Row(Planning, "## Sizing examples", "subscribers"), Subscribers)];
 
