@@ -92,7 +92,7 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
         (parsed.GetValue(_authority) ?? environment.Variable("PIM_ADMIN_CA")) is { Length: > 0 } file ? Path.GetFullPath(file, environment.Folder) : null;
 
     /// <summary>The administration's token.</summary>
-    /// <exception cref="CliException">There is none.</exception>
+    /// <exception cref="CliException">There is none, or the cluster of this folder has no running silo.</exception>
     public string Token(ParseResult parsed)
     {
         if (parsed.GetValue(_token) is { Length: > 0 } token)
@@ -105,9 +105,13 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
                 return Checked(variable, name);
         }
 
-        return _local.FindToken(Address(parsed)) is { } usual
-            ? Read(usual)
-            : throw new CliException(
+        if (_local.FindToken(Address(parsed)) is { } usual)
+            return Read(usual);
+        throw (parsed.GetValue(_url) ?? environment.Variable("PIM_ADMIN_URL")) is null && _local.FindStoppedCluster() is { } cluster
+            ? new CliException(
+                ExitCode.Unavailable,
+                $"No silo of the cluster in {cluster} is running, so no phone is served. See the logs in that folder, and run pim cluster up again.")
+            : new CliException(
                 ExitCode.Denied,
                 "No admin token found. Pass --token-file, set PIM_ADMIN_TOKEN, or run pim in the folder from which the node or cluster was started.");
     }

@@ -20,7 +20,7 @@ internal static class VaultCommands
         };
         var run = new Command("run", "Update the backup now. Exits with 1 if it is incomplete.") { mayBegin };
         context.SetAction(run, Timeout, (client, parsed, _, cancellationToken) => client.RunVaultAsync(parsed.GetValue(mayBegin), cancellationToken), Print, Judge);
-        var status = new Command("status", "Show the backup's lag, contents and problems. Exits with 1 if it is unhealthy.");
+        var status = new Command("status", "Show the backup's lag, contents and problems. Exits with 1 if it is unhealthy or no run has completed yet.");
         context.SetAction(status, static (client, _, cancellationToken) => client.GetVaultAsync(cancellationToken), Print, Judge);
         return new Command("vault", "Manage backups (the vault): status, restore, prune.")
         {
@@ -28,9 +28,10 @@ internal static class VaultCommands
         };
     }
 
-    private static ExitCode Judge(VaultReport report) => report.Healthy ? ExitCode.Ok : ExitCode.Failed;
+    /// <summary>Before its first complete run, a vault has no problem to report, but may still be empty.</summary>
+    public static ExitCode Judge(VaultReport report) => report is { Healthy: true, CompleteAt: not null } ? ExitCode.Ok : ExitCode.Failed;
 
-    private static void Print(Printer printer, VaultReport report)
+    public static void Print(Printer printer, VaultReport report)
     {
         printer.Line(string.Create(
             CultureInfo.InvariantCulture,
@@ -40,7 +41,10 @@ internal static class VaultCommands
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"The backup is complete up to {complete.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC, {VaultText.Duration(report.SecondsBehind)} ago.")
-            : "The backup has not been updated since the node started. To update it now: pim vault run");
+            : $"NOT COMPLETE: no backup run has completed since the process started {VaultText.Duration(report.SecondsBehind)} ago. "
+                + (report is { Error: null, Postponed.Count: 0 }
+                    ? "The first run has not finished yet. To wait for a complete run: pim vault run"
+                    : "The cause is below. After fixing it, run pim vault run"));
         printer.Line(VaultText.Rehearsals(report));
         printer.Line(VaultText.Verification(report));
         printer.Line(report.RecoveryKey is { } key

@@ -46,6 +46,10 @@ internal static class StatusTable
             printer.Line($"{silos.Describe()} {SilosReport.Step}");
         if (report.Gateways is { IsComplete: false } gateways)
             printer.Line($"{gateways.Describe()} {GatewaysReport.Step}");
+        if (report.MassDeletions > 0)
+            printer.Line(
+                $"MASS DELETIONS: devices deleted much of {report.MassDeletions} collections in the last ten minutes. "
+                + "List the subscribers with pim subscriber mass-deletions --since TIME, and follow the runbook PimMassDeletions.");
         if (report.OrdersUnapproved > 0)
             printer.Line(
                 $"{report.OrdersUnapproved} {(report.OrdersUnapproved == 1 ? "admin action is" : "admin actions are")} waiting for a second owner's approval. "

@@ -10,6 +10,8 @@ internal sealed class LocalService(string folder)
 
     private readonly string _data = Path.Combine(folder, "data");
 
+    private string ClusterFolder => Path.Combine(_data, "cluster");
+
     /// <summary>Where its administration is: that of a silo that lives if a cluster runs, since gateways do not answer everything.</summary>
     /// <returns><see langword="null"/> if nothing was started here.</returns>
     public string? FindUrl()
@@ -32,14 +34,16 @@ internal sealed class LocalService(string folder)
         return (isOfCluster ? [ofCluster, node] : new[] { node, ofCluster }).FirstOrDefault(File.Exists);
     }
 
+    /// <summary>The folder of a cluster that was started here and has no running silo; otherwise <see langword="null"/>.</summary>
+    public string? FindStoppedCluster() => File.Exists(Path.Combine(ClusterFolder, TokenFile)) && FindCluster() is null ? ClusterFolder : null;
+
     // What a cluster says of itself stays behind if whoever runs it was killed.
     private ClusterState? FindCluster()
     {
-        var folder = Path.Combine(_data, "cluster");
-        var states = Path.Combine(folder, "clusters");
+        var states = Path.Combine(ClusterFolder, "clusters");
         return Directory.Exists(states)
             ? Directory.EnumerateFiles(states, "*.json").Order(StringComparer.Ordinal)
-                .Select(path => new ClusterStateFile(folder, Path.GetFileNameWithoutExtension(path)).Read())
+                .Select(path => new ClusterStateFile(ClusterFolder, Path.GetFileNameWithoutExtension(path)).Read())
                 .FirstOrDefault(state => state?.Processes.Any(IsLivingSilo) == true)
             : null;
     }

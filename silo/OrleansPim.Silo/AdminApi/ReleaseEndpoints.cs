@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
-using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Security.Actions;
@@ -31,12 +30,8 @@ internal static class ReleaseEndpoints
     private static async Task<Ok<ReleasePage>> ListAsync(
         string? since, string? after, int? limit, SubscriberListing subscribers, SubscriberRound round, TimeProvider time, PimClient client, CancellationToken cancellationToken)
     {
-        var size = limit ?? SubscriberList.DefaultLimit;
-        if (size is < 1 or > SubscriberList.MaximumLimit)
-            throw new InvalidException(InvalidReason.Limit, $"limit must be 1 to {SubscriberList.MaximumLimit}.");
         var earliest = ReadTime(since, time);
-        var page = await subscribers.ListAsync(
-            string.IsNullOrEmpty(after) ? null : SubscriberListing.Key(SubscriberId.Parse(after).Value), size, cancellationToken);
+        var page = await subscribers.QueryAsync(after, limit, cancellationToken);
         var answers = await round.AskAsync(
             page.Subscribers, (id, stop) => AskAsync(client, id, earliest, stop), static (id, detail) => new SubscriberReleases(id, [], detail), cancellationToken);
         return TypedResults.Ok(new ReleasePage(answers, page.After));

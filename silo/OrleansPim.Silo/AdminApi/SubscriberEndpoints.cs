@@ -8,7 +8,6 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication;
-using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
@@ -38,14 +37,8 @@ internal static class SubscriberEndpoints
     }
 
     private static async Task<Ok<SubscriberList>> ListAsync(
-        string? after, int? limit, SubscriberListing listing, CancellationToken cancellationToken)
-    {
-        var size = limit ?? SubscriberList.DefaultLimit;
-        if (size is < 1 or > SubscriberList.MaximumLimit)
-            throw new InvalidException(InvalidReason.Limit, $"limit must be 1 to {SubscriberList.MaximumLimit}.");
-        BlobKey? start = string.IsNullOrEmpty(after) ? null : SubscriberListing.Key(SubscriberId.Parse(after).Value);
-        return TypedResults.Ok(await listing.ListAsync(start, size, cancellationToken));
-    }
+        string? after, int? limit, SubscriberListing listing, CancellationToken cancellationToken) =>
+        TypedResults.Ok(await listing.QueryAsync(after, limit, cancellationToken));
 
     private static async Task<Ok<SubscriberFigures>> GetAsync(string id, PimClient client, CancellationToken cancellationToken)
     {
@@ -172,7 +165,7 @@ internal static class SubscriberEndpoints
     private static DeviceFigures Figures(DeviceInfo device) =>
         new(device.Id.Value, device.CreatedAt, device.LastUsedAt) { ByStaff = device.IsByStaff, StaffOriginAt = device.StaffOriginAt };
 
-    private static MassDeletionFigures Figures(MassDeletion deletion) => new(
+    public static MassDeletionFigures Figures(MassDeletion deletion) => new(
         deletion.Device.Value, NameOf(deletion.Collection.Kind), deletion.Collection.Name, deletion.At, deletion.Items, deletion.OutOf, deletion.Before);
 
     private static string NameOf(CollectionKind kind) => JsonNamingPolicy.CamelCase.ConvertName(kind.ToString());

@@ -172,6 +172,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         administration.MapRegions();
         administration.MapImpact();
         administration.MapReleases();
+        administration.MapMassDeletions();
         administration.MapProcesses();
         administration.MapMail();
         if (HoldsLedgers)

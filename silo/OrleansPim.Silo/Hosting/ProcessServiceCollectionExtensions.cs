@@ -1,4 +1,5 @@
 using OrleansPim.Silo.Cluster;
+using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Settings;
 
@@ -19,5 +20,6 @@ internal static class ProcessServiceCollectionExtensions
             return;
         services.AddSingleton<SiloWatch>();
         services.AddHostedService(node => node.GetRequiredService<SiloWatch>());
+        services.AddSingleton<MassDeletionWatch>().AddHostedService(node => node.GetRequiredService<MassDeletionWatch>());
     }
 }

@@ -13,8 +13,6 @@ internal static class Adviser
     private const double ErrorBudget = 0.000_5;
     private const double FastBurn = 14.4;
     private const double LateVault = 3;
-    private const int FewMassDeletions = 10;
-    private const double MassDeletionJump = 5;
 
     private static readonly TimeSpan LongLag = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan StuckRepair = TimeSpan.FromMinutes(15);
@@ -30,6 +28,12 @@ internal static class Adviser
             .. JudgeSafety(view).Concat(JudgeVault(view)).Concat(JudgeRegions(view)).Concat(JudgeProcesses(view)).Concat(JudgeService(view)).Concat(JudgeRoom(view))
                 .OrderBy(advice => advice.IsMending).ThenByDescending(advice => advice.Urgency),
         ];
+
+    /// <summary>The cluster's mass deletions in the last minutes, or 0 if their number is normal.</summary>
+    public static long WaveOfDeletions(StatusView view) =>
+        MassDeletionCounts.Of(view.Safety.MassDeletions, view.History, view.Now - view.Began).Plus(view.Safety.DeletionsElsewhere) is { IsWave: true } wave
+            ? wave.Recent
+            : 0;
 
     private static IEnumerable<Advice> JudgeSafety(StatusView view)
     {
@@ -54,7 +58,7 @@ internal static class Adviser
             yield return Now("PimIntegrityViolation", "Stored data failed an integrity check in the last few minutes; none of it was served.");
         if (safety.GuardTrips > Earlier(view, sample => sample.GuardTrips))
             yield return Now("PimAmnesiaGuardTripped", "In the last few minutes, a phone or a store has seen a newer state than the ledger has.");
-        if (safety.MassDeletions - Earlier(view, sample => sample.MassDeletions) is var deletions && IsJump(view, deletions))
+        if (WaveOfDeletions(view) is > 0 and var deletions)
             yield return Now("PimMassDeletions", $"Devices deleted much of {Count(deletions, "collection", "collections")} in the last few minutes.");
         if (view.People is { Waiting: > 0 } people)
             yield return Soon("PimOrderUnapproved", $"{Count(people.Waiting, "admin action is", "admin actions are")} waiting for two-person approval.");
@@ -65,10 +69,6 @@ internal static class Adviser
         else if (safety.UnderReplicated > 0 && safety.OldestRepair > LongLag)
             yield return Soon("PimUnderReplicated", $"{Count(safety.UnderReplicated, "ledger has", "ledgers have")} not been in every region for over a minute.");
     }
-
-    // A node that is younger than a day knows only a part of a usual day's deletions, and so errs towards telling.
-    private static bool IsJump(StatusView view, long deletions) => deletions > FewMassDeletions
-        && deletions / NodeHistory.Length.TotalDays > MassDeletionJump * view.Safety.MassDeletions / Math.Max(1, (view.Now - view.Began).TotalDays);
 
     private static IEnumerable<Advice> JudgeVault(StatusView view)
     {

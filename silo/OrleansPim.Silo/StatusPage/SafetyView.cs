@@ -1,3 +1,5 @@
+using OrleansPim.Silo.Monitoring.Metrics;
+
 namespace OrleansPim.Silo.StatusPage;
 
 /// <summary>What is missing, held and repaired, over all regions.</summary>
@@ -13,4 +15,7 @@ internal sealed record SafetyView(
 {
     /// <summary>Times that one device deleted much of a collection, since the node began.</summary>
     public long MassDeletions { get; init; }
+
+    /// <summary>The mass deletions of the cluster's other silos.</summary>
+    public MassDeletionCounts DeletionsElsewhere { get; init; } = MassDeletionCounts.None;
 }

@@ -38,7 +38,8 @@ internal sealed class StatusReader(
     GatewayWatch? gateways = null,
     SiloContact? contact = null,
     CapacityWatch? room = null,
-    UpgradeWatch? upgrade = null)
+    UpgradeWatch? upgrade = null,
+    MassDeletionWatch? deletions = null)
 {
     /// <summary>How the node is now.</summary>
     public StatusView Read() => Read(reporter.Report());
@@ -58,6 +59,7 @@ internal sealed class StatusReader(
             OrdersUnapproved = view.People?.Waiting ?? 0,
             Room = view.Room,
             Upgrade = view.Upgrade,
+            MassDeletions = Adviser.WaveOfDeletions(view),
             Advice = Adviser.Judge(view) is [var first, ..] ? new AdviceReport(first.Runbook, first.Finding, first.FirstStep) : null,
         };
     }
@@ -114,6 +116,7 @@ internal sealed class StatusReader(
         meter.GuardTrips)
     {
         MassDeletions = meter.MassDeletions,
+        DeletionsElsewhere = deletions?.Elsewhere ?? MassDeletionCounts.None,
     };
 
     private RegionView Read(RegionReport report)

@@ -1,5 +1,6 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
@@ -12,6 +13,13 @@ namespace OrleansPim.Silo.Subscribers;
 /// <summary>Lists the subscribers from the existence records of enough regions to miss none.</summary>
 internal sealed class SubscriberListing(RegionSet regions, TimeProvider time)
 {
+    /// <summary>One page, for the query parameters of the admin API.</summary>
+    /// <exception cref="InvalidException">A parameter is invalid.</exception>
+    /// <exception cref="UnavailableException">Too few regions answered.</exception>
+    public Task<SubscriberList> QueryAsync(string? after, int? limit, CancellationToken cancellationToken) => limit is < 1 or > SubscriberList.MaximumLimit
+        ? throw new InvalidException(InvalidReason.Limit, $"limit must be 1 to {SubscriberList.MaximumLimit}.")
+        : ListAsync(string.IsNullOrEmpty(after) ? null : Key(SubscriberId.Parse(after).Value), limit ?? SubscriberList.DefaultLimit, cancellationToken);
+
     /// <summary>One page.</summary>
     /// <param name="after">Only ids above this one; <see langword="null"/> from the beginning.</param>
     /// <param name="limit">1 to <see cref="SubscriberList.MaximumLimit"/>.</param>

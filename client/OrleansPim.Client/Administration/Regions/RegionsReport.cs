@@ -65,6 +65,9 @@ public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool Ha
     /// <summary>Gets the subscriber count, capacity and growth, or <see langword="null"/> from a gateway or a version that does not measure them.</summary>
     public RoomReport? Room { get; init; }
 
+    /// <summary>Gets the number of mass deletions in the cluster in the last ten minutes if there are far more than usual, and otherwise 0.</summary>
+    public long MassDeletions { get; init; }
+
     /// <summary>Gets the first piece of advice on the status page, or <see langword="null"/> if the page reports no problem.</summary>
     public AdviceReport? Advice { get; init; }
 

@@ -33,6 +33,22 @@ public sealed class LocalServiceTests(RunningNode node)
         Assert.Equal("http://127.0.0.1:1", new LocalService(folder.Path).FindUrl());
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Status_says_that_no_silo_runs_instead_of_asking_for_a_token(bool isStateLeft)
+    {
+        using var folder = new TemporaryFolder();
+        var data = Directory.CreateDirectory(Path.Combine(folder.Path, "data", "cluster")).FullName;
+        File.WriteAllText(Path.Combine(data, "admin.token"), node.Token);
+        if (isStateLeft)
+            Begin(data, id: int.MaxValue);
+
+        var status = await CommandLine.RunInAsync(folder.Path, [], "status");
+        var elsewhere = await CommandLine.RunInAsync(folder.Path, [], "status", "--url", node.Administration.ToString());
+
+        Assert.Equal((4, 5), (status.ExitCode, elsewhere.ExitCode));
+        Assert.Contains("No silo of the cluster", status.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Inside_of_a_container_the_node_s_own_token_is_used()
     {

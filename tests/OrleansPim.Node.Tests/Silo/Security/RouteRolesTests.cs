@@ -27,6 +27,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "GET /admin/vault: viewer",
         "DELETE /admin/subscribers/{id}/devices/{device}: support",
         "DELETE /admin/subscribers/{id}: support",
+        "GET /admin/mass-deletions: support",
         "GET /admin/search: support",
         "GET /admin/subscribers/{id}/restore: support",
         "GET /admin/subscribers/{id}/verification: support",

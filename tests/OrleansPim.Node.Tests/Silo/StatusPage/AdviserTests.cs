@@ -67,6 +67,11 @@ public sealed class AdviserTests
         Assert.Equal(isTold, Adviser.Judge(view).Any(advice => advice.Runbook == "PimMassDeletions"));
     }
 
+    [Theory, InlineData(6, 0), InlineData(7, 11)]
+    public void Mass_deletions_of_all_silos_count_together(long elsewhere, long wave) => Assert.Equal(
+        wave,
+        Adviser.WaveOfDeletions(StatusViews.Healthy with { Safety = StatusViews.Clean with { MassDeletions = 4, DeletionsElsewhere = new(elsewhere, 7) } }));
+
     [Fact]
     public void Comparison_is_overdue_after_two_days_also_when_there_never_was_one()
     {

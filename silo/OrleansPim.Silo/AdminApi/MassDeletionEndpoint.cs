@@ -1,0 +1,35 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using OrleansPim.Client;
+using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Subscribers;
+
+namespace OrleansPim.Silo.AdminApi;
+
+/// <summary>Finds the mass deletions that have not been undone or marked as intentional, one page of subscribers at a time.</summary>
+/// <remarks>The summary in a subscriber's head lists them, so the search loads no subscriber into memory.</remarks>
+internal static class MassDeletionEndpoint
+{
+    public static void MapMassDeletions(this IEndpointRouteBuilder routes) => routes.MapGet("/mass-deletions", ListAsync).Needs(OperatorRole.Support);
+
+    private static async Task<Ok<MassDeletionPage>> ListAsync(
+        string? since, string? after, int? limit, SubscriberListing subscribers, SubscriberRound round, TimeProvider time, PimClient client,
+        CancellationToken cancellationToken)
+    {
+        var earliest = string.IsNullOrEmpty(since) ? DateTimeOffset.MinValue : OrderedMoment.ReadTime(since, time);
+        var page = await subscribers.QueryAsync(after, limit, cancellationToken);
+        var answers = await round.AskAsync(
+            page.Subscribers, (id, stop) => AskAsync(client, id, earliest, stop), static (id, detail) => new SubscriberMassDeletions(id, [], detail),
+            cancellationToken);
+        return TypedResults.Ok(new MassDeletionPage(answers.Length, [.. answers.Where(one => one.Deletions.Count > 0 || one.Detail is not null)], page.After));
+    }
+
+    private static async Task<SubscriberMassDeletions> AskAsync(PimClient client, string id, DateTimeOffset since, CancellationToken cancellationToken)
+    {
+        var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        var open = MassDeletion.ToUndo(info.MassDeletions, since).Where(deletion => !deletion.IsSettled);
+        return new SubscriberMassDeletions(id, [.. open.Select(SubscriberEndpoints.Figures)], Detail: null);
+    }
+}

@@ -1,0 +1,87 @@
+namespace OrleansPim.Silo.Monitoring.Metrics;
+
+/// <summary>Fetches the mass deletions of the cluster's other silos. A wave of them is spread over all silos, so that none may notice it alone.</summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed partial class MassDeletionWatch(
+    IGrainFactory grains, CommitMeter meter, NodeHistory history, TimeProvider time, ILogger<MassDeletionWatch> logger, ILocalSiloDetails? silo = null)
+    : BackgroundService
+{
+    private volatile MassDeletionCounts _elsewhere = MassDeletionCounts.None;
+
+    /// <summary>The sum over the other silos, at most a few seconds old. It is zero while the exchange fails.</summary>
+    public MassDeletionCounts Elsewhere => _elsewhere;
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(NodeHistory.Interval, time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            try
+            {
+                var own = MassDeletionCounts.Of(meter.MassDeletions, history.Samples, time.GetUtcNow() - history.Began);
+                var others = grains.GetGrain<IMassDeletionTallyGrain>(0).ExchangeAsync(silo?.SiloAddress, own, stoppingToken);
+                others.Ignore();
+                _elsewhere = await others.WaitAsync(NodeHistory.Interval, time, stoppingToken);
+            }
+            catch (Exception exception) when (exception is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
+            {
+                // The grain's silo may be gone, or all silos may be older than 0.3.0.
+                _elsewhere = MassDeletionCounts.None;
+                LogUnknown(exception.Message);
+            }
+        }
+    }
+
+    [LoggerMessage(5549, LogLevel.Debug, "The mass deletions of other silos are unknown: {Reason}")]
+    private partial void LogUnknown(string reason);
+}
+
+/// <summary>The mass deletions of one silo or several.</summary>
+/// <param name="Recent">Those within <see cref="NodeHistory.Length"/>.</param>
+/// <param name="PerDay">The usual number. A silo that is younger than a day knows only a part of it, and so errs towards reporting.</param>
+[GenerateSerializer, Immutable, Alias("pim.MassDeletionCounts")]
+internal sealed record MassDeletionCounts([property: Id(0)] long Recent, [property: Id(1)] double PerDay)
+{
+    public static readonly MassDeletionCounts None = new(0, 0);
+
+    // The limits of the alert PimMassDeletions.
+    private const int Few = 10;
+    private const double Jump = 5;
+
+    /// <summary>Whether there are many, and far more than usual.</summary>
+    public bool IsWave => Recent > Few && Recent / NodeHistory.Length.TotalDays > Jump * PerDay;
+
+    /// <summary>The counts of one process.</summary>
+    public static MassDeletionCounts Of(long total, IReadOnlyList<NodeSample> history, TimeSpan uptime) =>
+        new(total - (history.Count < NodeHistory.MaximumSamples ? 0 : history[0].MassDeletions), total / Math.Max(1, uptime.TotalDays));
+
+    public MassDeletionCounts Plus(MassDeletionCounts other) => new(Recent + other.Recent, PerDay + other.PerDay);
+}
+
+/// <summary>Adds up the mass deletions of a cluster's silos, in memory only.</summary>
+[Alias("pim.IMassDeletionTallyGrain")]
+internal interface IMassDeletionTallyGrain : IGrainWithIntegerKey
+{
+    /// <summary>Records the counts of a silo, and returns the sum over all other silos. A gateway passes no silo.</summary>
+    [Alias("Exchange")]
+    Task<MassDeletionCounts> ExchangeAsync(SiloAddress? silo, MassDeletionCounts own, CancellationToken cancellationToken);
+}
+
+/// <summary>Keeps each silo's last report for as long as its deletions are recent, even if the silo has ended.</summary>
+internal sealed class MassDeletionTallyGrain(TimeProvider time) : Grain, IMassDeletionTallyGrain
+{
+    private const int MaximumSilos = 1_000;
+
+    private readonly Dictionary<SiloAddress, (MassDeletionCounts Counts, long At)> _silos = [];
+
+    /// <inheritdoc/>
+    public Task<MassDeletionCounts> ExchangeAsync(SiloAddress? silo, MassDeletionCounts own, CancellationToken cancellationToken)
+    {
+        foreach (var (silent, _) in _silos.Where(one => time.GetElapsedTime(one.Value.At) > NodeHistory.Length).ToList())
+            _silos.Remove(silent);
+        if (silo is not null && (_silos.Count < MaximumSilos || _silos.ContainsKey(silo)))
+            _silos[silo] = (own, time.GetTimestamp());
+        return Task.FromResult(_silos.Where(one => !one.Key.Equals(silo)).Aggregate(MassDeletionCounts.None, (sum, one) => sum.Plus(one.Value.Counts)));
+    }
+}

@@ -1,0 +1,67 @@
+using OrleansPim.Cli.Commands;
+using OrleansPim.Cli.Output;
+using OrleansPim.Client.Administration;
+using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Silo;
+
+namespace OrleansPim.Tests.Cli;
+
+/// <summary>Goal: an operator sees a wave of mass deletions and undoes it with two commands. Method: phones that wipe address books, and pim.</summary>
+public sealed class MassDeletionsTests
+{
+    private const int Items = 21;
+
+    [Fact]
+    [Trait("Category", "Integration")]
+    public async Task Status_reports_a_wave_and_restore_takes_the_list_of_its_subscribers()
+    {
+        await using var node = new RunningNode();
+        await node.InitializeAsync();
+        await CommandLine.AddPhoneAsync(node, "spared");
+        string[] ids = [.. Enumerable.Range(10, 11).Select(number => $"wiped-{number}")];
+        var phones = await Task.WhenAll(ids.Select(id => CommandLine.AddPhoneAsync(node, id)));
+        await Task.WhenAll(phones.Select(FillAsync));
+        var before = $"{DateTimeOffset.UtcNow.AddMilliseconds(1):O}";
+        var calm = await CommandLine.RunAsync(node, "status");
+        await Task.WhenAll(phones.Select(WipeAsync));
+
+        var status = await CommandLine.RunAsync(node, "status");
+        var later = await CommandLine.RunAsync(node, "subscriber", "mass-deletions", "--since", $"{DateTimeOffset.UtcNow:O}");
+        var list = await CommandLine.RunAsync(node, "subscriber", "mass-deletions", "--since", before);
+        var restored = await CommandLine.PipeAsync(node, list.Output, "subscriber", "restore", "--from", "-", "--to", before, "--only-missing");
+        var left = await CommandLine.RunAsync(node, "subscriber", "mass-deletions");
+
+        Assert.DoesNotContain("MASS DELETIONS", calm.Output, StringComparison.Ordinal);
+        Assert.Contains("MASS DELETIONS: devices deleted much of 11 collections", status.Output, StringComparison.Ordinal);
+        Assert.Equal((1, 0, 0), (status.ExitCode, list.ExitCode, restored.ExitCode));
+        Assert.Equal(ids, list.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => line[0] != '#'));
+        Assert.Contains("phone deleted 21 items from addressBook contacts", list.Output, StringComparison.Ordinal);
+        Assert.All([later, left], none => Assert.Equal("# 0 of 12 subscribers have mass deletions.", none.Output.Trim()));
+        foreach (var phone in phones)
+            Assert.Equal(200, (await phone.GetAsync($"{phone.Contacts}0.vcf")).Code);
+    }
+
+    [Fact]
+    public void Unreadable_subscribers_and_line_breaks_add_no_id_to_the_list()
+    {
+        using var output = new StringWriter();
+        var deletion = new MassDeletionFigures("phone", "addressBook", "team\nbob", DateTimeOffset.UnixEpoch, 30, 30, 7);
+
+        MassDeletionsCommand.Print(new Printer(output, TextWriter.Null), new MassDeletionList(3, [new("ann", [deletion], null)], [new("eve", [], "On hold.")]));
+
+        Assert.Equal(["ann"], output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => line[0] != '#'));
+        Assert.Contains("# NOT CHECKED: eve: On hold.", output.ToString(), StringComparison.Ordinal);
+    }
+
+    private static async Task FillAsync(Phone phone)
+    {
+        for (var number = 0; number < Items; number++)
+            Assert.Equal(201, (await phone.PutCardAsync($"{number}.vcf", Samples.Card($"u{number}"))).Code);
+    }
+
+    private static async Task WipeAsync(Phone phone)
+    {
+        for (var number = 0; number < Items; number++)
+            Assert.Equal(204, (await phone.SendAsync("DELETE", $"{phone.Contacts}{number}.vcf")).Code);
+    }
+}
