@@ -814,3 +814,35 @@ groups:
             hours.
           runbook: runbooks/PimBackgroundTrafficHigh.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimBackgroundTrafficHigh.md'
+
+  - name: orleanspim-outbound
+    rules:
+      # Some messages always fail, because phones are offline. A registration that is gone is not a failure.
+      - alert: PimPushFailing
+        expr: |
+          (sum by (namespace) (increase(pim_push_messages_total{outcome!~"sent|gone"}[30m])) >= 20)
+          / sum by (namespace) (increase(pim_push_messages_total{outcome!="gone"}[30m])) > 0.5
+        for: 30m
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of push messages fail; phones get changes only when they poll.
+          runbook: runbooks/PimPushFailing.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimPushFailing.md'
+
+      # Mail is rare, so the window is long. One wrong address is normal, and so are a few retries (greylisting).
+      - alert: PimMailFailing
+        expr: |
+          (sum by (namespace) (increase(pim_mail_messages_total{result="failed"}[6h])) >= 2)
+            / sum by (namespace) (increase(pim_mail_messages_total{result!="retried"}[6h])) > 0.25
+          or (sum by (namespace) (increase(pim_mail_messages_total{result="retried"}[30m])) >= 20
+            unless sum by (namespace) (increase(pim_mail_messages_total{result="sent"}[30m])) > 0)
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Mail fails; subscribers miss links and warnings about mass deletions.
+          runbook: runbooks/PimMailFailing.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimMailFailing.md'

@@ -223,3 +223,62 @@ tests:
       - {series: 'pim_slo_requests_total{kind="read",outcome="slow",instance="g"}', values: 0+8x12}
     alert_rule_test:
       - {alertname: PimLatencyBudgetSlowBurn, eval_time: 1h, exp_alerts: []}
+
+  - name: PimPushFailing fires
+    interval: 5m
+    input_series:
+      - {series: 'pim_push_messages_total{outcome="sent",namespace="east"}', values: 0+25x12}
+      - {series: 'pim_push_messages_total{outcome="failed",namespace="east"}', values: 0+50x12}
+      - {series: 'pim_push_messages_total{outcome="postponed",namespace="east"}', values: 0+25x12}
+      - {series: 'pim_push_messages_total{outcome="gone",namespace="east"}', values: 0+900x12}
+    alert_rule_test:
+      - alertname: PimPushFailing
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east}
+            exp_annotations:
+              summary: "east: 75% of push messages fail; phones get changes only when they poll."
+              runbook: runbooks/PimPushFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimPushFailing.md
+  - name: PimPushFailing is silent for offline phones, removed registrations and a few failures
+    interval: 5m
+    input_series:
+      - {series: 'pim_push_messages_total{outcome="sent",namespace="east"}', values: 0+70x12}
+      - {series: 'pim_push_messages_total{outcome="failed",namespace="east"}', values: 0+30x12}
+      - {series: 'pim_push_messages_total{outcome="gone",namespace="east"}', values: 0+900x12}
+      - {series: 'pim_push_messages_total{outcome="failed"}', values: 0+1x12}
+    alert_rule_test:
+      - {alertname: PimPushFailing, eval_time: 45m, exp_alerts: []}
+
+  - name: PimMailFailing fires for mails that are given up, and for a server that accepts none
+    interval: 5m
+    input_series:
+      - {series: 'pim_mail_messages_total{result="sent",namespace="east"}', values: 0x12}
+      - {series: 'pim_mail_messages_total{result="failed",namespace="east"}', values: 0 1 2 3x9}
+      - {series: 'pim_mail_messages_total{result="sent",namespace="west"}', values: 9x12}
+      - {series: 'pim_mail_messages_total{result="failed",namespace="west"}', values: 0x12}
+      - {series: 'pim_mail_messages_total{result="retried",namespace="west"}', values: 0+10x12}
+    alert_rule_test:
+      - alertname: PimMailFailing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: east}
+            exp_annotations:
+              summary: "east: Mail fails; subscribers miss links and warnings about mass deletions."
+              runbook: runbooks/PimMailFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimMailFailing.md
+          - exp_labels: {severity: ticket, namespace: west}
+            exp_annotations:
+              summary: "west: Mail fails; subscribers miss links and warnings about mass deletions."
+              runbook: runbooks/PimMailFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimMailFailing.md
+  - name: PimMailFailing is silent for one wrong address, for greylisting, and for a few failures among many mails
+    interval: 5m
+    input_series:
+      - {series: 'pim_mail_messages_total{result="sent",namespace="east"}', values: 0x3 1x9}
+      - {series: 'pim_mail_messages_total{result="failed",namespace="east"}', values: 0 1x11}
+      - {series: 'pim_mail_messages_total{result="retried",namespace="east"}', values: 0 5 10 15x9}
+      - {series: 'pim_mail_messages_total{result="sent",namespace="west"}', values: 0+20x12}
+      - {series: 'pim_mail_messages_total{result="failed",namespace="west"}', values: 0+1x12}
+    alert_rule_test:
+      - {alertname: PimMailFailing, eval_time: 30m, exp_alerts: []}

@@ -59,12 +59,13 @@ internal sealed class EventStreams
 
     private static string Id(ChangeMarks marks) => string.Create(CultureInfo.InvariantCulture, $"id: {marks.Sequence}\n");
 
-    private bool TryEnter(SubscriberId subscriber)
+    private bool TryEnter(SubscriberId subscriber, out bool isGatewayFull)
     {
         lock (_lock)
         {
             var own = _open.GetValueOrDefault(subscriber);
-            if (_count >= _maximum || own == MaximumOfSubscriber)
+            isGatewayFull = _count >= _maximum && own < MaximumOfSubscriber;
+            if (isGatewayFull || own == MaximumOfSubscriber)
                 return false;
             (_open[subscriber], _count) = (own + 1, _count + 1);
             return true;
@@ -86,8 +87,11 @@ internal sealed class EventStreams
         public async Task ExecuteAsync(HttpContext httpContext)
         {
             var response = httpContext.Response;
-            if (!streams.TryEnter(subscriber.Id))
+            if (!streams.TryEnter(subscriber.Id, out var isGatewayFull))
             {
+                // This 429 is load shedding, unless the subscriber has reached its own limit.
+                if (isGatewayFull)
+                    ServiceSample.Of(httpContext)?.Fail();
                 response.Headers.RetryAfter = "60";
                 var refusal = $"A gateway allows at most {MaximumOfSubscriber} event streams per account and {streams._maximum} in total.";
                 await ProblemAnswer.Of(StatusCodes.Status429TooManyRequests, refusal).ExecuteAsync(httpContext);

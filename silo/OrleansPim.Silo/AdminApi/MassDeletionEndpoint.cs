@@ -3,6 +3,7 @@ using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Subscribers;
 

@@ -17,6 +17,8 @@ public sealed class MassDeletionsTests
     {
         await using var node = new RunningNode();
         await node.InitializeAsync();
+
+        // With the demo subscriber, two of 13 are spared.
         await CommandLine.AddPhoneAsync(node, "spared");
         string[] ids = [.. Enumerable.Range(10, 11).Select(number => $"wiped-{number}")];
         var phones = await Task.WhenAll(ids.Select(id => CommandLine.AddPhoneAsync(node, id)));
@@ -36,7 +38,7 @@ public sealed class MassDeletionsTests
         Assert.Equal((1, 0, 0), (status.ExitCode, list.ExitCode, restored.ExitCode));
         Assert.Equal(ids, list.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => line[0] != '#'));
         Assert.Contains("phone deleted 21 items from addressBook contacts", list.Output, StringComparison.Ordinal);
-        Assert.All([later, left], none => Assert.Equal("# 0 of 12 subscribers have mass deletions.", none.Output.Trim()));
+        Assert.All([later, left], none => Assert.Equal("# 0 of 13 subscribers have mass deletions.", none.Output.Trim()));
         foreach (var phone in phones)
             Assert.Equal(200, (await phone.GetAsync($"{phone.Contacts}0.vcf")).Code);
     }

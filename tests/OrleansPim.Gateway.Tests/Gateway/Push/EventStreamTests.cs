@@ -93,12 +93,16 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
         for (var count = 0; count < PushHost.StreamsOfSecond; count++)
             Assert.Equal(HttpStatusCode.OK, (await SendAsync(await host.Second.NewPhoneAsync(), host.Second)).StatusCode);
         var phone = await host.Second.NewPhoneAsync();
+        var before = Failed();
 
         var refused = await SendAsync(phone, host.Second);
 
         Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
         Assert.Contains($"{PushHost.StreamsOfSecond} in total", await refused.Content.ReadAsStringAsync(Stop), StringComparison.Ordinal);
         Assert.Equal((201, 207), ((await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code, (await phone.SyncAsync(phone.Contacts, string.Empty)).Code));
+        Assert.Equal(before + 1, Failed());
+
+        double? Failed() => host.Second.Meters.Read("pim.slo.requests", "kind=read", "outcome=failed");
     }
 
     [Fact]
