@@ -11,30 +11,31 @@ namespace OrleansPim.Benchmarks.Push;
 /// <summary>How soon a push service has a change, and whether commits notice: a whole node, and a push service on the loopback address.</summary>
 internal static class PushBenchmark
 {
-    /// <summary>How long each of the two parts takes unless told.</summary>
+    /// <summary>How long the comparison of commits takes by default.</summary>
     public const int Seconds = 20;
 
     private const int Subscribers = 25;
+    private const int WarmUpSubscribers = 5;
     private const int Registrations = 5;
 
     private static readonly TimeProvider Time = TimeProvider.System;
 
-    /// <summary>Longer than a message waits and is remembered, so that each change is the first of its kind and waits longest.</summary>
-    private static readonly TimeSpan Round = TimeSpan.FromSeconds(2.5);
+    /// <summary>The time over which the changes of all subscribers are spread.</summary>
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(5);
 
     public static async Task RunAsync(int seconds, CancellationToken cancellationToken)
     {
-        AnsiConsole.MarkupLineInterpolated($"[bold]push[/]: {Subscribers} subscribers with {Registrations} registrations each, {seconds} s for each table");
+        AnsiConsole.MarkupLineInterpolated($"[bold]push[/]: {Subscribers} subscribers with {Registrations} registrations each, {seconds} s of commits");
         await using var receiver = new PushReceiver(FreePort.Take(), Time);
         await using var node = await BenchmarkNode.StartAsync(cancellationToken, null, ("Pim__Outbound__AllowedHosts", "127.0.0.1"));
         using var http = new HttpClient { BaseAddress = node.Gateway };
         List<Writer> writers = [];
-        for (var number = 0; number <= Subscribers; number++)
+        for (var number = 0; number <= Subscribers + WarmUpSubscribers; number++)
             writers.Add(await Writer.AddAsync(node, http, receiver, $"ann{number}", number == 0 ? 0 : Registrations, cancellationToken));
 
         // The first round of each part only lets the node compile.
-        await MeasureDelayAsync(writers[1..], receiver, Round, cancellationToken);
-        var delays = await MeasureDelayAsync(writers[1..], receiver, TimeSpan.FromSeconds(seconds), cancellationToken);
+        await MeasureDelayAsync(writers[^WarmUpSubscribers..], receiver, cancellationToken);
+        var delays = await MeasureDelayAsync(writers[1..^WarmUpSubscribers], receiver, cancellationToken);
         AnsiConsole.Write(new Table().AddColumns("", "messages", "median ms", "p99 ms")
             .AddRow(["from the answer of a PUT to the push service", $"{delays.Count}", .. delays.Cells]));
 
@@ -46,24 +47,21 @@ internal static class PushBenchmark
             .AddRow("with / without", "", $"{with.Quantile(0.50) / without.Quantile(0.50):0.00}", $"{with.Quantile(0.99) / without.Quantile(0.99):0.00}"));
     }
 
-    private static async Task<Latencies> MeasureDelayAsync(List<Writer> writers, PushReceiver receiver, TimeSpan duration, CancellationToken cancellationToken)
+    // One change for each subscriber, because later messages to a device are paced.
+    private static async Task<Latencies> MeasureDelayAsync(List<Writer> writers, PushReceiver receiver, CancellationToken cancellationToken)
     {
-        var (delays, start) = (new Latencies(), Time.GetTimestamp());
-        while (Time.GetElapsedTime(start) < duration)
+        var (delays, answered) = (new Latencies(), new Dictionary<string, long>());
+        foreach (var writer in writers)
         {
-            var answered = new Dictionary<string, long>();
-            foreach (var writer in writers)
-            {
-                await writer.PutAsync(cancellationToken);
-                answered[writer.Name] = Time.GetTimestamp();
-                await Task.Delay(Round / writers.Count, Time, cancellationToken);
-            }
+            await writer.PutAsync(cancellationToken);
+            answered[writer.Name] = Time.GetTimestamp();
+            await Task.Delay(Round / writers.Count, Time, cancellationToken);
+        }
 
-            for (var count = 0; count < writers.Count * Registrations; count++)
-            {
-                var message = await receiver.Messages.ReadAsync(cancellationToken).AsTask().WaitAsync(TimeSpan.FromMinutes(2), Time, cancellationToken);
-                delays.Add(Time.GetElapsedTime(answered[message.Path.Split('/')[1]], message.Timestamp));
-            }
+        for (var count = 0; count < writers.Count * Registrations; count++)
+        {
+            var message = await receiver.Messages.ReadAsync(cancellationToken).AsTask().WaitAsync(TimeSpan.FromMinutes(2), Time, cancellationToken);
+            delays.Add(Time.GetElapsedTime(answered[message.Path.Split('/')[1]], message.Timestamp));
         }
 
         return delays;
@@ -92,10 +90,14 @@ internal static class PushBenchmark
             BenchmarkNode node, HttpClient http, PushReceiver receiver, string name, int registrations, CancellationToken cancellationToken)
         {
             var subscriber = node.Client.Subscriber(SubscriberId.Parse(name));
-            var phone = new Writer(http, name, (await subscriber.ProvisionAsync(new DeviceId("phone"), cancellationToken)).Credential!.Password);
+            var laptop = new Writer(http, name, (await subscriber.ProvisionAsync(new DeviceId("laptop"), cancellationToken)).Credential!.Password);
             for (var number = 0; number < registrations; number++)
+            {
+                var phone = new Writer(http, name, (await subscriber.AddDeviceAsync(new DeviceId($"phone{number}"), cancellationToken)).Credential!.Password);
                 await phone.SendAsync(HttpMethod.Post, "", receiver.Registration($"/{name}/{number}"), "application/xml", cancellationToken);
-            return new Writer(http, name, (await subscriber.AddDeviceAsync(new DeviceId("laptop"), cancellationToken)).Credential!.Password);
+            }
+
+            return laptop;
         }
 
         public Task<TimeSpan> PutAsync(CancellationToken cancellationToken) => SendAsync(
