@@ -2,32 +2,40 @@ using OrleansPim.Drills.Catalog;
 
 namespace OrleansPim.Cli.Drilling;
 
-/// <summary>What each drill is run against: what the operator named, or a node of its own, which is started when the first drill needs it.</summary>
+/// <summary>Gives each drill its target: the one that the operator named, or a new dedicated node.</summary>
 /// <param name="openNamed">Opens what the operator named.</param>
 /// <param name="startOwn">Starts a node with a vault, under a name and with additional settings.</param>
+/// <remarks>Drills share no dedicated node: one drill's operators would block the next drill, and its forged vault files would keep paging.</remarks>
 internal sealed class DrillGrounds(
     Func<Task<DrillGround>> openNamed, Func<string, IReadOnlyList<(string Name, string Value)>, Task<DrillGround>> startOwn) : IAsyncDisposable
 {
-    private readonly Dictionary<string, DrillGround> _own = [];
+    private (string Drill, DrillGround Ground)? _own;
     private DrillGround? _named;
 
-    /// <summary>The ground of one drill.</summary>
+    /// <summary>The target of one drill. Stops the dedicated node of the previous drill.</summary>
     public async Task<DrillGround> OpenAsync(DrillDefinition drill)
     {
+        if (_own?.Drill != drill.Name)
+            await StopOwnAsync().ConfigureAwait(false);
         if (drill.Injection is { NeedsVault: false, NeedsSmallNode: false })
             return _named ??= await openNamed().ConfigureAwait(false);
-        var name = drill.Injection.NeedsSmallNode ? $"{drill.Injection.Fault}-node" : "node";
-        if (!_own.TryGetValue(name, out var ground))
-            _own[name] = ground = await startOwn(name, drill.Injection.NodeSettings()).ConfigureAwait(false);
-        return ground;
+        _own ??= (drill.Name, await startOwn($"{drill.Name}-node", drill.Injection.NodeSettings()).ConfigureAwait(false));
+        return _own.Value.Ground;
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        foreach (var ground in _own.Values)
-            await ground.DisposeAsync().ConfigureAwait(false);
+        await StopOwnAsync().ConfigureAwait(false);
         if (_named is not null)
             await _named.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task StopOwnAsync()
+    {
+        if (_own is not { } own)
+            return;
+        _own = null;
+        await own.Ground.DisposeAsync().ConfigureAwait(false);
     }
 }

@@ -35,9 +35,6 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
             ("Pim__Gateway__Url", Gateway.GetLeftPart(UriPartial.Authority)),
             ("Pim__Silo__Port", FreePort.Take().ToString(CultureInfo.InvariantCulture)),
             ("Pim__Silo__GatewayPort", Grains.Port.ToString(CultureInfo.InvariantCulture)),
-
-            // Low enough for a drill to get there.
-            ("Pim__Admin__AccountsPerHour", "5"),
             ("Pim__Demo__Subscriber", string.Empty),
             .. StartedCluster.Broken,
             .. settings,

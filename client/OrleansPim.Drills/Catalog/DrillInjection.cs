@@ -38,11 +38,14 @@ internal sealed record DrillInjection(
     /// <summary>Whether it needs a node of its own with little memory.</summary>
     public bool NeedsSmallNode => Fault is "heap" or "overload";
 
-    /// <summary>The environment variables that make such a node small; none for other drills.</summary>
+    /// <summary>The environment variables of the drill's dedicated node.</summary>
     public IReadOnlyList<(string Name, string Value)> NodeSettings() => Fault switch
     {
         "heap" => [("DOTNET_GCHeapHardLimit", "0x8000000")],
         "overload" => [("Pim__Silo__MemoryBudgetBytes", "4194304"), ("Pim__Silo__OpenCapacity", "2")],
+
+        // Low enough for an insider to reach. In other drills, provisioning would exceed it and raise a ticket.
+        "insider" => [("Pim__Admin__AccountsPerHour", "5")],
         _ => [],
     };
 

@@ -13,7 +13,7 @@ internal static class HtmlReport
         body { font: 16px/1.5 system-ui, sans-serif; margin: 0 auto; max-width: 60rem; padding: 1rem; overflow-wrap: anywhere; }
         h1 { font-size: 1.5rem; } h2 { font-size: 1.2rem; margin-top: 2.5rem; }
         table { border-collapse: collapse; width: 100%; } th, td { text-align: left; padding: .25rem .5rem; border-bottom: 1px solid var(--line); vertical-align: top; }
-        .summary th, .summary td { white-space: nowrap; } .summary td:last-child { white-space: normal; overflow-wrap: normal; }
+        .summary th, .summary td { white-space: nowrap; }
         .checks td:nth-child(2), .checks th { white-space: nowrap; }
         .wide { overflow-x: auto; } svg { width: 100%; height: auto; }
         .Passed, .yes { color: var(--ok); font-weight: 600; } .Failed, .no { color: var(--bad); font-weight: 600; } .Inconclusive { color: var(--warn); font-weight: 600; }
@@ -48,7 +48,7 @@ internal static class HtmlReport
     {
         page.Append("""
             <div class="wide"><table class="summary"><tr><th>Drill</th><th>Verdict</th><th>Requests</th><th>Acknowledged</th><th>Unknown</th><th>Lost</th>
-            <th>Recovery</th><th>Repair</th><th>Alerts fired</th></tr>
+            <th>Recovery</th><th>Repair</th></tr>
             """);
         foreach (var report in reports)
         {
@@ -56,8 +56,7 @@ internal static class HtmlReport
             page.Append(CultureInfo.InvariantCulture, $"""
                 <tr><td><a href="#{Text(report.Drill.Name)}">{Text(report.Drill.Name)}</a></td><td class="{report.Outcome}">{report.Outcome}</td>
                 <td>{figures?.Requests}</td><td>{figures?.Acknowledged}</td><td>{figures?.Unknown}</td><td>{figures?.Lost}</td>
-                <td>{Seconds(figures?.ServedAgainSeconds ?? figures?.RecoverySeconds)}</td><td>{Seconds(figures?.RepairSeconds)}</td>
-                <td>{Text(string.Join(", ", figures?.AlertsFired ?? []))}</td></tr>
+                <td>{Seconds(figures?.ServedAgainSeconds ?? figures?.RecoverySeconds)}</td><td>{Seconds(figures?.RepairSeconds)}</td></tr>
 
                 """);
         }
@@ -89,7 +88,13 @@ internal static class HtmlReport
     private static void AppendAlerts(StringBuilder page, DrillReport report)
     {
         if (report.Figures?.Monitoring is not { } monitoring)
+        {
+            // Reports of older versions have only the names.
+            if (report.Figures is { AlertsFired: [_, ..] names })
+                page.Append(CultureInfo.InvariantCulture, $"<p>Alerts: {Text(string.Join(", ", names))}.</p>\n");
             return;
+        }
+
         var fired = monitoring.Fired.Count == 0 ? "none" : string.Join(", ", monitoring.Fired);
         var earlier = monitoring.Earlier.Count == 0 ? "" : $" Already firing before the drill: {string.Join(", ", monitoring.Earlier)}.";
         page.Append(CultureInfo.InvariantCulture, $"<p>Alerts: {Text(fired)}.{Text(earlier)} {Text(report.Drill.Monitoring?.Reason ?? "")}</p>\n");

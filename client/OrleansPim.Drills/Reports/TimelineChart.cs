@@ -19,6 +19,7 @@ internal sealed class TimelineChart
 
     // Names of marks stand in rows, so that those of marks close to each other can be read, on a phone too, where letters are larger.
     private const double MarkRow = 30;
+    private const double HalfMarkName = 44;
     private const int MarkRows = 3;
     private const int MaximumSecondNames = 7;
 
@@ -134,8 +135,9 @@ internal sealed class TimelineChart
         foreach (var mark in _report.Marks)
         {
             Add($"""<line class="mark {Text(mark.Name)}" x1="{X(mark.At)}" x2="{X(mark.At)}" y1="{RateTop}" y2="{height - 20}"/>""");
+            var x = Math.Min(X(mark.At), Width - HalfMarkName);
             if (_report.Marks.Count <= 6)
-                Add($"""<text class="marked" x="{X(mark.At)}" y="{16 + (row++ % MarkRows * MarkRow)}" text-anchor="middle">{Text(mark.Name)}</text>""");
+                Add($"""<text class="marked" x="{x}" y="{16 + (row++ % MarkRows * MarkRow)}" text-anchor="middle">{Text(mark.Name)}</text>""");
         }
     }
 
