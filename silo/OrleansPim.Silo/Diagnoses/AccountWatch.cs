@@ -13,7 +13,7 @@ internal sealed partial class AccountWatch(ConfiguredRegions regions, TimeProvid
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        Task.WhenAll(regions.Containers.Select(container => WatchAsync(container.Key, container.Value, stoppingToken)));
+        Task.WhenAll(regions.Clouds.Select(cloud => cloud.Value is AzureRegionStore azure ? WatchAsync(cloud.Key, azure, stoppingToken) : Task.CompletedTask));
 
     private async Task WatchAsync(RegionName region, AzureRegionStore store, CancellationToken cancellationToken)
     {

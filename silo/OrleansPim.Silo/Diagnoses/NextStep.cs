@@ -1,6 +1,6 @@
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Stores.Azure;
+using OrleansPim.Stores.Cloud;
 
 namespace OrleansPim.Silo.Diagnoses;
 
@@ -28,14 +28,19 @@ internal static class NextStep
                 $"Remove the lifecycle rule that archives blobs in region {name}'s {place}, and rehydrate them to the hot tier; "
                 + "this state ends an hour after the last failed read.",
             DiagnosisKind.FillingUp => $"Add disk space for region {name}'s {place} before it is full; do not delete anything in it.",
+            DiagnosisKind.Expiring when place.IsBucket => $"Correct the credential file for region {name}'s {place} before the previous key expires.",
             DiagnosisKind.Expiring =>
                 $"Replace the SAS token for region {name}'s {place}; keep the regions' expiry dates weeks apart, and renew one token at a time.",
+            DiagnosisKind.Full when place.IsBucket =>
+                $"Raise the quota or add capacity for region {name}'s {place}, but do not delete anything in it; the region then catches up automatically.",
             DiagnosisKind.Full =>
                 $"Free up disk space for region {name}'s {place}, but do not delete anything in it; the region then catches up automatically.",
             DiagnosisKind.ReadOnly =>
                 $"Make region {name}'s {place} writable again; if the disk became read-only on its own, it is failing and must be replaced.",
-            DiagnosisKind.Denied when region.Trouble is { } trouble && AzureFailure.BlamesClock(trouble.Message) =>
+            DiagnosisKind.Denied when region.Trouble is { } trouble && ClockSkew.IsBlamedBy(trouble.Message) =>
                 $"Synchronize this machine's clock; region {name}'s {place} denies requests with a wrong time, even with a valid credential.",
+            DiagnosisKind.Denied when place.IsBucket =>
+                $"Correct the credential, the setting or the server that the reason names for region {name}'s {place}; if the probe refused it, restart afterwards.",
             DiagnosisKind.Denied => place.IsFolder
                 ? $"Give the node's user read and write access to region {name}'s {place}."
                 : $"Renew region {name}'s own credential for its {place}.",
@@ -69,6 +74,9 @@ internal static class NextStep
         {
             DiagnosisKind.Malformed when place.IsFolder =>
                 $"Move region {name}'s folder away (mv {place.Address} {place.Address}.damaged): it is recreated and rebuilt from the other regions {order}.",
+            DiagnosisKind.Missing when place.IsBucket =>
+                $"Check the settings for region {name}'s {place}. If it was deleted, run `pim region init --recreate {name}` to create an empty one, "
+                + $"which is rebuilt from the other regions {order}.",
             DiagnosisKind.Missing when !place.IsFolder =>
                 $"Undelete region {name}'s {place} (az storage container restore). "
                 + $"Only if it is permanently lost, run `pim region init --recreate {name}` to create an empty one, "

@@ -173,6 +173,7 @@ internal sealed class PimNode : IAsyncDisposable
 
     private async Task StartRegionsAsync(bool isAlone, CancellationToken cancellationToken)
     {
+        await Services.GetRequiredService<RegionProbes>().RunAsync(cancellationToken);
         await (isAlone ? Services.GetRequiredService<RegionStart>().RunAsync(cancellationToken) : Services.GetRequiredService<RegionWait>().RunAsync(cancellationToken));
         Services.GetRequiredService<RegionGauges>();
         Services.GetRequiredService<ReplicationGauges>();

@@ -32,7 +32,7 @@ internal sealed class RegionInit(
         }
 
         var isKnown = memory.Read() is not null || supervisor.KnowsDeployment || findings.Contains(StoreFinding.Inhabited);
-        var places = options.Value.Regions.Select((region, index) => new InitDecision.Place(region.Name, findings[index], region.Azure is null)).ToList();
+        var places = options.Value.Regions.Select((region, index) => new InitDecision.Place(region.Name, findings[index], region.IsFolder)).ToList();
         if (InitDecision.FindObstacle(isKnown, places, [.. options.Value.Recreate], regions.Quorum.Size) is { } obstacle)
             throw new StartRefusedException(NodeExitCode.DataMissing, obstacle);
 

@@ -106,7 +106,7 @@ internal sealed class RegionReporter(
             Verified = status.IsVerified,
             Diagnosis = Report(diagnoses.Of(status.Region.Name)),
             Signature = stores.CredentialOf(status.Region.Name)?.Describe(),
-            Warnings = stores.Containers.TryGetValue(status.Region.Name, out var container) ? [.. container.Account.Warnings] : null,
+            Warnings = stores.Clouds.TryGetValue(status.Region.Name, out var cloud) ? [.. cloud.Warnings] : null,
         };
     }
 }

@@ -6,19 +6,21 @@ using OrleansPim.Replication.Seals;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Azure;
+using OrleansPim.Stores.Cloud;
 using OrleansPim.Stores.Faults;
 using OrleansPim.Stores.Metering;
+using OrleansPim.Stores.S3;
 using OrleansPim.Stores.Sqlite;
 using OrleansPim.Vault.Intake;
 
 namespace OrleansPim.Silo.Regions;
 
-/// <summary>The configured regions, each with a store of its own: a container in Azure, or an embedded one in a folder.</summary>
+/// <summary>The configured regions, each with a store of its own: a container in Azure, a bucket in S3, or an embedded one in a folder.</summary>
 internal sealed class ConfiguredRegions : IAsyncDisposable
 {
     private readonly List<MeteredRegionStore> _stores = [];
     private readonly Dictionary<RegionName, StoreHealth> _health = [];
-    private readonly Dictionary<RegionName, AzureRegionStore> _containers = [];
+    private readonly Dictionary<RegionName, ICloudRegionStore> _clouds = [];
     private readonly NodeOptions _options;
     private readonly ReplicaInstruments _instruments;
     private readonly IIdSource _ids;
@@ -53,14 +55,14 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
     /// <summary>The stores that can be broken on purpose: all, where an operator allowed it, and otherwise none.</summary>
     public IReadOnlyDictionary<RegionName, FaultInjectionStore> Breakable => _breakable;
 
-    /// <summary>The stores that are Azure containers.</summary>
-    public IReadOnlyDictionary<RegionName, AzureRegionStore> Containers => _containers;
+    /// <summary>The stores that are at a storage provider, including the standby's.</summary>
+    public IReadOnlyDictionary<RegionName, ICloudRegionStore> Clouds => _clouds;
 
     /// <summary>How a region's store has failed, and how fast it answers.</summary>
     public StoreHealth HealthOf(RegionName region) => _health[region];
 
     /// <summary>How long a region's credential holds; <see langword="null"/> of a folder.</summary>
-    public AzureCredentialState? CredentialOf(RegionName region) => _containers.GetValueOrDefault(region)?.Credential;
+    public AzureCredentialState? CredentialOf(RegionName region) => _clouds.GetValueOrDefault(region)?.Credential;
 
     /// <summary>Closes the stores; nothing may use them any more.</summary>
     public async ValueTask DisposeAsync()
@@ -72,9 +74,15 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
     private Region Make(RegionOptions region, bool isBreakable)
     {
         var name = new RegionName(region.Name);
-        IRegionStore inner = region.Azure is { } azure
-            ? (_containers[name] = new AzureRegionStore(azure) { MayReplaceDeleted = _options.Role.RunsOnce() && _options.Recreate.Contains(region.Name) })
-            : new SqliteRegionStore(new SqliteRegionStoreOptions { Folder = _options.PathOf(region) }, _ids, _logger);
+        var mayReplaceDeleted = _options.Role.RunsOnce() && _options.Recreate.Contains(region.Name);
+        IRegionStore inner = region switch
+        {
+            { Azure: { } azure } => new AzureRegionStore(azure) { MayReplaceDeleted = mayReplaceDeleted },
+            { S3: { } s3 } => new S3RegionStore(s3) { MayReplaceDeleted = mayReplaceDeleted },
+            _ => new SqliteRegionStore(new SqliteRegionStoreOptions { Folder = _options.PathOf(region) }, _ids, _logger),
+        };
+        if (inner is ICloudRegionStore cloud)
+            _clouds[name] = cloud;
         if (isBreakable)
             inner = _breakable[name] = new FaultInjectionStore(inner, _time) { Forge = RecordForgery.Of };
         var store = new MeteredRegionStore(inner, name, _instruments, _time);

@@ -44,9 +44,10 @@ internal static class RegionServiceCollectionExtensions
             node.GetRequiredService<RegionRecoverer>(), node.GetRequiredService<RegionSet>(), settings.Node,
             node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<RegionNotes>>()));
         services.AddSingleton<RegionWait>();
+        services.AddSingleton<RegionProbes>();
         if (settings.Node.Role.RunsOnce())
         {
-            services.PostConfigure<NodeOptions>(AllowContainers);
+            services.PostConfigure<NodeOptions>(AllowCreation);
             return;
         }
 
@@ -67,11 +68,13 @@ internal static class RegionServiceCollectionExtensions
         .Share<RegionSet>().Share<RegionSupervisor>().Share<RegionScrubber>().Share<RegionReplacer>().Share<RegionSealer>().Share<OlderSilos>()
         .Share<RegionRecoverer>().Share<RecoveryReporter>().Share<ReplicaAudit>();
 
-    private static void AllowContainers(NodeOptions options)
+    private static void AllowCreation(NodeOptions options)
     {
-        foreach (var region in options.Regions)
-            region.Azure?.MayCreateContainer = true;
-        options.Standby?.Azure?.MayCreateContainer = true;
+        foreach (var region in options.Regions.Append(options.Standby))
+        {
+            region?.Azure?.MayCreateContainer = true;
+            region?.S3?.MayCreateBucket = true;
+        }
     }
 
     // A gateway only looks: what it may write is nothing. Who makes regions repairs none, or it would make what was deleted.
@@ -79,7 +82,7 @@ internal static class RegionServiceCollectionExtensions
     {
         var supervision = settings.Replication.ToSupervisor();
         supervision.RebuildsByItself &= settings.Node.Role.HoldsLedgers();
-        if (settings.Node.Regions.Any(region => region.Azure is not null))
+        if (settings.Node.Regions.Any(region => !region.IsFolder))
             supervision.VerificationInterval ??= ReplicationOptions.CloudVerificationInterval;
         return supervision;
     }

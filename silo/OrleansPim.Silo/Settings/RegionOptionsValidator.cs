@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Stores.Azure;
+using OrleansPim.Stores.S3;
 using OrleansPim.Stores.Sqlite.Native;
 
 namespace OrleansPim.Silo.Settings;
@@ -38,18 +39,18 @@ internal sealed class RegionOptionsValidator : IValidateOptions<NodeOptions>
 
         if (region.Capacity < 1024 * 1024)
             failures.Add($"{setting}:Capacity is in bytes and must be at least 1048576, but is {region.Capacity}.");
-        if (region.Azure is { } azure)
+        if (!region.IsFolder)
         {
-            failures.AddRange(AzureRegionStoreOptionsValidator.FailuresOf(azure).Select(failure => $"{setting}:Azure:{failure}"));
+            failures.AddRange(CloudFailuresOf(region).Select(failure => $"{setting}:{failure}"));
             if (!string.IsNullOrEmpty(region.Path))
-                failures.Add($"{setting}:Path is only for an embedded store, but the region has {setting}:Azure.");
+                failures.Add($"{setting}:Path is only for an embedded store, but the region has {setting}:{(region.Azure is null ? "S3" : "Azure")}.");
         }
         else if (options.Role != NodeRole.All && options.DataPath is { Length: > 0 } && NetworkOf(options.PathOf(region)) is { } network)
         {
             failures.Add(
                 $"{setting}:Path is on a network file system ({network}), where only one process at a time can use a region, but a cluster has several. "
                 + "Nothing was changed. If all processes run on one machine, stop them, copy the folder to a local disk and set that path here. "
-                + "Otherwise keep regions in Azure.");
+                + "Otherwise keep regions in Azure or S3.");
         }
 
         foreach (var (otherSetting, other) in regions.Take(index))
@@ -59,16 +60,32 @@ internal sealed class RegionOptionsValidator : IValidateOptions<NodeOptions>
             else if (IsSameFolder(options, other, region))
                 failures.Add($"{setting}:Path is the folder of {otherSetting}; one lost disk would lose two regions.");
             else if (IsSameAccount(other, region))
-                failures.Add($"{setting}:Azure is in the account of {otherSetting}; one lost account would lose two regions.");
+                failures.Add(DescribeSameAccount(setting, region, otherSetting));
         }
     }
 
-    private static bool IsSameFolder(NodeOptions options, RegionOptions left, RegionOptions right) =>
-        left.Azure is null && right.Azure is null && options.DataPath is { Length: > 0 } && string.Equals(options.PathOf(left), options.PathOf(right), StringComparison.Ordinal);
+    private static IEnumerable<string> CloudFailuresOf(RegionOptions region) => region switch
+    {
+        { Azure: not null, S3: not null } => ["Azure and S3 cannot both be set: a region has one store."],
+        { Azure: { } azure } => AzureRegionStoreOptionsValidator.FailuresOf(azure).Select(failure => $"Azure:{failure}"),
+        { S3: { } s3 } => S3RegionStoreOptionsValidator.FailuresOf(s3).Select(failure => $"S3:{failure}"),
+        _ => [],
+    };
+
+    private static bool IsSameFolder(NodeOptions options, RegionOptions left, RegionOptions right) => left.IsFolder && right.IsFolder
+        && options.DataPath is { Length: > 0 } && string.Equals(options.PathOf(left), options.PathOf(right), StringComparison.Ordinal);
 
     private static bool IsSameAccount(RegionOptions left, RegionOptions right) =>
-        left.Azure is { } one && right.Azure is { } other && IsUsable(one) && IsUsable(other)
-        && string.Equals(AzureContainer.AccountOf(one), AzureContainer.AccountOf(other), StringComparison.OrdinalIgnoreCase);
+        !CloudFailuresOf(left).Concat(CloudFailuresOf(right)).Any() && (left, right) switch
+        {
+            ({ Azure: { } one }, { Azure: { } other }) =>
+                string.Equals(AzureContainer.AccountOf(one), AzureContainer.AccountOf(other), StringComparison.OrdinalIgnoreCase),
+            ({ S3: { } one }, { S3: { } other }) => S3Location.MayShareAccount(one, other),
+            _ => false,
+        };
 
-    private static bool IsUsable(AzureRegionStoreOptions options) => !AzureRegionStoreOptionsValidator.FailuresOf(options).Any();
+    private static string DescribeSameAccount(string setting, RegionOptions region, string otherSetting) => region.S3 is null
+        ? $"{setting}:Azure is in the account of {otherSetting}; one lost account would lose two regions."
+        : $"{setting}:S3 has the Owner or the Endpoint of {otherSetting}; one lost account would lose two regions. "
+            + "Two regions at Amazon must each name a different Owner.";
 }

@@ -1,3 +1,5 @@
+using OrleansPim.Stores.S3;
+
 namespace OrleansPim.Silo.Settings;
 
 /// <summary>A bucket of S3 that holds a vault, and as whom it is reached, section <c>Pim:Vault:S3</c>.</summary>
@@ -18,21 +20,13 @@ internal sealed class S3VaultOptions
     /// <summary>The key. A secret.</summary>
     public string? SecretKey { get; set; }
 
-    /// <summary>A file with the key as AWS's tools keep it, <c>[default]</c>; it is read again every minute.</summary>
+    /// <summary>A file with the key as AWS's tools keep it, <c>[default]</c>; it is read again when it changes.</summary>
     public string? CredentialFile { get; set; }
 
     /// <summary>What is wrong; each text begins with the name of a setting.</summary>
-    public IEnumerable<string> Failures()
-    {
-        if (Bucket.Length is < 3 or > 63)
-            yield return "Bucket must name a bucket, of 3 to 63 characters.";
-        if (string.IsNullOrEmpty(Region) && string.IsNullOrEmpty(Endpoint))
-            yield return "Region must name the bucket's region, such as eu-central-1.";
-        if (!string.IsNullOrEmpty(Endpoint) && !(Uri.TryCreate(Endpoint, UriKind.Absolute, out var address) && (address.Scheme == Uri.UriSchemeHttps || address.IsLoopback)))
-            yield return "Endpoint must be an address with https, except on the loopback address.";
-        if (string.IsNullOrEmpty(AccessKey) != string.IsNullOrEmpty(SecretKey))
-            yield return "AccessKey and SecretKey must be set together.";
-        if (!string.IsNullOrEmpty(CredentialFile) && !string.IsNullOrEmpty(AccessKey))
-            yield return "CredentialFile and AccessKey cannot both be set: remove one.";
-    }
+    public IEnumerable<string> Failures() => S3RegionStoreOptionsValidator.CommonFailuresOf(ToStoreOptions());
+
+    /// <summary>The same settings in the form that the S3 client takes.</summary>
+    public S3RegionStoreOptions ToStoreOptions() =>
+        new() { Bucket = Bucket, Region = Region, Endpoint = Endpoint, AccessKey = AccessKey, SecretKey = SecretKey, CredentialFile = CredentialFile };
 }

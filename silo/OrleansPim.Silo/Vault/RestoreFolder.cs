@@ -80,7 +80,7 @@ internal sealed class RestoreFolder(NodeOptions options)
         var data = Path.GetFullPath(options.DataPath);
         return Directory.EnumerateFileSystemEntries(data)
             .Where(path => Path.GetFileName(path) != Regions && !NodeFiles.AreBesideRegions(path)).Take(1).Select(path => (path, data))
-            .Concat(options.Regions.Where(region => region.Azure is null).Select(options.PathOf).Where(Directory.Exists)
+            .Concat(options.Regions.Where(region => region.IsFolder).Select(options.PathOf).Where(Directory.Exists)
                 .SelectMany(folder => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Take(1).Select(path => (path, folder))));
     }
 }

@@ -5,6 +5,7 @@ using Azure;
 using Azure.Identity;
 using Azure.Storage.Blobs.Models;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Stores.Cloud;
 
 namespace OrleansPim.Stores.Azure;
 
@@ -18,8 +19,6 @@ internal static class AzureFailure
 {
     /// <summary>Documented, and not among the client's names.</summary>
     private const string ImmutableDueToLegalHold = "BlobImmutableDueToLegalHold";
-
-    private const string ClockAdvice = "Correct the clock before you replace any credential.";
 
     /// <summary>Tells whether Azure said that the store is there and holds no such blob.</summary>
     public static bool IsAbsent(RequestFailedException failure) =>
@@ -64,9 +63,6 @@ internal static class AzureFailure
         _ => Foreign(),
     };
 
-    /// <summary>Tells whether a failure's message names this machine's clock as the likely cause.</summary>
-    public static bool BlamesClock(string message) => message.Contains(ClockAdvice, StringComparison.Ordinal);
-
     /// <summary>An answer that Azure would not give.</summary>
     public static RegionUnavailableException Foreign() =>
         new(RegionFailure.Unreachable, "The response is not from a blob service.");
@@ -86,8 +82,7 @@ internal static class AzureFailure
             || !DateTimeOffset.TryParseExact(text, "R", CultureInfo.InvariantCulture, DateTimeStyles.None, out var theirs)
             || (now - theirs).Duration() < AzureLimits.ClockSkew)
             return "";
-        var (minutes, direction) = ((now - theirs).Duration().TotalMinutes, now < theirs ? "behind" : "ahead of");
-        return string.Create(CultureInfo.InvariantCulture, $" This machine's clock is {minutes:N0} minutes {direction} the account's. {ClockAdvice}");
+        return $" {ClockSkew.Describe(now - theirs, "account")}";
     }
 
     // An overloaded partition returns 500 as well as 503, so both ask for a pause (Microsoft, "Scalability and performance targets for Blob storage").

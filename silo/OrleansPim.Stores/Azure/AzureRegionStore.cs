@@ -2,6 +2,7 @@ using Azure;
 using Azure.Core.Pipeline;
 using Azure.Storage.Blobs.Specialized;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Stores.Cloud;
 
 namespace OrleansPim.Stores.Azure;
 
@@ -16,7 +17,7 @@ namespace OrleansPim.Stores.Azure;
 /// Such a store was rolled back, and has no vote until it is rebuilt. Copying an old version over a blob is an ordinary write, and gets a new ETag.
 /// </para>
 /// </remarks>
-public sealed class AzureRegionStore : IRegionStore, IDisposable
+public sealed class AzureRegionStore : IRegionStore, ICloudRegionStore, IDisposable
 {
     private readonly HttpPipelineTransport _transport;
     private readonly RenewedContainer _container;
@@ -51,6 +52,11 @@ public sealed class AzureRegionStore : IRegionStore, IDisposable
 
     /// <summary>What is known about the account's settings.</summary>
     internal AzureAccountFindings Account { get; } = new();
+
+    IReadOnlyList<string> ICloudRegionStore.Warnings => [.. Account.Warnings];
+
+    // Every Azure account honours conditions.
+    Task ICloudRegionStore.ProbeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
     public async ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)

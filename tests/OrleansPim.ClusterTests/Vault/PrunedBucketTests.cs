@@ -1,6 +1,5 @@
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
-using OrleansPim.TestKit.Azurite;
 using OrleansPim.TestKit.S3;
 
 namespace OrleansPim.ClusterTests.Vault;
@@ -14,13 +13,13 @@ public sealed class PrunedBucketTests
     [Fact]
     public async Task Old_packs_go_and_everybody_comes_back_from_what_is_left()
     {
-        Assert.SkipWhen(AzuriteProgram.S3Path is null, AzuriteProgram.Missing);
+        Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
         using var clock = FakeClock.Require("-100d");
         await using var server = await S3Process.StartNewAsync(Stop);
-        await server.MakeBucketAsync("vault", Stop);
+        await server.CreateBucketAsync("vault", Stop);
         await using var node = new NodeProcess([
-            .. clock.Settings, ("Pim__Vault__Retention", "30.00:00:00"), ("Pim__Vault__S3__Bucket", "vault"), ("Pim__Vault__S3__Endpoint", server.Address.AbsoluteUri),
-            ("Pim__Vault__S3__AccessKey", "id"), ("Pim__Vault__S3__SecretKey", "key"),
+            .. clock.Settings, ("Pim__Vault__Retention", "30.00:00:00"), ("Pim__Vault__S3__Bucket", "vault"), ("Pim__Vault__S3__Endpoint", server.Endpoint),
+            ("Pim__Vault__S3__AccessKey", S3Process.AccessKey), ("Pim__Vault__S3__SecretKey", S3Process.SecretKey),
         ]);
         await LiveAsync(node, "ann");
         clock.Set("-5d");

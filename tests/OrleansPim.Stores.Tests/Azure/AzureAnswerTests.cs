@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Azure;
+using OrleansPim.Stores.Cloud;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
 
@@ -75,7 +76,7 @@ public sealed class AzureAnswerTests
 
         var message = (await FailureOfAsync(async () => await store.ReadAsync(Key, Stop))).Message;
 
-        Assert.Equal(skew is not null, AzureFailure.BlamesClock(message));
+        Assert.Equal(skew is not null, ClockSkew.IsBlamedBy(message));
         Assert.Contains(skew ?? "The account returned", message, StringComparison.Ordinal);
     }
 

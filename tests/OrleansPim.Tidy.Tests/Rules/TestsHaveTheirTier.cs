@@ -14,7 +14,7 @@ internal sealed class TestsHaveTheirTier : ISourceRule
     private static readonly HashSet<string> Expensive =
     [
         Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "DeskNode", "ExternalProgram", "GuardedHousehold", "Household",
-        "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture", "RunningNode", "S3Fixture", "ShortProgram",
+        "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture", "RunningNode", "S3Process", "ShortProgram",
         "SparseDisk", "StoreProcess", "ThreeAccounts",
     ];
 

@@ -58,7 +58,7 @@ internal sealed partial class CensusTaker(
         foreach (var region in regions.Regions.Select(region => region.Name.Value).Where(result.Bytes.ContainsKey))
             _bytes[region] = result.Bytes[region];
         _report = result.Report;
-        var gap = GapAfter(result.Blobs, settings.Node.Regions.Any(region => region.Azure is not null));
+        var gap = GapAfter(result.Blobs, settings.Node.Regions.Any(region => !region.IsFolder));
         var remaining = gap - (time.GetUtcNow() - result.Report.At);
         return TimeSpan.FromTicks(Math.Clamp(remaining.Ticks, Math.Min(gap.Ticks, SharedPoll.Ticks), gap.Ticks));
     }

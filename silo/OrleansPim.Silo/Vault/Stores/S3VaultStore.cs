@@ -1,10 +1,12 @@
 using System.Net;
 using System.Security.Cryptography;
-using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Stores.Cloud;
+using OrleansPim.Stores.S3;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault.Stores;
@@ -16,14 +18,12 @@ namespace OrleansPim.Silo.Vault.Stores;
 /// </remarks>
 internal sealed class S3VaultStore : IPrunableVault, IDisposable
 {
-    /// <summary>Where a server of somebody else's does not care.</summary>
-    private const string AnyRegion = "us-east-1";
-
     /// <summary>How often a file is sent while others make the same one.</summary>
     private const int MaximumConflicts = 5;
 
     private static readonly TimeSpan ConflictPause = TimeSpan.FromMilliseconds(200);
 
+    private readonly S3Connections _connections;
     private readonly AmazonS3Client _client;
     private readonly string _bucket;
     private readonly TimeProvider _time;
@@ -35,25 +35,8 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     {
         (_bucket, _time) = (options.Bucket, time);
         Place = $"s3://{_bucket}";
-
-        // Checksums at the end of a body in pieces are Amazon's own: others refuse them.
-        var config = new AmazonS3Config
-        {
-            HttpClientFactory = new S3Connections(time),
-            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
-            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
-        };
-        if (string.IsNullOrEmpty(options.Endpoint))
-        {
-            config.RegionEndpoint = RegionEndpoint.GetBySystemName(options.Region);
-        }
-        else
-        {
-            (config.ServiceURL, config.ForcePathStyle) = (options.Endpoint, true);
-            config.AuthenticationRegion = options.Region is { Length: > 0 } region ? region : AnyRegion;
-        }
-
-        _client = CredentialsOf(options, time) is { } credentials ? new AmazonS3Client(credentials, config) : new AmazonS3Client(config);
+        _connections = S3Connections.ForVault(options.ToStoreOptions(), time);
+        _client = _connections.Client;
     }
 
     public string Place { get; }
@@ -61,7 +44,8 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     /// <summary>How many files one request lists; 1,000 at most, which is the default.</summary>
     public int PageSize { get; init; } = 1_000;
 
-    public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => TryAsync<IReadOnlyList<VaultFile>>("read", async () =>
+    public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => TryAsync<IReadOnlyList<VaultFile>>(
+        "read", "s3:ListBucket", async () =>
     {
         var files = new List<VaultFile>();
         var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = $"{folder}/", Delimiter = "/", MaxKeys = PageSize };
@@ -77,7 +61,8 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         }
     }, cancellationToken);
 
-    public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken) => TryAsync("read", async () =>
+    public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken) => TryAsync(
+        "read", "s3:GetObject", async () =>
     {
         try
         {
@@ -98,7 +83,8 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         }
     }, cancellationToken);
 
-    public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) => TryAsync("written", async () =>
+    public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) => TryAsync(
+        "written", "s3:PutObject", async () =>
     {
         for (var conflicts = 0; ; conflicts++)
         {
@@ -121,13 +107,13 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
 
     /// <inheritdoc/>
     /// <remarks>A bucket with Object Lock keeps the bytes until they may go: a rule of the bucket for noncurrent versions deletes them then.</remarks>
-    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => TryAsync("pruned", async () =>
+    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => TryAsync("pruned", "s3:DeleteObject", async () =>
     {
         await _client.DeleteObjectAsync(_bucket, name, cancellationToken);
         return true;
     }, cancellationToken);
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose() => _connections.Dispose();
 
     private async Task PutAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {
@@ -146,39 +132,23 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         return Convert.ToBase64String(checksum);
     }
 
-    private static AWSCredentials? CredentialsOf(S3VaultOptions options, TimeProvider time)
-    {
-        if (!string.IsNullOrEmpty(options.CredentialFile))
-            return new S3CredentialFile(options.CredentialFile, time);
-        return string.IsNullOrEmpty(options.AccessKey) ? null : new BasicAWSCredentials(options.AccessKey, options.SecretKey);
-    }
-
-    private async Task<T> TryAsync<T>(string what, Func<Task<T>> act, CancellationToken cancellationToken)
+    private async Task<T> TryAsync<T>(string what, string permission, Func<Task<T>> act, CancellationToken cancellationToken)
     {
         try
         {
             return await act();
         }
-        catch (AmazonServiceException failure) when (failure.StatusCode != 0)
+        catch (Exception failure) when (S3Failure.IsOfStore(failure, cancellationToken))
         {
-            throw Unavailable(what, $"the server returned {(int)failure.StatusCode} {failure.ErrorCode}.{AdviceFor(failure)}", failure);
-        }
-        catch (OperationCanceledException failure) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw Unavailable(what, "the request timed out.", failure);
-        }
-        catch (Exception failure) when (failure is AmazonClientException or AmazonServiceException or HttpRequestException or IOException)
-        {
-            throw Unavailable(what, failure.Message, failure);
+            var told = S3Failure.From(failure, permission, owner: null, _connections.Findings);
+            throw new VaultUnavailableException($"The vault {Place} cannot be {what}. {told.Message}{AdviceFor(told)}", failure);
         }
     }
 
-    private VaultUnavailableException Unavailable(string what, string reason, Exception failure) => new($"The vault {Place} cannot be {what}: {reason}", failure);
-
-    private static string AdviceFor(AmazonServiceException failure) => failure.StatusCode switch
+    private static string AdviceFor(RegionUnavailableException failure) => failure.Reason switch
     {
-        HttpStatusCode.NotFound => " Create the bucket with Object Lock enabled.",
-        HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => " Check the expiry and permissions of the credential in Pim:Vault:S3.",
+        RegionFailure.Missing => " Create it with Object Lock enabled.",
+        RegionFailure.Denied when !ClockSkew.IsBlamedBy(failure.Message) => " Check the settings and the credential in Pim:Vault:S3.",
         _ => string.Empty,
     };
 }

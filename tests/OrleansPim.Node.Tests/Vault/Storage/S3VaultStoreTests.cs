@@ -1,19 +1,22 @@
 using System.Text;
+using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault.Stores;
 using OrleansPim.TestKit;
+using OrleansPim.TestKit.S3;
 using OrleansPim.Tests.Stores.Azure;
+using OrleansPim.Tests.Stores.S3;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Storage;
 
-/// <summary>Goal: a vault lies in a bucket that forbids every change. Method: a server that knows conditional writes.</summary>
+/// <summary>Goal: a vault lies in a bucket that forbids every change. Method: SeaweedFS, and a scripted server.</summary>
 [Trait("Category", "Integration")]
-public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract, IClassFixture<S3Fixture>
+public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract
 {
     [Fact]
     public async Task A_listing_of_several_pages_is_whole()
     {
-        using var store = new S3VaultStore(await s3.NewBucketAsync(), TimeProvider.System) { PageSize = 2 };
+        using var store = new S3VaultStore(await NewBucketAsync(), TimeProvider.System) { PageSize = 2 };
         foreach (var name in (string[])["packs/1", "packs/2", "packs/3", "packs/4", "packs/5"])
             await store.TryCreateAsync(name, [Bytes("text")], Stop);
 
@@ -25,12 +28,13 @@ public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract, IClass
     {
         const string Body = "<Error><Code>ExpiredToken</Code><Message>a text of theirs</Message></Error>";
         await using var server = new ScriptedServer(Enumerable.Repeat(ScriptedServer.Answer("403 Forbidden", "Content-Type: application/xml\r\n", Body), 8));
-        using var store = new S3VaultStore(S3Fixture.OptionsOf(server.Address), TimeProvider.System);
+        using var store = new S3VaultStore(OptionsOf(server.Address), TimeProvider.System);
 
         var failure = await Assert.ThrowsAsync<VaultUnavailableException>(() => store.ListAsync("packs", Stop));
 
         Assert.Equal(
-            "The vault s3://vault cannot be read: the server returned 403 ExpiredToken. Check the expiry and permissions of the credential in Pim:Vault:S3.",
+            "The vault s3://vault cannot be read. The server returned 403 ExpiredToken. The credential has expired. "
+            + "Check the settings and the credential in Pim:Vault:S3.",
             failure.Message);
     }
 
@@ -41,13 +45,13 @@ public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract, IClass
         try
         {
             var file = Path.Combine(folder.FullName, "key");
-            var options = await s3.NewBucketAsync();
+            var options = await NewBucketAsync();
             (options.AccessKey, options.SecretKey, options.CredentialFile) = (null, null, file);
             await File.WriteAllTextAsync(file, "[default]\naws_access_key_id = id\n", Stop);
             using (var store = new S3VaultStore(options, TimeProvider.System))
                 Assert.Contains(file, (await Assert.ThrowsAsync<VaultUnavailableException>(() => store.ListAsync("packs", Stop))).Message, StringComparison.Ordinal);
 
-            await File.WriteAllTextAsync(file, "[default]\naws_access_key_id = id\naws_secret_access_key = key\n", Stop);
+            await File.WriteAllTextAsync(file, $"[default]\naws_access_key_id = {S3Process.AccessKey}\naws_secret_access_key = {S3Process.SecretKey}\n", Stop);
             using (var store = new S3VaultStore(options, TimeProvider.System))
                 Assert.Empty(await store.ListAsync("packs", Stop));
         }
@@ -63,7 +67,7 @@ public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract, IClass
     {
         var (time, answer) = (new TestClock(), ScriptedServer.Answer("206 Partial Content", "", "0123"));
         await using var server = new ScriptedServer(ScriptedServer.FallSilent(answer), answer);
-        using var store = new S3VaultStore(S3Fixture.OptionsOf(server.Address), time);
+        using var store = new S3VaultStore(OptionsOf(server.Address), time);
 
         var read = store.ReadAsync("packs/one.pack", 0, 4, Stop);
         await server.Asked;
@@ -78,7 +82,7 @@ public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract, IClass
     public async Task A_file_is_sent_as_every_server_of_s3_takes_it()
     {
         await using var server = new ScriptedServer(ScriptedServer.Answer("200 OK", "ETag: \"1\"\r\n"));
-        using var store = new S3VaultStore(S3Fixture.OptionsOf(server.Address), TimeProvider.System);
+        using var store = new S3VaultStore(OptionsOf(server.Address), TimeProvider.System);
 
         Assert.True(await store.TryCreateAsync("packs/one.pack", [Bytes("fir"), Bytes("st")], Stop));
 
@@ -96,11 +100,23 @@ public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract, IClass
         const string Conflict = "<Error><Code>ConditionalRequestConflict</Code><Message>a text of theirs</Message></Error>";
         await using var server = new ScriptedServer(
             ScriptedServer.Answer("409 Conflict", "Content-Type: application/xml\r\n", Conflict), ScriptedServer.Answer(then, "ETag: \"1\"\r\n"));
-        using var store = new S3VaultStore(S3Fixture.OptionsOf(server.Address), TimeProvider.System);
+        using var store = new S3VaultStore(OptionsOf(server.Address), TimeProvider.System);
 
         Assert.Equal(isMade, await store.TryCreateAsync("packs/one.pack", [Bytes("first")], Stop));
         Assert.Equal(2, server.Requests.Count);
     }
 
-    private protected override async Task<IVaultStore> NewStoreAsync() => new S3VaultStore(await s3.NewBucketAsync(), TimeProvider.System);
+    private protected override async Task<IVaultStore> NewStoreAsync() => new S3VaultStore(await NewBucketAsync(), TimeProvider.System);
+
+    // The key and the address are always explicit: to find them by itself, the client would contact other machines.
+    private static S3VaultOptions OptionsOf(Uri address) =>
+        new() { Bucket = "vault", Endpoint = address.AbsoluteUri, AccessKey = S3Process.AccessKey, SecretKey = S3Process.SecretKey };
+
+    private async Task<S3VaultOptions> NewBucketAsync()
+    {
+        var bucket = await s3.NewBucketAsync();
+        var options = OptionsOf(new Uri(bucket.Endpoint!));
+        options.Bucket = bucket.Bucket;
+        return options;
+    }
 }

@@ -1,0 +1,49 @@
+using OrleansPim.Stores.Cloud;
+
+namespace OrleansPim.Stores.S3;
+
+/// <summary>Collects what a server's responses reveal about conditions that weaken the guarantees.</summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class S3Findings(TimeProvider time)
+{
+    private volatile bool _isSeaweed;
+    private volatile bool _lacksVersioning;
+    private long _ticksAhead;
+
+    /// <summary>How far this machine's clock was ahead of the server's at the last response; negative if it was behind.</summary>
+    public TimeSpan ClockAhead => new(Interlocked.Read(ref _ticksAhead));
+
+    /// <summary>Whether the clocks differ enough to report it.</summary>
+    public bool IsClockWrong => ClockAhead.Duration() >= S3Limits.ClockSkew;
+
+    /// <summary>One warning for each such condition, with its remedy.</summary>
+    public IEnumerable<string> Warnings
+    {
+        get
+        {
+            // SeaweedFS lists a versioned bucket wrongly, so it gets no advice to enable versioning.
+            if (_isSeaweed)
+                yield return "Its server is SeaweedFS, which acknowledges a write before it is on disk, so a power failure can lose it. Use it only for trials.";
+            else if (_lacksVersioning)
+                yield return "Its bucket has versioning disabled, so an overwritten blob may be unrecoverable. Enable versioning.";
+            if (IsClockWrong)
+                yield return $"Its server may soon deny all requests. {ClockSkew.Describe(ClockAhead, "server")}";
+        }
+    }
+
+    /// <summary>Tells whether a response is the service's own. A proxy's or a login page's has no request id.</summary>
+    public static bool IsOwn(HttpResponseMessage answer) => answer.Headers.Contains("x-amz-request-id");
+
+    /// <summary>Records a response.</summary>
+    public void See(HttpRequestMessage request, HttpResponseMessage answer)
+    {
+        if (!IsOwn(answer))
+            return;
+        if (answer.Headers.Date is { } theirs)
+            Interlocked.Exchange(ref _ticksAhead, (time.GetUtcNow() - theirs).Ticks);
+        if (answer.Headers.NonValidated.TryGetValues("Server", out var server))
+            _isSeaweed = server.ToString().StartsWith("SeaweedFS", StringComparison.OrdinalIgnoreCase);
+        if (request.Method == HttpMethod.Put && answer.IsSuccessStatusCode && answer.Headers.NonValidated.Contains("ETag"))
+            _lacksVersioning = !answer.Headers.Contains("x-amz-version-id");
+    }
+}

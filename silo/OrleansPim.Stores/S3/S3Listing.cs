@@ -1,0 +1,54 @@
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Stores.S3;
+
+/// <summary>Lists the blobs of a bucket, and skips objects whose names belong to no key.</summary>
+internal static class S3Listing
+{
+    /// <summary>Reads the page that follows <paramref name="after"/>, and records each empty page on the way in <paramref name="cursor"/>.</summary>
+    public static async Task<BlobPage> ReadAsync(
+        S3Bucket bucket, string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken)
+    {
+        // A start outside the prefix is left to the comparison below. The extra entries keep the probe's objects from costing requests.
+        var start = after is { } key && key.Value.StartsWith(prefix, StringComparison.Ordinal) ? S3ObjectName.Of(key.Value) : null;
+        var count = Math.Min(limit + S3Probe.MostObjects, S3Limits.PageSize);
+        while (cursor.EmptyPages < S3Limits.EmptyPages)
+        {
+            var page = await bucket.ListAsync(S3ObjectName.Of(prefix), start, cursor.Continuation, count, cancellationToken).ConfigureAwait(false);
+            var blobs = BlobsOf(page, prefix, after);
+            if (page.Continuation is null && blobs.Count <= limit)
+                return new BlobPage(blobs, After: null);
+            if (blobs.Count > 0)
+            {
+                var lines = blobs.Count <= limit ? blobs : blobs[..limit];
+                return new BlobPage(lines, lines[^1].Key);
+            }
+
+            // S3 returns empty pages while it scans delete markers. A page of ours needs a key to continue from.
+            if (page.Continuation == cursor.Continuation)
+                break;
+            cursor.Advance(page.Continuation!);
+        }
+
+        throw new RegionUnavailableException(
+            RegionFailure.Unreachable, "The bucket's listing returns only empty pages. Check the lifecycle rules that remove old versions and delete markers.");
+    }
+
+    private static List<BlobInfo> BlobsOf(S3Bucket.S3Page page, string prefix, BlobKey? after)
+    {
+        var blobs = new List<BlobInfo>(page.Lines.Count);
+        BlobKey? last = null;
+        foreach (var line in page.Lines)
+        {
+            if (S3ObjectName.KeyOf(line.Name) is not { } key || !key.Value.StartsWith(prefix, StringComparison.Ordinal))
+                continue;
+            if (last is { } before && key.CompareTo(before) <= 0)
+                throw new RegionUnavailableException(RegionFailure.Unreachable, "The bucket does not list its objects in order.");
+            last = key;
+            if (after is not { } start || key.CompareTo(start) > 0)
+                blobs.Add(new BlobInfo(key, line.Version, line.Length));
+        }
+
+        return blobs;
+    }
+}

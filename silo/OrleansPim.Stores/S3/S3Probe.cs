@@ -1,0 +1,175 @@
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Stores.S3;
+
+/// <summary>Tests whether a bucket honours conditions and lists in order. Many servers accept a condition and ignore it.</summary>
+/// <remarks>
+/// All processes use the same few objects and leave them in place, so the probe needs no permission to delete and nothing accumulates. A step therefore fails
+/// only on a result that no concurrent probe can cause.
+/// </remarks>
+/// <param name="bucket">The bucket.</param>
+/// <param name="racers">The number of concurrent writes in the race.</param>
+/// <param name="time">The clock.</param>
+internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
+{
+    /// <summary>The prefix of the probe's objects. No key has such a name, and the lifecycle rule for <c>cluster/</c> covers it.</summary>
+    public const string Prefix = "cluster.~probe.s3-";
+
+    /// <summary>The end of the name of the object that writers race for.</summary>
+    public const string Raced = "probe.s3-race";
+
+    /// <summary>An upper bound for the number of the probe's objects.</summary>
+    public const int MostObjects = 12;
+
+    private const string Written = Prefix + "write";
+    private const string Absent = Prefix + "absent";
+    private const string Deleted = Prefix + "delete";
+    private const string Listed = Prefix + "list-";
+
+    private static readonly string[] ListedNames = [.. new[] { "B", "a", "a!", "a-b", "a.b", "a/b", "a0" }.Select(key => Listed + S3ObjectName.Of(key))];
+
+    /// <summary>Runs all steps.</summary>
+    /// <returns>The reason why the bucket cannot be a region, or <see langword="null"/> if it can.</returns>
+    /// <exception cref="RegionUnavailableException">A step could not be completed, so nothing is known.</exception>
+    public async Task<string?> FindDefectAsync(CancellationToken cancellationToken)
+    {
+        // The first step only reads, because some servers create a missing bucket on a write.
+        (string Name, Func<CancellationToken, Task<string?>> Run)[] steps =
+        [
+            ("access", AccessAsync), ("object lock", ObjectLockAsync), ("create", CreateAsync), ("replace", ReplaceAsync),
+            ("replace absent", ReplaceAbsentAsync), ("race", RaceAsync), ("list", ListAsync),
+        ];
+        foreach (var (name, run) in steps)
+        {
+            try
+            {
+                if (await run(cancellationToken).ConfigureAwait(false) is { } defect)
+                    return $"The store is refused, because it failed the probe's step \"{name}\". {defect}";
+            }
+            catch (RegionUnavailableException failure)
+            {
+                throw new RegionUnavailableException(failure.Reason, $"{failure.Message} The probe stopped at its step \"{name}\".", failure)
+                {
+                    RetryAfter = failure.RetryAfter,
+                };
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Tells whether the server refuses a deletion with a wrong version.</summary>
+    /// <exception cref="RegionUnavailableException">Nothing is known, for example because the credential may not delete.</exception>
+    public async Task<bool> DeletesConditionallyAsync(CancellationToken cancellationToken)
+    {
+        // If the probe of another process deleted the object in between, the refusal proves nothing. The object then has another version, or none.
+        var version = await EnsureAsync(Deleted, cancellationToken).ConfigureAwait(false);
+        return !await bucket.TryDeleteAsync(Deleted, S3Bucket.NeverIssued, cancellationToken).ConfigureAwait(false)
+            && version is not null && (await bucket.ReadAsync(Deleted, cancellationToken).ConfigureAwait(false))?.Version == version;
+    }
+
+    private async Task<string?> AccessAsync(CancellationToken cancellationToken)
+    {
+        await bucket.ListAsync(Prefix, after: null, continuation: null, count: 1, cancellationToken).ConfigureAwait(false);
+        return null;
+    }
+
+    private async Task<string?> ObjectLockAsync(CancellationToken cancellationToken) =>
+        await bucket.HasObjectLockAsync(cancellationToken).ConfigureAwait(false) ? S3Failure.ObjectLock : null;
+
+    private async Task<string?> CreateAsync(CancellationToken cancellationToken)
+    {
+        await RequireAsync(Written, cancellationToken).ConfigureAwait(false);
+        return await WriteAsync(Written, null, cancellationToken).ConfigureAwait(false) is null
+            ? null
+            : "A write with If-None-Match: * replaced an existing object.";
+    }
+
+    private async Task<string?> ReplaceAsync(CancellationToken cancellationToken)
+    {
+        if (await WriteAsync(Written, S3Bucket.NeverIssued, cancellationToken).ConfigureAwait(false) is not null)
+            return "A write with a wrong If-Match was accepted.";
+        var seen = new HashSet<BlobVersion>();
+        for (var attempt = 0; attempt < S3Limits.ProbeAttempts; attempt++)
+        {
+            var before = await RequireAsync(Written, cancellationToken).ConfigureAwait(false);
+            seen.Add(before);
+            if (await WriteAsync(Written, before, cancellationToken).ConfigureAwait(false) is not { } after)
+                continue;
+            if (after == before || (await bucket.ReadAsync(Written, cancellationToken).ConfigureAwait(false))?.Version == before)
+                return "An object still had its old ETag after it was replaced.";
+            return await WriteAsync(Written, before, cancellationToken).ConfigureAwait(false) is null ? null : "A write with an outdated If-Match was accepted.";
+        }
+
+        return seen.Count == 1
+            ? "Every write with the correct If-Match was refused."
+            : throw new RegionUnavailableException(RegionFailure.Busy, "Too many processes are probing the bucket.");
+    }
+
+    // A server that fails keeps the object. Deleting it could let the probe of another process pass.
+    private async Task<string?> ReplaceAbsentAsync(CancellationToken cancellationToken) =>
+        await WriteAsync(Absent, S3Bucket.NeverIssued, cancellationToken).ConfigureAwait(false) is null
+        && await bucket.ReadAsync(Absent, cancellationToken).ConfigureAwait(false) is null
+            ? null
+            : $"A write with If-Match created an object that did not exist. Once the server is fixed, delete the object {Absent}.";
+
+    // No winner is fine: the probe of another process won. This finds most servers that check and then write, but not all.
+    private async Task<string?> RaceAsync(CancellationToken cancellationToken)
+    {
+        const string name = "cluster.~" + Raced;
+        var version = await RequireAsync(name, cancellationToken).ConfigureAwait(false);
+        var results = await Task.WhenAll(Enumerable.Range(0, racers).Select(_ => WriteAsync(name, version, cancellationToken))).ConfigureAwait(false);
+        var winners = results.Count(result => result is not null);
+        return winners <= 1 ? null : $"{winners} of {racers} concurrent writes with the same If-Match were accepted.";
+    }
+
+    private async Task<string?> ListAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(ListedNames.Select(name => RequireAsync(name, cancellationToken))).ConfigureAwait(false);
+        var names = new List<string>();
+        string? continuation = null;
+        for (var pages = 0; pages < S3Limits.ProbeAttempts; pages++)
+        {
+            var page = await bucket.ListAsync(Listed, names.LastOrDefault(), continuation, count: 2, cancellationToken).ConfigureAwait(false);
+            names.AddRange(page.Lines.Select(line => line.Name));
+            if (page.Continuation is null)
+                break;
+            continuation = page.Lines.Count == 0 ? page.Continuation : null;
+        }
+
+        return names.SequenceEqual(ListedNames) ? null : "A listing in pages of two did not return every object once and in order.";
+    }
+
+    private async Task<BlobVersion> RequireAsync(string name, CancellationToken cancellationToken) =>
+        await EnsureAsync(name, cancellationToken).ConfigureAwait(false)
+        ?? throw new RegionUnavailableException(RegionFailure.Busy, "An object could be neither created nor read.");
+
+    // Returns the current version of an object, and creates it if necessary.
+    private async Task<BlobVersion?> EnsureAsync(string name, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < S3Limits.ProbeAttempts; attempt++)
+        {
+            var version = (await bucket.ReadAsync(name, cancellationToken).ConfigureAwait(false))?.Version
+                ?? await WriteAsync(name, null, cancellationToken).ConfigureAwait(false);
+            if (version is not null)
+                return version;
+        }
+
+        return null;
+    }
+
+    private async Task<BlobVersion?> WriteAsync(string name, BlobVersion? expected, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await bucket.TryWriteAsync(name, ReadOnlyMemory<byte>.Empty, expected, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RegionUnavailableException failure) when (failure.Reason == RegionFailure.Busy && attempt < S3Limits.ProbeAttempts)
+            {
+                await Task.Delay(S3Limits.ProbePause, time, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+}
