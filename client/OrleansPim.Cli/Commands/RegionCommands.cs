@@ -6,12 +6,13 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim region init|quarantine|rebuild|admit|replace|seal</c>.</summary>
+/// <summary><c>pim region check|init|quarantine|rebuild|admit|replace|seal</c>.</summary>
 internal static class RegionCommands
 {
     public static Command Create(CommandContext context, CliEnvironment environment)
     {
-        var command = new Command("region", "Manage regions: init, quarantine, rebuild, admit, replace, seal.");
+        var command = new Command("region", "Manage regions: check, init, quarantine, rebuild, admit, replace, seal.");
+        command.Subcommands.Add(new RegionCheckCommand(context).Create());
         command.Subcommands.Add(Init(environment));
         command.Subcommands.Add(Quarantine(context));
         command.Subcommands.Add(Rebuild(context));

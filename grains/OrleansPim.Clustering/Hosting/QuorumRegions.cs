@@ -17,6 +17,8 @@ internal sealed class QuorumRegions : IAsyncDisposable
         {
             var store = newStore(services);
             _stores.Add(store);
+            if (store is IProbedRegionStore probed)
+                Probed[name] = probed;
             regions.Add(new Region(name, store, seals));
         }
 
@@ -25,6 +27,9 @@ internal sealed class QuorumRegions : IAsyncDisposable
 
     /// <summary>All of them: the N of every quorum.</summary>
     public RegionSet Set { get; }
+
+    /// <summary>The stores that test their server before the first write.</summary>
+    public Dictionary<RegionName, IProbedRegionStore> Probed { get; } = [];
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

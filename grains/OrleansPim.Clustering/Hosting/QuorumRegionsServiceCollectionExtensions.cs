@@ -48,7 +48,10 @@ public static class QuorumRegionsServiceCollectionExtensions
             provider.GetRequiredService<RegionSupervisor>(),
             provider.GetRequiredService<RegionScrubber>(),
             provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILogger<QuorumRegionsWatch>>())));
+            provider.GetRequiredService<ILogger<QuorumRegionsWatch>>())
+        {
+            Probed = provider.GetRequiredService<QuorumRegions>().Probed,
+        }));
         return services;
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
 
@@ -17,9 +18,15 @@ internal sealed partial class QuorumRegionsWatch(
     /// <summary>The wait between two looks while too few regions vote.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
+    /// <summary>The stores to probe at startup.</summary>
+    public Dictionary<RegionName, IProbedRegionStore> Probed { get; init; } = [];
+
     /// <inheritdoc/>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
+        // A client stores no state, and its credential may be read-only.
+        if (options.MayRepair)
+            await Task.WhenAll(Probed.Select(region => RegionProbe.RunAsync(region.Key, region.Value, time, logger, cancellationToken)));
         if (options.MayForm)
             await FormAsync(cancellationToken);
         await supervisor.InspectAsync(cancellationToken);

@@ -6,6 +6,7 @@ using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Hosting.Demo;
 using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
@@ -173,7 +174,9 @@ internal sealed class PimNode : IAsyncDisposable
 
     private async Task StartRegionsAsync(bool isAlone, CancellationToken cancellationToken)
     {
-        await Services.GetRequiredService<RegionProbes>().RunAsync(cancellationToken);
+        // Gateways and the backup process never write, so they probe nothing.
+        if (_settings.Node.Role.HoldsLedgers())
+            await Services.GetRequiredService<ConfiguredRegions>().ProbeAsync(Services.GetRequiredService<ILogger<ConfiguredRegions>>(), cancellationToken);
         await (isAlone ? Services.GetRequiredService<RegionStart>().RunAsync(cancellationToken) : Services.GetRequiredService<RegionWait>().RunAsync(cancellationToken));
         Services.GetRequiredService<RegionGauges>();
         Services.GetRequiredService<ReplicationGauges>();

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using OrleansPim.Clustering.Hosting;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
@@ -63,6 +64,10 @@ internal sealed class ConfiguredRegions : IAsyncDisposable
 
     /// <summary>How long a region's credential holds; <see langword="null"/> of a folder.</summary>
     public AzureCredentialState? CredentialOf(RegionName region) => _clouds.GetValueOrDefault(region)?.Credential;
+
+    /// <summary>Probes all cloud regions concurrently, and logs the findings.</summary>
+    public Task ProbeAsync(ILogger logger, CancellationToken cancellationToken) =>
+        Task.WhenAll(_clouds.Select(cloud => RegionProbe.RunAsync(cloud.Key, cloud.Value, _time, logger, cancellationToken)));
 
     /// <summary>Closes the stores; nothing may use them any more.</summary>
     public async ValueTask DisposeAsync()

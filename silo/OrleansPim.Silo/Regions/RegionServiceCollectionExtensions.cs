@@ -44,7 +44,6 @@ internal static class RegionServiceCollectionExtensions
             node.GetRequiredService<RegionRecoverer>(), node.GetRequiredService<RegionSet>(), settings.Node,
             node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<RegionNotes>>()));
         services.AddSingleton<RegionWait>();
-        services.AddSingleton<RegionProbes>();
         if (settings.Node.Role.RunsOnce())
         {
             services.PostConfigure<NodeOptions>(AllowCreation);

@@ -18,6 +18,14 @@ internal sealed class AzureListing(BlobContainerClient container)
     public Task ProbeAsync(CancellationToken cancellationToken) =>
         ReadPageAsync(new GetBlobsOptions { Prefix = UnusedPrefix }, continuation: null, count: 1, cancellationToken);
 
+    /// <summary>Tells whether the container has no blob of any name.</summary>
+    public async Task<bool> IsEmptyAsync(CancellationToken cancellationToken)
+    {
+        await foreach (var _ in container.GetBlobsAsync(new GetBlobsOptions(), cancellationToken).ConfigureAwait(false))
+            return false;
+        return true;
+    }
+
     /// <summary>Reads the page that follows <paramref name="after"/>, and records each empty page on the way in <paramref name="cursor"/>.</summary>
     public async Task<BlobPage> ReadAsync(string prefix, BlobKey? after, int limit, ListingCursor cursor, CancellationToken cancellationToken)
     {

@@ -53,10 +53,10 @@ public sealed class AzureRegionStore : IRegionStore, ICloudRegionStore, IDisposa
     /// <summary>What is known about the account's settings.</summary>
     internal AzureAccountFindings Account { get; } = new();
 
-    IReadOnlyList<string> ICloudRegionStore.Warnings => [.. Account.Warnings];
+    IReadOnlyList<string> IProbedRegionStore.Warnings => [.. Account.Warnings];
 
     // Every Azure account honours conditions.
-    Task ICloudRegionStore.ProbeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    Task IProbedRegionStore.ProbeAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
     public async ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
@@ -175,6 +175,31 @@ public sealed class AzureRegionStore : IRegionStore, ICloudRegionStore, IDisposa
 
     /// <summary>Closes the connections.</summary>
     public void Dispose() => (_transport as IDisposable)?.Dispose();
+
+    async Task<bool> ICloudRegionStore.IsEmptyAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await new AzureListing(_container.Client).IsEmptyAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (AzureFailure.IsOfStore(failure, cancellationToken))
+        {
+            throw Describe(failure);
+        }
+    }
+
+    async Task ICloudRegionStore.RemoveScratchAsync(string prefix, CancellationToken cancellationToken)
+    {
+        BlobKey? after = null;
+        do
+        {
+            var page = await ListAsync(prefix, after, IRegionStore.MaximumPageSize, cancellationToken).ConfigureAwait(false);
+            foreach (var blob in page.Blobs)
+                await TryDeleteAsync(blob.Key, blob.Version, cancellationToken).ConfigureAwait(false);
+            after = page.After;
+        }
+        while (after is not null);
+    }
 
     /// <summary>Reads the account's redundancy into <see cref="Account"/>, with one request.</summary>
     /// <exception cref="RegionUnavailableException">The account did not report it.</exception>

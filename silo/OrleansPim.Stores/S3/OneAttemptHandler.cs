@@ -5,7 +5,7 @@ using System.Xml.Linq;
 namespace OrleansPim.Stores.S3;
 
 /// <summary>Sends a region's request exactly once, and passes only the S3 service's own successful responses to the SDK.</summary>
-/// <remarks>The SDK never sees an error or a redirect, so it cannot follow one, search for the bucket's region, or take a proxy's 412 for the store's.</remarks>
+/// <remarks>The SDK never sees an error or a redirect, so it cannot follow one, look up the bucket's region, or take a proxy's 412 for the store's.</remarks>
 internal sealed class OneAttemptHandler : DelegatingHandler
 {
     /// <inheritdoc/>

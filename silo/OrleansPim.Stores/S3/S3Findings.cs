@@ -23,7 +23,7 @@ internal sealed class S3Findings(TimeProvider time)
         {
             // SeaweedFS lists a versioned bucket wrongly, so it gets no advice to enable versioning.
             if (_isSeaweed)
-                yield return "Its server is SeaweedFS, which acknowledges a write before it is on disk, so a power failure can lose it. Use it only for trials.";
+                yield return "Its server is SeaweedFS, which acknowledges a write before it is on disk, so a power failure can lose it. Use it only for tests.";
             else if (_lacksVersioning)
                 yield return "Its bucket has versioning disabled, so an overwritten blob may be unrecoverable. Enable versioning.";
             if (IsClockWrong)

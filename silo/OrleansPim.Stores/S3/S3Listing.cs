@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.S3;
@@ -32,6 +33,23 @@ internal static class S3Listing
 
         throw new RegionUnavailableException(
             RegionFailure.Unreachable, "The bucket's listing returns only empty pages. Check the lifecycle rules that remove old versions and delete markers.");
+    }
+
+    /// <summary>Reads all objects whose names have a prefix, whether or not they belong to a key.</summary>
+    public static async IAsyncEnumerable<S3Bucket.S3Line> ReadAllAsync(
+        S3Bucket bucket, string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        string? continuation = null;
+        do
+        {
+            var page = await bucket.ListAsync(prefix, after: null, continuation, S3Limits.PageSize, cancellationToken).ConfigureAwait(false);
+            foreach (var line in page.Lines)
+                yield return line;
+            if (continuation is not null && page.Continuation == continuation)
+                throw S3Failure.Foreign("Its listing makes no progress.");
+            continuation = page.Continuation;
+        }
+        while (continuation is not null);
     }
 
     private static List<BlobInfo> BlobsOf(S3Bucket.S3Page page, string prefix, BlobKey? after)

@@ -98,7 +98,9 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
                 continue;
             if (after == before || (await bucket.ReadAsync(Written, cancellationToken).ConfigureAwait(false))?.Version == before)
                 return "An object still had its old ETag after it was replaced.";
-            return await WriteAsync(Written, before, cancellationToken).ConfigureAwait(false) is null ? null : "A write with an outdated If-Match was accepted.";
+            return await WriteAsync(Written, before, cancellationToken).ConfigureAwait(false) is null
+                ? null
+                : "A write with an outdated If-Match was accepted.";
         }
 
         return seen.Count == 1

@@ -123,7 +123,20 @@ public sealed class S3RegionStore : IRegionStore, ICloudRegionStore, IDisposable
     /// <summary>Closes the connections.</summary>
     public void Dispose() => _connections.Dispose();
 
-    private static string NameOf(BlobKey key) => key.Value.Length > 0 ? S3ObjectName.Of(key.Value) : throw new ArgumentException("The key is empty.", nameof(key));
+    async Task<bool> ICloudRegionStore.IsEmptyAsync(CancellationToken cancellationToken) => await S3Listing.ReadAllAsync(_bucket, "", cancellationToken)
+        .AllAsync(line => line.Name.StartsWith(S3Probe.Prefix, StringComparison.Ordinal), cancellationToken).ConfigureAwait(false);
+
+    async Task ICloudRegionStore.RemoveScratchAsync(string prefix, CancellationToken cancellationToken)
+    {
+        foreach (var start in (string[])[S3ObjectName.Of(prefix), S3Probe.Prefix])
+        {
+            await foreach (var line in S3Listing.ReadAllAsync(_bucket, start, cancellationToken).ConfigureAwait(false))
+                await _bucket.TryDeleteAsync(line.Name, line.Version, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private static string NameOf(BlobKey key) =>
+        key.Value.Length > 0 ? S3ObjectName.Of(key.Value) : throw new ArgumentException("The key is empty.", nameof(key));
 
     private async Task<T> WatchAsync<T>(Task<T> request)
     {

@@ -70,7 +70,7 @@ public sealed class S3AnswerTests : IDisposable
         await using var server = new ScriptedServer(Enumerable.Repeat(ScriptedServer.Answer(status, "ETag: \"1\"\r\n", "<html></html>"), 4));
 
         foreach (var call in CallsOf(Open(server)))
-            Assert.Contains($"status {status[..3]} and no request id. Check Endpoint and any proxy", (await FailureOfAsync(call)).Message, StringComparison.Ordinal);
+            Assert.Contains($"status {status[..3]} and no request id.", (await FailureOfAsync(call)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -136,7 +136,8 @@ public sealed class S3AnswerTests : IDisposable
     public async Task Wrong_clock_is_a_warning_and_the_cause_of_a_denial(int minutes, string difference)
     {
         var date = $"Date: {_time.GetUtcNow().AddMinutes(minutes).ToString("R", CultureInfo.InvariantCulture)}\r\n";
-        await using var server = new ScriptedServer(Written.Replace(Own, Own + date, StringComparison.Ordinal), Error("403 Forbidden", "RequestTimeTooSkewed", date));
+        await using var server = new ScriptedServer(
+            Written.Replace(Own, Own + date, StringComparison.Ordinal), Error("403 Forbidden", "RequestTimeTooSkewed", date));
         var bucket = Open(server);
 
         await WriteAsync(bucket);

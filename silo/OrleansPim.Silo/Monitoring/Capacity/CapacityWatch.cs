@@ -30,7 +30,8 @@ internal sealed partial class CapacityWatch : BackgroundService
         if (census is not null)
         {
             _places.AddRange(node.Regions.Select(region => new Place(
-                NameOf(region.Name), () => census.BytesOf(new RegionName(region.Name)), region.IsFolder ? new DiskGauge(node.PathOf(region)) : null, region.Capacity)));
+                NameOf(region.Name), () => census.BytesOf(new RegionName(region.Name)),
+                region.IsFolder ? new DiskGauge(node.PathOf(region)) : null, region.Capacity)));
         }
 
         if (vault is not null)

@@ -3,7 +3,7 @@ using OrleansPim.TestKit.S3;
 
 namespace OrleansPim.Tests.Stores.S3;
 
-/// <summary>An assembly fixture: one SeaweedFS process serves the whole test run, and starts when the first test needs it. Each test has its own buckets.</summary>
+/// <summary>An assembly fixture: one SeaweedFS process serves the whole test run, and starts when the first test needs it.</summary>
 public sealed class S3Fixture : IAsyncDisposable
 {
     private readonly Lazy<Task<S3Process>> _server = new(StartAsync);

@@ -83,6 +83,18 @@ public sealed class PhysicianTests
         Assert.StartsWith("Undelete region beta's container https://one.blob.core.windows.net/pim", steps[1], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("denied", "Correct the cause in the reason for"), InlineData("missing", "Check the settings for")]
+    [InlineData("expiring", "Correct the credential file for"), InlineData("full", "Raise the quota or add capacity for")]
+    public void Bucket_gets_no_advice_about_Azure_or_disks(string kind, string advice)
+    {
+        var place = new RegionPlace("s3://pim", IsFolder: false) { IsBucket = true };
+
+        var step = Physician.Judge([Alpha, Sick(kind) with { Place = place }, Gamma], quorum: 2, Now)[1].Step;
+
+        Assert.StartsWith($"{advice} region beta's bucket s3://pim", step, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Denial_with_a_wrong_clock_sends_the_operator_to_the_clock()
     {

@@ -1,0 +1,194 @@
+using System.Security.Cryptography;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Stores.Cloud;
+
+namespace OrleansPim.Cli.Checking;
+
+/// <summary>Tests an empty bucket or container against the contract of a region store, and removes what it wrote.</summary>
+/// <param name="store">The store.</param>
+/// <param name="time">The clock.</param>
+/// <param name="report">Receives each step when it ends.</param>
+internal sealed class StoreCheck(ICloudRegionStore store, TimeProvider time, Action<CheckedStep> report)
+{
+    private const string Prefix = "check/";
+    private const int Racers = 8;
+    private const int Races = 3;
+
+    private static readonly byte[] One = [1];
+    private static readonly byte[] Two = [2];
+
+    private readonly List<CheckedStep> _steps = [];
+
+    /// <summary>Runs all steps. If the location is not empty or not accessible, it writes nothing.</summary>
+    public async Task<IReadOnlyList<CheckedStep>> RunAsync(CancellationToken cancellationToken)
+    {
+        if (!await StepAsync("empty", EmptyAsync, cancellationToken).ConfigureAwait(false))
+            return _steps;
+        (string Name, Func<CancellationToken, Task> Run)[] steps =
+        [
+            ("create", CreateAsync), ("replace", ReplaceAsync), ("race", RaceAsync), ("sizes", SizesAsync), ("names", NamesAsync),
+            ("longest name", LongestNameAsync), ("list", ListAsync), ("delete", DeleteAsync),
+        ];
+        try
+        {
+            if (await StepAsync("probe", store.ProbeAsync, cancellationToken).ConfigureAwait(false))
+            {
+                foreach (var (name, run) in steps)
+                    await StepAsync(name, run, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            // Also after Ctrl+C.
+            await StepAsync("clean up", token => store.RemoveScratchAsync(Prefix, token), CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return _steps;
+    }
+
+    private static BlobKey Key(string name) => new(Prefix + name);
+
+    private static void Expect(bool holds, string otherwise)
+    {
+        if (!holds)
+            throw new CliException(ExitCode.Failed, otherwise);
+    }
+
+    private async Task<bool> StepAsync(string name, Func<CancellationToken, Task> run, CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        string? failure = null;
+        try
+        {
+            await run(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is RegionUnavailableException or CliException)
+        {
+            failure = exception.Message;
+        }
+
+        _steps.Add(new CheckedStep(name, (long)time.GetElapsedTime(began).TotalMilliseconds, failure));
+        report(_steps[^1]);
+        return failure is null;
+    }
+
+    private async Task EmptyAsync(CancellationToken cancellationToken) => Expect(
+        await store.IsEmptyAsync(cancellationToken).ConfigureAwait(false),
+        "The location is not empty, so nothing was written. Use a new bucket or container, never one of a deployment.");
+
+    private async Task CreateAsync(CancellationToken cancellationToken)
+    {
+        var key = Key("create");
+        Expect(await store.ReadAsync(key, cancellationToken).ConfigureAwait(false) is null, "A blob that was never written was found.");
+        var version = await WriteAsync(key, One, null, cancellationToken).ConfigureAwait(false);
+        await ExpectLostAsync(key, null, "A write that may only create a blob replaced it.", cancellationToken).ConfigureAwait(false);
+        await ExpectBlobAsync(key, One, version, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task ReplaceAsync(CancellationToken cancellationToken)
+    {
+        var key = Key("replace");
+        var first = await WriteAsync(key, One, null, cancellationToken).ConfigureAwait(false);
+        var second = await WriteAsync(key, One, first, cancellationToken).ConfigureAwait(false);
+        Expect(first != second, "The same content got the same version again.");
+        await ExpectLostAsync(key, first, "A write with an outdated version was accepted.", cancellationToken).ConfigureAwait(false);
+        await ExpectLostAsync(Key("absent"), second, "A write that expects a version created a blob.", cancellationToken).ConfigureAwait(false);
+        await ExpectBlobAsync(key, One, second, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task RaceAsync(CancellationToken cancellationToken)
+    {
+        var key = Key("race");
+        BlobVersion? version = null;
+        for (var race = 0; race < Races; race++)
+        {
+            var results = await Task.WhenAll(Enumerable.Range(0, Racers)
+                .Select(racer => store.TryWriteAsync(key, new[] { (byte)racer }, version, cancellationToken).AsTask())).ConfigureAwait(false);
+            var winners = Enumerable.Range(0, Racers).Where(racer => results[racer] is not null).ToList();
+            Expect(winners.Count == 1, $"{winners.Count} of {Racers} concurrent writes with the same condition were accepted.");
+            version = results[winners[0]];
+            await ExpectBlobAsync(key, [(byte)winners[0]], version!.Value, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task SizesAsync(CancellationToken cancellationToken)
+    {
+        foreach (var length in (int[])[0, 65_536, IRegionStore.MaximumContentLength])
+            await RoundTripAsync(Key($"sizes/{length}"), RandomNumberGenerator.GetBytes(length), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task NamesAsync(CancellationToken cancellationToken)
+    {
+        var characters = string.Concat(Enumerable.Range('!', '~' - '!' + 1).Select(code => (char)code).Where(character => character != '\\'));
+        var keys = new[] { characters, "dot.", "./x", "x/../y", "%2E", "a+b%20c" }.Select(name => Key($"names/{name}")).Order().ToList();
+        foreach (var key in keys)
+            await RoundTripAsync(key, One, cancellationToken).ConfigureAwait(false);
+        var listed = await ListAllAsync(Prefix + "names/", keys.Count, cancellationToken).ConfigureAwait(false);
+        Expect(listed.Select(line => line.Key).SequenceEqual(keys), "A listing changed or omitted a name with special characters.");
+    }
+
+    private Task<BlobVersion> LongestNameAsync(CancellationToken cancellationToken) =>
+        RoundTripAsync(Key(new string('k', BlobKey.MaximumLength - Prefix.Length)), One, cancellationToken);
+
+    private async Task ListAsync(CancellationToken cancellationToken)
+    {
+        var written = new List<BlobInfo>();
+        foreach (var key in ((string[])["b", "ab", "a0", "a/b/c", "a/b", "a-b", "a!", "a", "Z/z"]).Select(name => Key($"list/{name}")))
+            written.Insert(0, new BlobInfo(key, await WriteAsync(key, One, null, cancellationToken).ConfigureAwait(false), One.Length));
+        foreach (var pageSize in (int[])[1, 2, IRegionStore.MaximumPageSize])
+        {
+            var listed = await ListAllAsync(Prefix + "list/", pageSize, cancellationToken).ConfigureAwait(false);
+            Expect(listed.SequenceEqual(written), $"A listing in pages of {pageSize} did not return each blob once, in order, with its version and length.");
+        }
+    }
+
+    private async Task DeleteAsync(CancellationToken cancellationToken)
+    {
+        var key = Key("delete");
+        var first = await WriteAsync(key, One, null, cancellationToken).ConfigureAwait(false);
+        Expect(await store.TryDeleteAsync(key, first, cancellationToken).ConfigureAwait(false), "A deletion with the current version was refused.");
+        Expect(await store.ReadAsync(key, cancellationToken).ConfigureAwait(false) is null, "A deleted blob was still found.");
+        await ExpectLostAsync(key, first, "A late write brought a deleted blob back.", cancellationToken).ConfigureAwait(false);
+        var second = await WriteAsync(key, One, null, cancellationToken).ConfigureAwait(false);
+        Expect(!await store.TryDeleteAsync(key, first, cancellationToken).ConfigureAwait(false), "A late deletion removed a blob that was created again.");
+        await ExpectBlobAsync(key, One, second, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<BlobVersion> RoundTripAsync(BlobKey key, byte[] content, CancellationToken cancellationToken)
+    {
+        var version = await WriteAsync(key, content, null, cancellationToken).ConfigureAwait(false);
+        await ExpectBlobAsync(key, content, version, cancellationToken).ConfigureAwait(false);
+        return version;
+    }
+
+    private async Task<BlobVersion> WriteAsync(BlobKey key, byte[] content, BlobVersion? expected, CancellationToken cancellationToken) =>
+        await store.TryWriteAsync(key, content, expected, cancellationToken).ConfigureAwait(false)
+        ?? throw new CliException(ExitCode.Failed, "A write with the correct condition was refused.");
+
+    private async Task ExpectLostAsync(BlobKey key, BlobVersion? expected, string otherwise, CancellationToken cancellationToken) =>
+        Expect(await store.TryWriteAsync(key, Two, expected, cancellationToken).ConfigureAwait(false) is null, otherwise);
+
+    private async Task ExpectBlobAsync(BlobKey key, byte[] content, BlobVersion version, CancellationToken cancellationToken) => Expect(
+        await store.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } blob && blob.Version == version && blob.Content.Span.SequenceEqual(content),
+        "A read did not return the content and the version of the last accepted write.");
+
+    private async Task<List<BlobInfo>> ListAllAsync(string prefix, int pageSize, CancellationToken cancellationToken)
+    {
+        var lines = new List<BlobInfo>();
+        BlobKey? after = null;
+        do
+        {
+            var page = await store.ListAsync(prefix, after, pageSize, cancellationToken).ConfigureAwait(false);
+            lines.AddRange(page.Blobs);
+            after = page.After;
+        }
+        while (after is not null);
+        return lines;
+    }
+}
+
+/// <summary>The result of one step.</summary>
+/// <param name="Name">The name of the step.</param>
+/// <param name="Milliseconds">Its duration.</param>
+/// <param name="Failure">The reason why it failed, or <see langword="null"/> if it passed.</param>
+internal sealed record CheckedStep(string Name, long Milliseconds, string? Failure);

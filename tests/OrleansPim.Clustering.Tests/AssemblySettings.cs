@@ -1,0 +1,3 @@
+using OrleansPim.Tests.Stores.S3;
+
+[assembly: AssemblyFixture(typeof(S3Fixture))]
