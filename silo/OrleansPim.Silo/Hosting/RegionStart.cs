@@ -18,6 +18,7 @@ namespace OrleansPim.Silo.Hosting;
 /// </remarks>
 internal sealed partial class RegionStart(
     LossWatch watch,
+    ConfiguredRegions regions,
     RegionSupervisor supervisor,
     NodeMemoryFile file,
     RegionNotes notes,
@@ -94,10 +95,16 @@ internal sealed partial class RegionStart(
         {
             var findings = await watch.LookAsync(cancellationToken);
             var decision = StartDecision.Decide(memory, names, findings);
-            if (decision.Action != StartAction.Refuse || !findings.Contains(StoreFinding.Unreadable) || look == LooksBeforeRefusal)
+            if (decision.Action != StartAction.Refuse || !findings.Contains(StoreFinding.Unreadable))
                 return decision;
+            if (look == LooksBeforeRefusal)
+                return decision with { Reason = decision.Reason + CausesOf(findings) };
         }
     }
+
+    private string CausesOf(IReadOnlyList<StoreFinding> findings) => string.Concat(regions.Set.Regions
+        .Where((_, index) => findings[index] == StoreFinding.Unreadable)
+        .Select(region => regions.HealthOf(region.Name).Troubles.MaxBy(trouble => trouble.At) is { } last ? $" {region.Name}: {last.Message}" : string.Empty));
 
     private async Task FormAsync(CancellationToken cancellationToken)
     {
