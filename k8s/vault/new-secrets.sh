@@ -6,7 +6,7 @@
 #   vault                the vault's container: read, list and create
 #   pruner               the vault's container: also delete
 #   recovery-keys        optional: the keys that `pim vault key` printed, one on each line, the newest first
-# For S3, the files vault and pruner hold Pim__Vault__S3__...=VALUE lines instead.
+# For S3, the files vault and pruner hold Pim__Vault__S3__...=VALUE lines instead, and a region's file is an AWS credentials file with one key.
 set -eu
 [ $# -eq 1 ] || { echo "usage: new-secrets.sh FOLDER" >&2; exit 2; }
 input=$1 here=$(dirname "$0")
@@ -40,11 +40,26 @@ storage() {
     printf 'Pim__Vault__Azure__ContainerUri=%s\n' "$value"
 }
 
+# bucket INDEX NAME: prints the silos' settings for an S3 region, with the vault process's own key.
+bucket() {
+    [ -f "$input/$2" ] || fail "The file $input/$2 is missing: it must hold the key for the S3 region $2."
+    id=$(setting 'aws_access_key_id *' "$input/$2" | tr -d '[:space:]')
+    secret=$(setting 'aws_secret_access_key *' "$input/$2" | tr -d '[:space:]')
+    [ -n "$id" ] && [ -n "$secret" ] || fail "$input/$2 must hold aws_access_key_id and aws_secret_access_key, because $2 is an S3 region."
+    grep -E "^Pim__Regions__$1__S3__(Bucket|Region|Endpoint|Owner|NetworkTimeoutMilliseconds)=" "$deployment/regions.env"
+    printf 'Pim__Regions__%s__S3__%s\n' "$1" "AccessKey=$id" "$1" "SecretKey=$secret"
+}
+
 regions() {
     index=0
     while name=$(setting "Pim__Regions__${index}__Name" "$here/../base/silo.env" "$deployment/regions.env"); [ -n "$name" ]; do
         own=$(setting "Pim__Regions__${index}__Name" "$here/vault.env")
         [ "$own" = "$name" ] || fail "The silos call region $index '$name', but $here/vault.env calls it '$own'."
+        if grep -q "^Pim__Regions__${index}__S3__" "$deployment/regions.env"; then
+            bucket "$index" "$name"
+            index=$((index + 1))
+            continue
+        fi
         value=$(url "$name") || exit
         container=$(setting "Pim__Regions__${index}__Azure__ContainerUri" "$deployment/regions.env")
         if [ -n "$container" ] && [ "${value%%\?*}" != "${container%%\?*}" ]; then

@@ -24,7 +24,18 @@ internal static class BillBenchmark
         AnsiConsole.WriteLine(JsonSerializer.Serialize(inputs));
         var measured = await SampleMonth.MeasureAsync(inputs.Workload, cancellationToken);
         Print(measured);
-        Print([.. inputs.Deployment.Subscribers.Select(count => new MonthlyBill(measured, inputs, count))], inputs.Deployment.Subscribers);
+        var sizes = inputs.Deployment.Subscribers;
+        var comparison = new Table().AddColumns(["dollars a month", "regions", .. sizes.Select(size => $"{size:N0}")]);
+        foreach (var placement in inputs.Placements)
+        {
+            List<MonthlyBill> bills = [.. sizes.Select(count => new MonthlyBill(measured, inputs, placement, count))];
+            Print(placement.Name, bills, sizes);
+            comparison.AddRow(["total", Markup.Escape(placement.Name), .. bills.Select(bill => $"{bill.Dollars:N0}")]);
+            comparison.AddRow(["of which traffic between regions", "", .. bills.Select(bill => $"{bill.TrafficDollars:N0}")]);
+            comparison.AddRow([bills[0].Photos.Name, "", .. bills.Select(bill => $"{bill.Photos.Dollars:N0}")]);
+        }
+
+        AnsiConsole.Write(comparison);
         return 0;
     }
 
@@ -48,13 +59,13 @@ internal static class BillBenchmark
         AnsiConsole.WriteLine($"Its {measured.VaultBytes:N0} bytes in the vault, and its restore test, are extrapolated from the month's growth.");
     }
 
-    private static void Print(IReadOnlyList<MonthlyBill> bills, IReadOnlyList<int> sizes)
+    private static void Print(string placement, List<MonthlyBill> bills, IReadOnlyList<int> sizes)
     {
-        var table = new Table().AddColumns(["dollars a month", "usage", .. sizes.Select(size => $"{size:N0}")]);
+        var table = new Table().AddColumns([$"dollars a month, {Markup.Escape(placement)}", "usage", .. sizes.Select(size => $"{size:N0}")]);
         foreach (var (index, line) in bills[0].Lines.Index())
             table.AddRow([line.Name, line.Basis, .. bills.Select(bill => $"{bill.Lines[index].Dollars:N0}")]);
         table.AddRow(["background work, from gc to the vault", "subtotal", .. bills.Select(bill => $"{bill.BackgroundDollars:N0}")]);
-        table.AddRow(["total", "", .. bills.Select(bill => $"{bill.Lines.Sum(line => line.Dollars):N0}")]);
+        table.AddRow(["total", "", .. bills.Select(bill => $"{bill.Dollars:N0}")]);
         table.AddRow([bills[0].Photos.Name, bills[0].Photos.Basis, .. bills.Select(bill => $"{bill.Photos.Dollars:N0}")]);
         AnsiConsole.Write(table);
         AnsiConsole.WriteLine($"A round of restore tests takes {string.Join(", ", bills.Select(bill => $"{bill.DaysOfRestoreTestRound:N0}"))} days.");

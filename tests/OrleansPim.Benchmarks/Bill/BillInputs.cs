@@ -4,7 +4,12 @@ using System.Text.Json.Serialization;
 namespace OrleansPim.Benchmarks.Bill;
 
 /// <summary>The assumptions of the bill. <c>bill.json</c> has the defaults, and explains them.</summary>
-internal sealed record BillInputs(BillPrices Prices, BillWorkload Workload, BillDeployment Deployment)
+internal sealed record BillInputs(
+    IReadOnlyDictionary<string, ProviderPrices> Providers,
+    IReadOnlyList<BillPlacement> Placements,
+    BillPrices Prices,
+    BillWorkload Workload,
+    BillDeployment Deployment)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -24,20 +29,35 @@ internal sealed record BillInputs(BillPrices Prices, BillWorkload Workload, Bill
         Workload: { Contacts: > 0, Events: > 0, ChangesPerDay: > 0, AgeInDays: >= SampleMonth.Days },
         Deployment.Subscribers.Count: > 0,
     } inputs
-        ? inputs
+        ? inputs.WithValidPlacements()
         : throw new JsonException($"The bill needs a number of subscribers, contacts, events, changes, and an age of {SampleMonth.Days} days or more.");
+
+    private BillInputs WithValidPlacements()
+    {
+        if (Placements.Count == 0 || Placements.Any(placement => placement?.Regions.Count != MonthlyBill.Regions))
+            throw new JsonException($"The bill needs at least one placement, and each placement needs {MonthlyBill.Regions} regions.");
+        foreach (var name in Placements.SelectMany(placement => placement.Regions))
+        {
+            if (name is null || Providers.GetValueOrDefault(name) is not { KeysPerListing: > 0 })
+                throw new JsonException($"The provider '{name}' is not listed under providers, or its keysPerListing is not positive.");
+        }
+
+        return this;
+    }
 }
 
-internal sealed record BillPrices(
+internal sealed record ProviderPrices(
     double MillionReads,
     double MillionWrites,
     double MillionListings,
+    int KeysPerListing,
     double GigabyteMonth,
     double GigabyteBetweenRegions,
-    double GigabyteToPhones,
-    double Machine,
-    double VaultMachine,
-    double LoadBalancerAndMonitoring);
+    double GigabyteToInternet);
+
+internal sealed record BillPlacement(string Name, IReadOnlyList<string> Regions);
+
+internal sealed record BillPrices(double Machine, double VaultMachine, double LoadBalancerAndMonitoring);
 
 internal sealed record BillWorkload(
     int Contacts,

@@ -5,10 +5,12 @@ using OrleansPim.Silo.Monitoring.Capacity;
 
 namespace OrleansPim.Benchmarks.Bill;
 
-/// <summary>Multiplies measured usage by assumed workloads and prices, for one number of subscribers. Pure.</summary>
-internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, double subscribers)
+/// <summary>Multiplies measured usage by assumed workloads and prices, for one placement and one number of subscribers. Pure.</summary>
+/// <remarks>Requests and stored bytes cost the average of the regions' prices.</remarks>
+internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, BillPlacement placement, double subscribers)
 {
-    private const int Regions = 3;
+    public const int Regions = 3;
+
     private const double Days = SampleMonth.Days;
     private const double Gigabyte = 1e9;
     private const double PhotoChunk = 1024 * 1024;
@@ -24,13 +26,17 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
     private const string Assumed = "assumed";
 
     private readonly BillPrices _prices = inputs.Prices;
+    private readonly ProviderPrices[] _providers = [.. placement.Regions.Select(name => inputs.Providers[name])];
     private readonly BillWorkload _workload = inputs.Workload;
     private readonly BillDeployment _deployment = inputs.Deployment;
+
+    private bool IsTrafficFree { get; init; }
 
     private double Blobs => subscribers * measured.Blobs;
 
     // One pass in the nearest region: each page of subscribers, a partial page for each of three kinds of blobs, and all blobs at half a full page each.
-    private Usage LossListings => new(Listings: (4 * subscribers / LossSearch.PageLength) + (2 * Blobs / IRegionStore.MaximumPageSize));
+    private Usage LossListings => new(
+        Listings: (4 * subscribers / LossSearch.PageLength) + (Blobs / Math.Min(IRegionStore.MaximumPageSize / 2, _providers[0].KeysPerListing)));
 
     private double SubscriberDays => subscribers * Days;
 
@@ -42,6 +48,12 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
 
     /// <summary>The lines of the bill, without photos.</summary>
     public IReadOnlyList<BillLine> Lines => [.. Phones(), .. Background(), .. Fixed()];
+
+    /// <summary>The sum of all lines.</summary>
+    public double Dollars => Lines.Sum(line => line.Dollars);
+
+    /// <summary>The part of the sum that is traffic between regions or providers.</summary>
+    public double TrafficDollars => Dollars - new MonthlyBill(measured, inputs, placement, subscribers) { IsTrafficFree = true }.Dollars;
 
     /// <summary>The sum of the lines for gc, scrub, census and vault.</summary>
     public double BackgroundDollars => Background().Sum(line => line.Dollars);
@@ -58,7 +70,8 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
         }
     }
 
-    private static Usage Listing(double blobs, int pageLength) => new(Listings: Regions * blobs / pageLength, RemoteListed: (Regions - 1) * blobs);
+    private Usage Listing(double blobs, int pageLength) =>
+        new(Listings: _providers.Sum(provider => blobs / Math.Min(pageLength, provider.KeysPerListing)), RemoteListed: (Regions - 1) * blobs);
 
     private BillLine[] Phones()
     {
@@ -71,7 +84,7 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
             new("changes", Measured, Price(changes)),
             new("last use", Measured, Price(lastUses)),
             new("old blob versions", Computed, Storage((changes + lastUses).WrittenBytes / Days * _deployment.DaysOfOldVersions)),
-            new("traffic to phones", Assumed, requests * _workload.BytesToPhonePerRequest / Gigabyte * _prices.GigabyteToPhones),
+            new("traffic to phones", Assumed, requests * _workload.BytesToPhonePerRequest / Gigabyte * _providers[0].GigabyteToInternet),
         ];
     }
 
@@ -112,14 +125,28 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, doub
         return (Listing(blobs, Scrub.LongPage) * _deployment.ComparisonsPerMonth) + (Listing(blobs, rate) * _deployment.VerificationsPerMonth);
     }
 
-    private static Usage Census(double blobs, double allBlobs) =>
+    private Usage Census(double blobs, double allBlobs) =>
         Listing(blobs, RegionCensus.PageLength) * (TimeSpan.FromDays(Days) / CensusTaker.GapAfter((long)allBlobs, arePaidFor: true));
 
-    private double Storage(double bytes) => bytes / Gigabyte * _prices.GigabyteMonth;
+    private double Storage(double bytes) => bytes / Gigabyte * _providers.Average(provider => provider.GigabyteMonth);
 
-    private double Price(Usage usage) =>
-        (((usage.Reads * _prices.MillionReads) + (usage.Writes * _prices.MillionWrites) + (usage.Listings * _prices.MillionListings)) / 1e6)
-        + ((usage.RemoteBytes + (usage.RemoteListed * _deployment.BytesPerListedBlob)) / Gigabyte * _prices.GigabyteBetweenRegions);
+    private double Price(Usage usage)
+    {
+        var requests = _providers.Average(provider =>
+            (usage.Reads * provider.MillionReads) + (usage.Writes * provider.MillionWrites) + (usage.Listings * provider.MillionListings));
+        return (requests / 1e6) + (IsTrafficFree ? 0 : Enumerable.Range(1, Regions - 1).Sum(region => Traffic(usage, region)));
+    }
+
+    // The sender pays: the machines' provider for writes, and the remote region's provider for reads and listings.
+    private double Traffic(Usage usage, int region)
+    {
+        var sent = usage.WrittenBytes / Regions;
+        var received = ((usage.RemoteBytes + (usage.RemoteListed * _deployment.BytesPerListedBlob)) / (Regions - 1)) - sent;
+        var isSameProvider = placement.Regions[region] == placement.Regions[0];
+        return ((sent * Egress(_providers[0])) + (received * Egress(_providers[region]))) / Gigabyte;
+
+        double Egress(ProviderPrices sender) => isSameProvider ? sender.GigabyteBetweenRegions : sender.GigabyteToInternet;
+    }
 }
 
 /// <summary>One line of the bill.</summary>

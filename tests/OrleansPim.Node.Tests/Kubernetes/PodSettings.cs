@@ -8,13 +8,14 @@ internal static class PodSettings
 
     /// <summary>That of the node's container in a pod: where another program runs beside it, the node is the first to start.</summary>
     /// <param name="pod">What starts the pod.</param>
-    public static Dictionary<string, string> Of(string pod)
+    /// <param name="deployment">The folder with <c>regions.env</c> and <c>collector.env</c>.</param>
+    public static Dictionary<string, string> Of(string pod, string deployment = "k8s/deployment")
     {
         var spec = Manifests.Pods[pod].Spec;
         var container = spec.InitContainers is { Count: > 0 } first ? first[0] : Assert.Single(spec.Containers);
         var told = new Dictionary<string, string>();
         foreach (var source in container.EnvFrom)
-            Add(source.ConfigMapRef is { } map ? OfMap(map.Name) : OfSecret(source.SecretRef.Name));
+            Add(source.ConfigMapRef is { } map ? OfMap(map.Name, deployment) : OfSecret(source.SecretRef.Name, deployment));
         Add(container.Env.Select(variable => KeyValuePair.Create(variable.Name, variable.Value ?? PodAddress)));
         return told;
 
@@ -25,19 +26,19 @@ internal static class PodSettings
         }
     }
 
-    private static IEnumerable<KeyValuePair<string, string>> OfMap(string map) => map switch
+    private static IEnumerable<KeyValuePair<string, string>> OfMap(string map, string deployment) => map switch
     {
-        "orleanspim-silo" => [.. Manifests.Settings("k8s/base/silo.env"), .. Manifests.Settings("k8s/deployment/regions.env"), new("Pim__Cluster__Id", "east")],
+        "orleanspim-silo" => [.. Manifests.Settings("k8s/base/silo.env"), .. Manifests.Settings($"{deployment}/regions.env"), new("Pim__Cluster__Id", "east")],
         "orleanspim-gateway" => [.. Manifests.Settings("k8s/base/gateway.env"), new("Pim__Cluster__Id", "east")],
-        "orleanspim-collector" => Manifests.Settings("k8s/deployment/collector.env"),
+        "orleanspim-collector" => Manifests.Settings($"{deployment}/collector.env"),
         _ => Manifests.Settings("k8s/vault/vault.env"),
     };
 
     // As k8s/deployment/new-secrets.sh makes them, and as k8s/vault asks for them.
-    private static IEnumerable<KeyValuePair<string, string>> OfSecret(string secret) => secret switch
+    private static IEnumerable<KeyValuePair<string, string>> OfSecret(string secret, string deployment) => secret switch
     {
         "orleanspim-silo" => [new("Pim__Admin__Token", new string('a', 64)), new("Pim__Replication__RecordKeys__0", new string('b', 64))],
         "orleanspim-gateway" => [new("Pim__Gateway__SyncTokenKey", Convert.ToBase64String(new byte[32]))],
-        _ => [new("Pim__Vault__Azure__ContainerUri", "https://vault.blob.core.windows.net/vault"), .. Manifests.Settings("k8s/deployment/regions.env")],
+        _ => [new("Pim__Vault__Azure__ContainerUri", "https://vault.blob.core.windows.net/vault"), .. Manifests.Settings($"{deployment}/regions.env")],
     };
 }
