@@ -47,10 +47,10 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["vault-memory"] = stop => ScaleBenchmark.RunVaultAsync(ScaleBenchmark.Sizes[^1], stop),
 };
 
-// The commit benchmark has a second form: regions in Azure, as Azurite plays it.
-if (args is ["commit", "--store", "azurite"])
+// The commit benchmark has a second form: regions in Azurite or in SeaweedFS.
+if (args is ["commit", "--store", "azurite" or "s3"])
 {
-    await AzureCommitBenchmark.RunAsync(CancellationToken.None);
+    await (args[2] == "s3" ? CloudCommitBenchmark.RunOnS3Async(CancellationToken.None) : CloudCommitBenchmark.RunOnAzuriteAsync(CancellationToken.None));
     return 0;
 }
 

@@ -21,12 +21,7 @@ internal static class ClusterCommands
             HelpName = "NAME",
             DefaultValueFactory = _ => "pim",
         };
-        var azurite = new Option<bool>("--azurite") { Description = "Store the regions in three Azurite processes instead of folders." };
-        var azuriteProgram = new Option<string>("--azurite-program")
-        {
-            Description = "Azurite's blob service: an executable, or a .js file for Node.js. Default: azurite-blob on the PATH or in the source tree.",
-            HelpName = "PATH",
-        };
+        var regions = new LocalRegionOptions();
         var restart = new Option<bool>("--restart") { Description = "Restart a process when it exits, as an orchestrator would." };
         var anyPort = new Option<bool>("--any-port") { Description = "Use any free ports instead of 8080, 8090 and so on." };
         var vault = new Option<bool>("--vault") { Description = "Also start the vault process, which backs the cluster up." };
@@ -36,7 +31,7 @@ internal static class ClusterCommands
         };
         var program = NodeProgramPath.NewOption();
         var up = new Command("up", "Start silos and gateways as separate processes, each with its own log. Ctrl+C drains and stops them all.");
-        foreach (var option in new Option[] { silos, gateways, data, name, azurite, azuriteProgram, anyPort, restart, vault, monitoring, program })
+        foreach (var option in (Option[])[silos, gateways, data, name, .. regions.All, anyPort, restart, vault, monitoring, program])
             up.Options.Add(option);
         up.SetAction(async (parsed, cancellationToken) =>
         {
@@ -46,7 +41,6 @@ internal static class ClusterCommands
                 parsed.GetValue(name)!,
                 parsed.GetValue(silos),
                 parsed.GetValue(gateways),
-                parsed.GetValue(azurite) ? AzuriteProgramPath.Find(parsed.GetValue(azuriteProgram), environment) : null,
                 parsed.GetValue(anyPort),
                 parsed.GetValue(restart))
             {
@@ -54,7 +48,7 @@ internal static class ClusterCommands
                 HasVault = parsed.GetValue(vault) || parsed.GetValue(monitoring),
                 Prometheus = parsed.GetValue(monitoring) ? FindPrometheus(environment) : null,
             };
-            return await RunAsync(plan, environment, cancellationToken).ConfigureAwait(false);
+            return await RunAsync(regions.Apply(plan, parsed, environment), environment, cancellationToken).ConfigureAwait(false);
         });
         var command = new Command("cluster", "Run a cluster on this machine.");
         command.Subcommands.Add(up);

@@ -72,7 +72,8 @@ internal static class DrillCommands
             var prometheus = options.PrometheusProgram(parsed, drills.Count > 1 && targets.IsLocalCluster(parsed), environment);
             var grounds = new DrillGrounds(
                 () => targets.OpenAsync(parsed, context, folder, cancellationToken),
-                (name, settings) => targets.StartNodeAsync(parsed, environment, Path.Combine(folder, name), settings, cancellationToken));
+                (name, settings) => targets.StartNodeAsync(parsed, environment, Path.Combine(folder, name), settings, cancellationToken),
+                () => targets.StartProvidersAsync(parsed, context, Path.Combine(folder, "providers"), cancellationToken));
             await using (grounds.ConfigureAwait(false))
             {
                 // A target that cannot be opened is an error of the command, and no verdict on a drill.

@@ -59,7 +59,7 @@ internal sealed class DrillRunOptions
         // What drills pile up stays. Those that rebuild a store come before it, and then the one that has everything compared twice. The one that seals the
         // regions comes last, since an older release may not be able to serve them afterwards.
         (null or [], true, null) => [.. DrillCatalog.All.OrderBy(drill =>
-            drill.Injection.NeedsVault || drill.Injection.NeedsSmallNode ? 4
+            drill.Injection.NeedsProviders ? 5 : drill.Injection.NeedsVault || drill.Injection.NeedsSmallNode ? 4
             : drill.Criteria.BeginsNewLife ? 0 : drill.Injection.Fault == "forgery" ? 3 : drill.Injection.Blobs is not null ? 1 : 2)],
         ({ Length: > 0 } names, false, null) => [.. names.Distinct().Select(Find)],
         (null or [], false, { } file) => [Read(Path.GetFullPath(file, environment.Folder))],

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Security.Cryptography;
 using OrleansPim.Cli.Drilling;
 using OrleansPim.Cli.Processes;
 
@@ -10,6 +11,8 @@ internal sealed class DrillTargetOptions
 {
     /// <summary>Where a node's front door is by default.</summary>
     private const string DefaultGateway = "http://127.0.0.1:8080";
+
+    private const int SyncTokenKeyLength = 32;
 
     private readonly Option<string[]> _gateways = new("--gateway")
     {
@@ -36,18 +39,13 @@ internal sealed class DrillTargetOptions
     {
         Description = "Start a temporary cluster of three silos and two gateways, with its data under --folder.",
     };
-    private readonly Option<bool> _azurite = new("--azurite") { Description = "With --start: store the regions in three Azurite processes." };
-    private readonly Option<string> _azuriteProgram = new("--azurite-program")
-    {
-        Description = "Azurite's blob service, as for pim cluster up.",
-        HelpName = "PATH",
-    };
+    private readonly LocalRegionOptions _regions = new();
     private readonly Option<string> _program = NodeProgramPath.NewOption();
 
     /// <summary>Adds them.</summary>
     public void AddTo(Command command)
     {
-        foreach (var option in (Option[])[_gateways, _silos, _grains, _cluster, _clusterName, _start, _azurite, _azuriteProgram, _program])
+        foreach (var option in (Option[])[_gateways, _silos, _grains, _cluster, _clusterName, _start, .. _regions.All, _program])
             command.Options.Add(option);
     }
 
@@ -65,6 +63,20 @@ internal sealed class DrillTargetOptions
             environment,
             cancellationToken);
 
+    /// <summary>Starts a mixed cluster for a drill that destroys one of its providers.</summary>
+    /// <exception cref="CliException">It could not be started.</exception>
+    public Task<DrillGround> StartProvidersAsync(ParseResult parsed, CommandContext context, string path, CancellationToken cancellationToken)
+    {
+        // A gateway without regions needs no restart when a region moves, so the drill needs no load balancer in front of it.
+        var plan = _regions.Mix(NewPlan(parsed, context.Environment, path), parsed, context.Environment) with
+        {
+            Gateways = 1,
+            GatewaysHaveNoRegions = true,
+            Settings = [.. StartedCluster.Broken, ("Pim__Gateway__SyncTokenKey", Convert.ToBase64String(RandomNumberGenerator.GetBytes(SyncTokenKeyLength)))],
+        };
+        return DrillGround.StartProvidersAsync(plan, () => context.Connection.Token(parsed), context.Environment, cancellationToken);
+    }
+
     /// <summary>Finds it, or starts it.</summary>
     /// <exception cref="CliException">There is none, it could not be started, or an address is none.</exception>
     public async Task<DrillGround> OpenAsync(ParseResult parsed, CommandContext context, string folder, CancellationToken cancellationToken)
@@ -73,18 +85,7 @@ internal sealed class DrillTargetOptions
         var environment = context.Environment;
         if (parsed.GetValue(_start))
         {
-            var plan = new ClusterPlan(
-                NodeProgramPath.Find(parsed.GetValue(_program), environment),
-                Path.Combine(folder, $"cluster-{environment.Time.GetUtcNow():yyyyMMdd-HHmmss}"),
-                parsed.GetValue(_clusterName)!,
-                Silos: 3,
-                Gateways: 2,
-                parsed.GetValue(_azurite) ? AzuriteProgramPath.Find(parsed.GetValue(_azuriteProgram), environment) : null,
-                AnyPort: true,
-                Restarts: true)
-            {
-                Settings = StartedCluster.Broken,
-            };
+            var plan = _regions.Apply(NewPlan(parsed, environment, Path.Combine(folder, "cluster")), parsed, environment);
             return await DrillGround.StartAsync(plan, GivenToken, environment, cancellationToken).ConfigureAwait(false);
         }
 
@@ -105,6 +106,18 @@ internal sealed class DrillTargetOptions
     public static Uri Address(string text) => Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is ("http" or "https")
         ? new Uri(address!, "/")
         : throw new CliException(ExitCode.Usage, $"'{text}' is not a valid URL. Example: {DefaultGateway}.");
+
+    private ClusterPlan NewPlan(ParseResult parsed, CliEnvironment environment, string path) => new(
+        NodeProgramPath.Find(parsed.GetValue(_program), environment),
+        $"{path}-{environment.Time.GetUtcNow():yyyyMMdd-HHmmss}",
+        parsed.GetValue(_clusterName)!,
+        Silos: 3,
+        Gateways: 2,
+        AnyPort: true,
+        Restarts: true)
+    {
+        Settings = StartedCluster.Broken,
+    };
 
     private List<Uri> Gateways(ParseResult parsed, CliEnvironment environment) => parsed.GetValue(_gateways) is { Length: > 0 } named
         ? [.. named.Select(Address)]

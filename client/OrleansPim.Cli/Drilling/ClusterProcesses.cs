@@ -9,6 +9,8 @@ namespace OrleansPim.Cli.Drilling;
 /// <summary>The processes of a local cluster, as its file tells of them.</summary>
 internal sealed class ClusterProcesses(ClusterStateFile file, ClusterState state, string program, CliEnvironment environment) : IClusterProcesses
 {
+    private static readonly Version FirstWithS3 = new(0, 3);
+
     /// <inheritdoc/>
     public bool Restarts => state.Restarts;
 
@@ -37,6 +39,10 @@ internal sealed class ClusterProcesses(ClusterStateFile file, ClusterState state
     }
 
     /// <inheritdoc/>
+    public bool SupportsRegions(string program) => !LocalRegions.Of(state).OfType<LocalSeaweed>().Any()
+        || (Version.TryParse(FileVersionInfo.GetVersionInfo(program).FileVersion, out var version) && version >= FirstWithS3);
+
+    /// <inheritdoc/>
     public void ChooseProgram(string member, string? program)
     {
         if (Find(member) is { } known)
@@ -46,11 +52,9 @@ internal sealed class ClusterProcesses(ClusterStateFile file, ClusterState state
     /// <inheritdoc/>
     public async Task<IRivalCluster> StartRivalAsync(CancellationToken cancellationToken)
     {
-        var regions = RegionSilos.AzuritesOf(state);
-        var plan = new ClusterPlan(
-            program, state.Data, $"{state.Cluster}-rival", Silos: 1, Gateways: 1, regions.Count > 0 ? "running" : null, AnyPort: true, Restarts: false)
+        var plan = new ClusterPlan(program, state.Data, $"{state.Cluster}-rival", Silos: 1, Gateways: 1, AnyPort: true, Restarts: false)
         {
-            RunningAzurites = regions,
+            RunningRegions = LocalRegions.Of(state),
             Settings = StartedCluster.Broken,
         };
         try

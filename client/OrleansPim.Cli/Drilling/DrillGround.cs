@@ -62,7 +62,7 @@ internal sealed class DrillGround : IAsyncDisposable
         ground.Target = new DrillTarget(
             new SiloGroup([.. silos.Select(silo => ground.NewSilo(silo.Name, silo.Address, token))]),
             [.. state.Processes.Select(process => process.Phones).OfType<Uri>()],
-            new RegionSilos(state.Data, RegionSilos.AzuritesOf(state)),
+            new RegionSilos(state.Data, LocalRegions.Of(state)),
             state.Cluster,
             new ClusterProcesses(file, state, program, environment));
         return ground;
@@ -85,6 +85,16 @@ internal sealed class DrillGround : IAsyncDisposable
             await cluster.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+    }
+
+    /// <summary>A cluster that is started for one drill, which may destroy its providers.</summary>
+    /// <exception cref="CliException">It could not be started.</exception>
+    public static async Task<DrillGround> StartProvidersAsync(
+        ClusterPlan plan, Func<string> givenToken, CliEnvironment environment, CancellationToken cancellationToken)
+    {
+        var ground = await StartAsync(plan, givenToken, environment, cancellationToken).ConfigureAwait(false);
+        ground.Target = ground.Target with { Providers = ground._started.OfType<StartedCluster>().Single().Providers };
+        return ground;
     }
 
     /// <summary>A node with a vault that is started for the drills and ends with them.</summary>

@@ -2,12 +2,15 @@ using OrleansPim.Drills.Catalog;
 
 namespace OrleansPim.Cli.Drilling;
 
-/// <summary>Gives each drill its target: the one that the operator named, or a new dedicated node.</summary>
+/// <summary>Gives each drill its target: the one that the operator named, or a new dedicated node or cluster.</summary>
 /// <param name="openNamed">Opens what the operator named.</param>
 /// <param name="startOwn">Starts a node with a vault, under a name and with additional settings.</param>
 /// <remarks>Drills share no dedicated node: one drill's operators would block the next drill, and its forged vault files would keep paging.</remarks>
+/// <param name="startProviders">Starts a mixed cluster whose providers may be destroyed.</param>
 internal sealed class DrillGrounds(
-    Func<Task<DrillGround>> openNamed, Func<string, IReadOnlyList<(string Name, string Value)>, Task<DrillGround>> startOwn) : IAsyncDisposable
+    Func<Task<DrillGround>> openNamed,
+    Func<string, IReadOnlyList<(string Name, string Value)>, Task<DrillGround>> startOwn,
+    Func<Task<DrillGround>> startProviders) : IAsyncDisposable
 {
     private (string Drill, DrillGround Ground)? _own;
     private DrillGround? _named;
@@ -17,9 +20,9 @@ internal sealed class DrillGrounds(
     {
         if (_own?.Drill != drill.Name)
             await StopOwnAsync().ConfigureAwait(false);
-        if (drill.Injection is { NeedsVault: false, NeedsSmallNode: false })
+        if (drill.Injection is { NeedsVault: false, NeedsSmallNode: false, NeedsProviders: false })
             return _named ??= await openNamed().ConfigureAwait(false);
-        _own ??= (drill.Name, await startOwn($"{drill.Name}-node", drill.Injection.NodeSettings()).ConfigureAwait(false));
+        _own ??= (drill.Name, await StartOwnAsync(drill).ConfigureAwait(false));
         return _own.Value.Ground;
     }
 
@@ -30,6 +33,9 @@ internal sealed class DrillGrounds(
         if (_named is not null)
             await _named.DisposeAsync().ConfigureAwait(false);
     }
+
+    private Task<DrillGround> StartOwnAsync(DrillDefinition drill) =>
+        drill.Injection.NeedsProviders ? startProviders() : startOwn($"{drill.Name}-node", drill.Injection.NodeSettings());
 
     private async Task StopOwnAsync()
     {

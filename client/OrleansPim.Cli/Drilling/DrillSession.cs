@@ -19,7 +19,7 @@ internal sealed class DrillSession(DrillGrounds grounds, DrillSettings settings,
         Task<DrillReport> RunWithAsync(Uri? address) =>
             new DrillRunner(ground.Target, settings with { Prometheus = address }, say, time).RunAsync(drill, victim, cancellationToken);
 
-        var given = ground.Target.Node is null ? settings.Prometheus : null;
+        var given = ground.Target is { Node: null, Providers: null } ? settings.Prometheus : null;
         if (given is not null || prometheus is null)
             return await RunWithAsync(given).ConfigureAwait(false);
         var folder = Path.Combine(settings.Folder, "prometheus", drill.Name);

@@ -34,7 +34,10 @@ internal sealed class StartedCluster : IRivalCluster
     public string Cluster => File.Read()!.Cluster;
 
     /// <inheritdoc/>
-    public ISiloDirectory Grains => new RegionSilos(_plan.Folder, _plan.RunningAzurites.Count > 0 ? _plan.RunningAzurites : RegionSilos.AzuritesOf(File.Read()!));
+    public ISiloDirectory Grains => new RegionSilos(_plan.Folder, _plan.RunningRegions ?? LocalRegions.Of(File.Read()!));
+
+    /// <summary>The servers of its regions.</summary>
+    public IRegionProviders Providers => _cluster;
 
     /// <summary>Starts it and waits until it is ready.</summary>
     /// <exception cref="CliException">It is not; the message says why.</exception>

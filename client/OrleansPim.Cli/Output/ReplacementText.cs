@@ -22,7 +22,7 @@ internal static class ReplacementText
         printer.Line("Running processes continue with the other regions, so no other region may fail until they are restarted. Next steps:");
         printer.Line(
             $"1. In the settings of every silo, gateway and client, set Pim:Regions:{index} to {replacement.New} (its Name, "
-            + $"and its Path or Azure) and remove Pim:Standby.");
+            + "and its Path, Azure or S3) and remove Pim:Standby.");
         printer.Line("2. Restart them one at a time, in any order. Old and new settings work side by side without data loss.");
         printer.Line($"3. When pim status reports healthy for each process, delete the store of {replacement.Old}.");
     }

@@ -8,27 +8,15 @@ internal sealed class ClusterLayout
 {
     private const int ScrapeSeconds = 5;
 
+    private readonly ClusterPlan _plan;
+    private readonly ILocalRegion[] _regions;
+
     /// <summary>Lays a cluster out.</summary>
     public ClusterLayout(ClusterPlan plan)
     {
         var ports = new ClusterPorts(plan.AnyPort);
-        var settings = new List<(string Name, string Value)> { ("Pim__DataPath", plan.Folder), ("Pim__Cluster__Id", plan.Name) };
-        var regions = new List<ClusterMember>();
-        for (var index = 0; index < ClusterPlan.Regions.Count; index++)
-        {
-            settings.Add(($"Pim__Regions__{index}__Name", ClusterPlan.Regions[index]));
-            if (plan.Azurite is null)
-                continue;
-            var running = plan.RunningAzurites.Count > 0;
-            var azurite = new LocalAzurite(plan, index, running ? plan.RunningAzurites[index] : ports.Azurite(index));
-            settings.AddRange(azurite.Settings());
-            if (!running)
-                regions.Add(azurite.NewMember());
-        }
-
-        settings.AddRange(plan.Settings);
-
-        (Settings, Regions) = (settings, regions);
+        (_plan, _regions) = (plan, [.. plan.RunningRegions ?? LocalRegions.Of(plan, ports)]);
+        Providers = plan.RunningRegions is null ? [.. _regions.OfType<ILocalProvider>().Select(region => (region, region.NewMember(plan, ports)))] : [];
         Vaults = plan.HasVault ? [NewVault(plan, ports)] : [];
         Silos = [.. Enumerable.Range(0, plan.Silos).Select(index => NewSilo(plan, ports, index))];
         Gateways = [.. Enumerable.Range(0, plan.Gateways).Select(index => NewGateway(plan, ports, index))];
@@ -43,11 +31,16 @@ internal sealed class ClusterLayout
         Monitors = Prometheus is null ? [] : [Prometheus.NewMember(Path.Combine(plan.Logs, "prometheus.log"))];
     }
 
-    /// <summary>What every node is told.</summary>
-    public IReadOnlyList<(string Name, string Value)> Settings { get; }
+    /// <summary>The settings of every node that uses the regions. Each enumeration has the regions' current locations.</summary>
+    public IEnumerable<(string Name, string Value)> Settings => _regions
+        .SelectMany((region, index) => region.Settings.Append(("Name", region.Name)).Select(one => ($"Pim__Regions__{index}__{one.Item1}", one.Item2)))
+        .Concat(SharedSettings);
+
+    /// <summary>The regions that this cluster runs a server for, with their processes.</summary>
+    public IReadOnlyList<(ILocalProvider Region, ClusterMember Member)> Providers { get; private set; }
 
     /// <summary>The regions that are processes; none if they are folders.</summary>
-    public IReadOnlyList<ClusterMember> Regions { get; }
+    public IReadOnlyList<ClusterMember> Regions => [.. Providers.Select(provider => provider.Member)];
 
     /// <summary>The silos.</summary>
     public IReadOnlyList<ClusterMember> Silos { get; }
@@ -72,6 +65,15 @@ internal sealed class ClusterLayout
 
     /// <summary>All, in the order in which they start.</summary>
     public IReadOnlyList<ClusterMember> All => [.. Serving, .. Companions];
+
+    private IEnumerable<(string Name, string Value)> SharedSettings => [("Pim__DataPath", _plan.Folder), ("Pim__Cluster__Id", _plan.Name), .. _plan.Settings];
+
+    /// <summary>Gives a region a new location, which each node uses from its next start.</summary>
+    public void Move(ILocalProvider region, ClusterMember member)
+    {
+        Providers = [.. Providers, (region, member)];
+        _regions[Array.FindIndex(_regions, known => known.Name == region.Name)] = region;
+    }
 
     private ClusterMember NewVault(ClusterPlan plan, ClusterPorts ports)
     {
@@ -99,9 +101,13 @@ internal sealed class ClusterLayout
             [("Pim__Role", "gateway"), ("Pim__Gateway__Url", phones), ("Pim__Admin__Url", administration)]);
     }
 
+    private IEnumerable<(string Name, string Value)> SettingsOf(MemberKind kind) => kind == MemberKind.Gateway && _plan.GatewaysHaveNoRegions
+        ? SharedSettings.Concat(Silos.Select((silo, index) => ($"Pim__Gateway__Silos__{index}", silo.Grains!)))
+        : Settings;
+
     private ClusterMember NewNode(
         ClusterPlan plan, string name, MemberKind kind, Uri administration, Uri? phones, IEnumerable<(string Name, string Value)> settings, string? grains = null) =>
-        new(name, kind, ["dotnet", plan.Program], [.. Settings, .. settings], Path.Combine(plan.Logs, name + ".log"))
+        new(name, kind, ["dotnet", plan.Program], SettingsOf(kind).Concat(settings), Path.Combine(plan.Logs, name + ".log"))
         {
             Address = administration,
             Phones = phones,
@@ -130,6 +136,9 @@ internal sealed class ClusterPorts(bool anyPort)
 
     /// <summary>Where a region's Azurite listens.</summary>
     public int Azurite(int index) => Choose(10_000 + index);
+
+    /// <summary>One of the eight ports of SeaweedFS. The first is its S3 interface.</summary>
+    public int Seaweed(int index) => Choose(10_010 + index);
 
     /// <summary>The vault process's admin port.</summary>
     public int VaultAdministration() => Choose(8_281);

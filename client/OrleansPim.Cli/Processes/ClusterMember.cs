@@ -6,20 +6,21 @@ namespace OrleansPim.Cli.Processes;
 /// <param name="name">What it is called, such as <c>silo-1</c>.</param>
 /// <param name="kind">What it is.</param>
 /// <param name="command">The program and its arguments.</param>
-/// <param name="settings">Environment variables above those of this process.</param>
+/// <param name="settings">Environment variables above those of this process, enumerated at each start.</param>
 /// <param name="log">Where its output goes.</param>
 internal sealed class ClusterMember(
-    string name, MemberKind kind, IReadOnlyList<string> command, IReadOnlyList<(string Name, string Value)> settings, string log) : IAsyncDisposable
+    string name, MemberKind kind, IReadOnlyList<string> command, IEnumerable<(string Name, string Value)> settings, string log) : IAsyncDisposable
 {
     /// <summary>How many lines of its log an error message quotes.</summary>
     public const int TailLines = 20;
 
     /// <summary>How long a process may take until it is ready.</summary>
-    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private ChildProcess? _process;
+    private volatile bool _isDestroyed;
 
     /// <summary>What it is called.</summary>
     public string Name => name;
@@ -38,6 +39,17 @@ internal sealed class ClusterMember(
 
     /// <summary>The process that was started last.</summary>
     public ChildProcess Process => _process ?? throw new InvalidOperationException($"{name} was never started.");
+
+    /// <summary>Whether it was killed for good, and must not be restarted.</summary>
+    public bool IsDestroyed => _isDestroyed;
+
+    /// <summary>Kills it for good, and waits until it has exited.</summary>
+    public async Task DestroyAsync(CancellationToken cancellationToken)
+    {
+        _isDestroyed = true;
+        await Process.SignalAsync("KILL", cancellationToken).ConfigureAwait(false);
+        await Process.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Starts it, again if it has ended; waits for nothing.</summary>
     /// <exception cref="CliException">It cannot be started.</exception>
@@ -134,7 +146,7 @@ internal sealed class ClusterMember(
 /// <summary>What a process of a local cluster is.</summary>
 internal enum MemberKind
 {
-    /// <summary>An Azurite process that keeps one region.</summary>
+    /// <summary>An Azurite or SeaweedFS process that stores one region.</summary>
     Region,
 
     /// <summary>A silo.</summary>

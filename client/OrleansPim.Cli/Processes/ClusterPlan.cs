@@ -6,17 +6,24 @@ namespace OrleansPim.Cli.Processes;
 /// <param name="Name">The cluster's name.</param>
 /// <param name="Silos">How many silos.</param>
 /// <param name="Gateways">How many gateways.</param>
-/// <param name="Azurite">Azurite's program, to keep the regions in three of it; <see langword="null"/> for folders.</param>
 /// <param name="AnyPort">Whether any free ports will do.</param>
 /// <param name="Restarts">Whether a process that ends is started again, as an orchestrator does.</param>
-internal sealed record ClusterPlan(
-    string Program, string Folder, string Name, int Silos, int Gateways, string? Azurite, bool AnyPort, bool Restarts)
+internal sealed record ClusterPlan(string Program, string Folder, string Name, int Silos, int Gateways, bool AnyPort, bool Restarts)
 {
     /// <summary>Settings of every node above the usual ones.</summary>
     public IReadOnlyList<(string Name, string Value)> Settings { get; init; } = [];
 
-    /// <summary>The ports of the regions' Azurites, if another cluster started them; otherwise none.</summary>
-    public IReadOnlyList<int> RunningAzurites { get; init; } = [];
+    /// <summary>Azurite's program, to store the regions in Azurite processes; <see langword="null"/> for folders.</summary>
+    public string? Azurite { get; init; }
+
+    /// <summary>The program of SeaweedFS. With it, the regions are mixed: one each in Azurite, SeaweedFS and a folder.</summary>
+    public string? Weed { get; init; }
+
+    /// <summary>The regions, if another cluster started them.</summary>
+    public IReadOnlyList<ILocalRegion>? RunningRegions { get; init; }
+
+    /// <summary>Whether gateways get the silos' addresses instead of the regions, as in Kubernetes.</summary>
+    public bool GatewaysHaveNoRegions { get; init; }
 
     /// <summary>Whether a vault process backs the cluster up.</summary>
     public bool HasVault { get; init; }

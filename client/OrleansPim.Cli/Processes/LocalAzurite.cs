@@ -1,64 +1,56 @@
 using System.Security.Cryptography;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Stores.Azure;
 
 namespace OrleansPim.Cli.Processes;
 
 /// <summary>The account of one region, as an Azurite process.</summary>
-/// <param name="plan">The cluster.</param>
-/// <param name="index">Which region it is.</param>
+/// <param name="folder">The cluster's folder.</param>
+/// <param name="name">The region's name.</param>
 /// <param name="port">Where it listens.</param>
-internal sealed class LocalAzurite(ClusterPlan plan, int index, int port)
+internal sealed class LocalAzurite(string folder, string name, int port) : ILocalProvider
 {
-    /// <summary>The container in each account.</summary>
-    public const string Container = "region";
+    /// <summary>The start of its process's name.</summary>
+    public const string Prefix = "azurite-";
 
+    private const string Container = "region";
     private const int KeyLength = 64;
 
-    private readonly string _region = ClusterPlan.Regions[index];
-    private readonly string _key = Key(plan.Folder, ClusterPlan.Regions[index]);
+    private readonly string _key = LocalRegions.Key(
+        Path.Combine(folder, "azurite", $"{name}.key"), static () => Convert.ToBase64String(RandomNumberGenerator.GetBytes(KeyLength)));
 
-    /// <summary>Its settings for every node.</summary>
-    public IEnumerable<(string Name, string Value)> Settings() =>
-    [
-        ($"Pim__Regions__{index}__Azure__ConnectionString",
-            ConnectionString(_region, _key, port)),
-        ($"Pim__Regions__{index}__Azure__Container", Container),
-    ];
+    public string Name => name;
 
-    /// <summary>Its process; nothing runs yet.</summary>
-    public ClusterMember NewMember()
+    public IEnumerable<(string Name, string Value)> Settings => [("Azure__ConnectionString", ConnectionString), ("Azure__Container", Container)];
+
+    private string Data => Path.Combine(folder, "azurite", name);
+
+    private string ConnectionString => $"DefaultEndpointsProtocol=http;AccountName={name};AccountKey={_key};BlobEndpoint=http://127.0.0.1:{port}/{name};";
+
+    public IRegionStore NewStore(IServiceProvider services) =>
+        new AzureRegionStore(new AzureRegionStoreOptions { ConnectionString = ConnectionString, Container = Container });
+
+    public ClusterMember NewMember(ClusterPlan plan, ClusterPorts ports)
     {
-        var folder = Path.Combine(plan.Folder, "azurite", _region);
-        Directory.CreateDirectory(folder);
+        Directory.CreateDirectory(Data);
         IReadOnlyList<string> program = plan.Azurite!.EndsWith(".js", StringComparison.Ordinal) ? ["node", plan.Azurite] : [plan.Azurite];
         return new ClusterMember(
-            $"azurite-{_region}",
+            Prefix + name,
             MemberKind.Region,
-            [.. program, "--blobHost", "127.0.0.1", "--blobPort", $"{port}", "--location", folder, "--skipApiVersionCheck", "--disableTelemetry", "--silent"],
-            [("AZURITE_ACCOUNTS", $"{_region}:{_key}")],
-            Path.Combine(plan.Logs, $"azurite-{_region}.log"))
+            [.. program, "--blobHost", "127.0.0.1", "--blobPort", $"{port}", "--location", Data, "--skipApiVersionCheck", "--disableTelemetry", "--silent"],
+            [("AZURITE_ACCOUNTS", $"{name}:{_key}")],
+            Path.Combine(plan.Logs, $"{Prefix}{name}.log"))
         {
             Address = new Uri($"http://127.0.0.1:{port}/"),
         };
     }
 
-    /// <summary>How the account of a region that listens on a port is reached.</summary>
-    /// <param name="folder">The cluster's folder, where its key lies.</param>
-    /// <param name="region">Which region.</param>
-    /// <param name="port">Where it listens.</param>
-    public static string ConnectionStringOf(string folder, string region, int port) => ConnectionString(region, Key(folder, region), port);
+    // The nodes' key may create the container, and region init does so.
+    public Task PrepareAsync(TimeProvider time, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private static string ConnectionString(string region, string key, int port) =>
-        $"DefaultEndpointsProtocol=http;AccountName={region};AccountKey={key};BlobEndpoint=http://127.0.0.1:{port}/{region};";
-
-    // Kept with the data, which is worthless without it after a restart.
-    private static string Key(string folder, string region)
+    public void Delete()
     {
-        var file = Path.Combine(folder, "azurite", $"{region}.key");
-        if (File.Exists(file))
-            return File.ReadAllText(file);
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        var key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(KeyLength));
-        File.WriteAllText(file, key);
-        return key;
+        Directory.Delete(Data, recursive: true);
+        File.Delete(Data + ".key");
     }
 }

@@ -1,9 +1,10 @@
 using OrleansPim.Cli.Monitoring;
+using OrleansPim.Drills.Targets;
 
 namespace OrleansPim.Cli.Processes;
 
 /// <summary>A cluster on this machine: silos and gateways as processes, on regions that they share.</summary>
-internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment) : IAsyncDisposable
+internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment) : IRegionProviders, IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
@@ -25,6 +26,38 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             await SayAsync("Draining and stopping.").ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool HasProvider(string region) => _layout.Providers.Any(provider => provider.Region.Name == region);
+
+    /// <inheritdoc/>
+    public async Task DestroyAsync(string region, CancellationToken cancellationToken)
+    {
+        var (provider, member) = _layout.Providers.Last(provider => provider.Region.Name == region);
+        await member.DestroyAsync(cancellationToken).ConfigureAwait(false);
+        provider.Delete();
+    }
+
+    /// <inheritdoc/>
+    public async Task<string?> MoveAsync(string region, CancellationToken cancellationToken)
+    {
+        var ports = new ClusterPorts(anyPort: true);
+        var provider = new LocalSeaweed(plan.Folder, region, ports.Seaweed(0));
+        var member = provider.NewMember(plan, ports);
+        try
+        {
+            member.Start();
+            _layout.Move(provider, member);
+            await SayAsync(Where(member)).ConfigureAwait(false);
+            await member.AwaitReadyAsync(environment.Time, cancellationToken).ConfigureAwait(false);
+            await provider.PrepareAsync(environment.Time, cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (CliException exception)
+        {
+            return exception.Message;
         }
     }
 
@@ -56,6 +89,8 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
         foreach (var member in _layout.All)
             await member.EnsureFreeAsync(cancellationToken).ConfigureAwait(false);
         await StartGroupAsync(_layout.Regions, cancellationToken).ConfigureAwait(false);
+        foreach (var (provider, _) in _layout.Providers)
+            await provider.PrepareAsync(environment.Time, cancellationToken).ConfigureAwait(false);
 
         // Older releases can join a local cluster until somebody finalizes it; the rolling-upgrade drill depends on that.
         (string Name, string Value)[] init = [.. _layout.Settings, ("Pim__Role", "init"), ("Pim__Replication__FormsFinalized", "false")];
@@ -102,7 +137,7 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
             foreach (var member in running.Where(member => member.Process.ExitCode is not null).ToList())
             {
                 await SayAsync($"{member.Name} exited with code {member.Process.ExitCode}; the other processes keep running.").ConfigureAwait(false);
-                if (plan.Restarts)
+                if (plan.Restarts && !member.IsDestroyed)
                     await RestartAsync(member).ConfigureAwait(false);
                 else
                     running.Remove(member);
@@ -126,7 +161,7 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
             plan.Name,
             plan.Folder,
             plan.Restarts,
-            [.. _layout.Serving.Select(member => member.Describe())],
+            [.. _layout.Serving.Where(member => !member.IsDestroyed).Select(member => member.Describe())],
             [.. _layout.Companions.Select(member => member.Describe())]);
         ScrapeTarget.Write(_targets, ScrapeTarget.Of(state));
         _state.Write(state);

@@ -38,6 +38,9 @@ internal sealed record DrillInjection(
     /// <summary>Whether it needs a node of its own with little memory.</summary>
     public bool NeedsSmallNode => Fault is "heap" or "overload";
 
+    /// <summary>Whether it needs a cluster of its own with regions at several providers.</summary>
+    public bool NeedsProviders => Fault is "provider";
+
     /// <summary>The environment variables of the drill's dedicated node.</summary>
     public IReadOnlyList<(string Name, string Value)> NodeSettings() => Fault switch
     {

@@ -11,7 +11,7 @@ internal static class DrillRules
     private static readonly string[] Faults =
     [
         "latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival",
-        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload",
+        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "provider",
     ];
 
     /// <summary>Finds what is wrong with a drill.</summary>
@@ -29,6 +29,8 @@ internal static class DrillRules
             return $"A fault must have 1 to {MaximumPulses} pulses, at most {MaximumSeconds} s apart.";
         if (injection.Regions is not (1 or 2))
             return "A fault must affect one or two regions at a time.";
+        if (injection.NeedsProviders && injection is not { Regions: 1, Pulses: 1 })
+            return "The loss of a provider must affect one region and have exactly one pulse.";
         if (injection.Fault == "clock" && injection.OffsetsSeconds?.Count != injection.Pulses)
             return "A clock fault needs one offset for each pulse.";
         if (injection.Fault is "release" or "rubbish" or "insider" && injection.Blobs is not > 0)

@@ -34,6 +34,8 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
 
         var regions = ChooseRegions(victim.Region, report);
         var silo = ChooseSilo(victim.Silo);
+        if (Injection.NeedsProviders)
+            return ChooseProvider(regions[0]);
         if (!Injection.NeedsProcesses)
         {
             return Injection.Fault switch
@@ -71,12 +73,23 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         };
     }
 
+    private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> ChooseProvider(string region)
+    {
+        if (target is not { Providers: { } providers, Processes: { } processes })
+            throw new DrillRefusedException($"{drill.Name} needs a dedicated cluster with mixed regions; pim drill run starts one.");
+        if (!providers.HasProvider(region))
+            throw new DrillRefusedException($"Region {region} is a folder and has no provider. Choose another region with --region.");
+        return (_, watch, say) => new ProviderInjection(region, providers, processes, target.Silos, watch, say, time);
+    }
+
     private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> Upgrade(IClusterProcesses processes, SiloReturn back, RegionsReport report)
     {
         var previous = settings.PreviousProgram
             ?? throw new DrillRefusedException($"{drill.Name} needs the previous version. Specify its OrleansPim.Silo.dll with --previous-program.");
         if (report.Upgrade is { Finalized: true })
             throw new DrillRefusedException($"{drill.Name} needs a cluster whose upgrade is not finalized. Pass --start to start a new one.");
+        if (!processes.SupportsRegions(previous))
+            throw new DrillRefusedException($"{drill.Name} cannot run on S3 regions, which {previous} does not support. Pass --start --azurite.");
         return (_, _, say) => new UpgradeInjection(previous, target.Silos, processes, back, say);
     }
 

@@ -11,4 +11,7 @@ internal sealed record DrillTarget(
 {
     /// <summary>The node, if it was started for drills alone; <see langword="null"/> otherwise.</summary>
     public ILoneNode? Node { get; init; }
+
+    /// <summary>The regions' servers, if the cluster was started for one drill alone; <see langword="null"/> otherwise.</summary>
+    public IRegionProviders? Providers { get; init; }
 }

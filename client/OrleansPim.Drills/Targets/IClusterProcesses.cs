@@ -7,7 +7,7 @@ internal interface IClusterProcesses
     /// <summary>Whether a process that ends is started again.</summary>
     bool Restarts { get; }
 
-    /// <summary>Whether silos share files, so that one that is stopped holds locks that the others wait for.</summary>
+    /// <summary>Whether all regions are shared files, so that a stopped silo holds locks that keep the others from a quorum.</summary>
     bool SharesFiles { get; }
 
     /// <summary>The process that a member is now.</summary>
@@ -20,6 +20,9 @@ internal interface IClusterProcesses
     /// <summary>Lets a stopped process go on after a while, even if this program is gone by then.</summary>
     /// <returns>Ends the watch.</returns>
     IDisposable GuardStopped(string member, TimeSpan limit);
+
+    /// <summary>Whether another version's node program knows every kind of store that this cluster uses.</summary>
+    bool SupportsRegions(string program);
 
     /// <summary>Names the program that a member is started with from now on.</summary>
     /// <param name="member">Which.</param>

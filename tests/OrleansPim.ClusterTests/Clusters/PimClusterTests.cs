@@ -6,6 +6,7 @@ using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
 using OrleansPim.TestKit.Azurite;
+using OrleansPim.TestKit.S3;
 
 namespace OrleansPim.ClusterTests.Clusters;
 
@@ -42,6 +43,27 @@ public sealed class PimClusterTests
         Assert.All(last, process => Assert.True(cluster.Log.Contains($"{process.Name} exited with code 0."), $"{process.Name}\n{cluster.Log}"));
         Assert.All(last, process => Assert.False(Directory.Exists($"/proc/{process.Id}"), $"{process.Name} still runs."));
         Assert.False(File.Exists(cluster.StateFile));
+    }
+
+    [Fact]
+    public async Task A_mixed_cluster_has_one_region_each_in_Azurite_SeaweedFS_and_a_folder()
+    {
+        Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
+        Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
+        await using var cluster = new PimClusterProcess("--mixed", "--silos", "1", "--gateways", "1");
+        await cluster.IsReadyAsync();
+        var processes = cluster.Processes();
+
+        Assert.Equal(["azurite-alpha", "seaweedfs-beta", "silo-0", "gateway-0"], processes.Select(process => process.Name));
+        var folders = Directory.GetDirectories(Path.GetFullPath(Path.Combine(cluster.StateFile, "..", "..", "regions")));
+        Assert.Equal("gamma", Path.GetFileName(Assert.Single(folders)));
+        using var http = new HttpClient { BaseAddress = processes[2].Address };
+        var silo = new AdministrationClient(http, NodeProcess.Token);
+        await Eventually.HoldsAsync(
+            "every region votes", async () => (await silo.GetRegionsAsync(TestContext.Current.CancellationToken)).Healthy, cluster.Log.ToString);
+
+        Assert.Equal(0, await cluster.InterruptAsync());
+        Assert.All(processes, process => Assert.False(Directory.Exists($"/proc/{process.Id}"), $"{process.Name} still runs."));
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using OrleansPim.ClusterTests.Programs;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
 using OrleansPim.TestKit.Azurite;
+using OrleansPim.TestKit.S3;
 
 namespace OrleansPim.ClusterTests.Drills;
 
@@ -17,6 +18,7 @@ public sealed class GameDayTests
     {
         ExternalProgram.Require("prometheus");
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
+        Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
         using var folder = new TemporaryFolder();
 
         var (reports, output) = await RunAsync(folder, "--all", "--start", "--azurite");
@@ -42,6 +44,20 @@ public sealed class GameDayTests
         var report = Assert.Single(reports);
         Assert.True(report.Outcome == DrillOutcome.Failed, output);
         Assert.Contains("not documented: PimIntegrityViolation (page", report.Reason, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("alpha"), InlineData("beta")]
+    public async Task Lost_provider_is_replaced_under_load(string region)
+    {
+        Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
+        Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
+        using var folder = new TemporaryFolder();
+
+        var (reports, output) = await RunAsync(folder, "--file", ShortDrill.Write(folder, "provider-loss", 5), "--region", region);
+
+        var report = Assert.Single(reports);
+        Assert.True(report.Outcome == DrillOutcome.Passed, output);
+        Assert.Contains(report.Checks, check => check.Passed == true && check.Criterion.Contains("at another provider", StringComparison.Ordinal));
     }
 
     // In this process, because a game day outlasts the time limit for external programs.

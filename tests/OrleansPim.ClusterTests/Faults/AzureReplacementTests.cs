@@ -1,29 +1,33 @@
+using System.Collections.Concurrent;
+using System.Net;
 using Azure.Storage.Blobs;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
 using OrleansPim.TestKit.Azurite;
+using OrleansPim.TestKit.S3;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Goal: an account takes the place of another while phones write. Method: four accounts of Azurite, <c>pim region replace</c>, and the old one killed.</summary>
+/// <summary>Goal: an account or an S3 bucket replaces an account while phones write. Method: <c>pim region replace</c>, and the old account killed.</summary>
 /// <remarks>Folders, and a second loss afterwards, are <see cref="RegionReplacementTests"/>.</remarks>
 public sealed class AzureReplacementTests : IAsyncLifetime
 {
     private const int Writers = 4;
 
-    // The fourth account stands by; it is to take the place of the first.
+    // The fourth store stands by; it is to take the place of the first.
     private static readonly string[] Names = [.. NodeProcess.RegionNames, "delta"];
 
     private readonly TemporaryFolder _folder = new();
     private readonly List<AzuriteProcess> _accounts = [];
+    private S3Process? _s3;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     public async ValueTask InitializeAsync()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
-        foreach (var _ in Names)
+        foreach (var _ in NodeProcess.RegionNames)
             _accounts.Add(await AzuriteProcess.StartNewAsync(Stop));
     }
 
@@ -31,14 +35,16 @@ public sealed class AzureReplacementTests : IAsyncLifetime
     {
         foreach (var account in _accounts)
             await account.DisposeAsync();
+        await (_s3?.DisposeAsync() ?? ValueTask.CompletedTask);
         _folder.Dispose();
     }
 
-    [Fact]
+    [Theory, InlineData("Azure"), InlineData("S3")]
     [Trait("Category", "Fault")]
     [Trait("Category", "Long")]
-    public async Task An_account_is_replaced_under_load_and_the_old_one_is_not_needed_any_more()
+    public async Task An_account_is_replaced_under_load_and_the_old_one_is_not_needed_any_more(string standby)
     {
+        await StartStandbyAsync(standby);
         await using (var init = new NodeProcess([.. Before(), ("Pim__Role", "init")]))
         {
             init.Launch();
@@ -48,7 +54,9 @@ public sealed class AzureReplacementTests : IAsyncLifetime
         await using var node = await NodeProcess.StartNewAsync(Before());
         var account = await node.Administration.AddSubscriberAsync("erin", "phone", Stop);
         using var client = new DavClient(node.Gateway, account);
-        AcknowledgedWrites[] writers = [.. Enumerable.Range(0, Writers).Select(writer => new AcknowledgedWrites(client, writer))];
+        var answers = new ConcurrentQueue<HttpStatusCode?>();
+        AcknowledgedWrites[] writers =
+            [.. Enumerable.Range(0, Writers).Select(writer => new AcknowledgedWrites(client, writer) { Answered = (_, status) => answers.Enqueue(status) })];
         using var stop = new CancellationTokenSource();
         var running = writers.Select(writer => writer.RunAsync(stop.Token)).ToList();
         await ReplacementLoad.AcknowledgesAsync(node, writers, 60);
@@ -61,6 +69,7 @@ public sealed class AzureReplacementTests : IAsyncLifetime
         // With the old settings it goes on without the account that left, and with the new ones nobody knows that account.
         await _accounts[0].KillAsync();
         await ReplacementLoad.AcknowledgesAsync(node, writers, 60);
+        Assert.DoesNotContain(answers, status => status is not (HttpStatusCode.Created or HttpStatusCode.NoContent));
         await node.KillAsync();
         await using var after = await NodeProcess.StartNewAsync([.. After(), ("Pim__Gateway__Url", node.Gateway.GetLeftPart(UriPartial.Authority))]);
         await ReplacementLoad.AcknowledgesAsync(after, writers, 60);
@@ -80,6 +89,19 @@ public sealed class AzureReplacementTests : IAsyncLifetime
 
     private string DataFolder => Path.Combine(_folder.Path, "data");
 
+    private async Task StartStandbyAsync(string provider)
+    {
+        if (provider == "Azure")
+        {
+            _accounts.Add(await AzuriteProcess.StartNewAsync(Stop));
+            return;
+        }
+
+        Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
+        _s3 = await S3Process.StartNewAsync(Stop);
+        await _s3.CreateBucketAsync(S3Settings.Bucket, Stop);
+    }
+
     private IEnumerable<(string Name, string Value)> Before() =>
         [("Pim__DataPath", DataFolder), .. RegionsOf(0, 1, 2), ("Pim__Standby__Name", Names[3]), .. PlaceOf("Pim__Standby", 3)];
 
@@ -88,7 +110,7 @@ public sealed class AzureReplacementTests : IAsyncLifetime
     private IEnumerable<(string Name, string Value)> RegionsOf(params int[] accounts) => accounts.SelectMany((account, index) =>
         PlaceOf($"Pim__Regions__{index}", account).Append(($"Pim__Regions__{index}__Name", Names[account])));
 
-    private IEnumerable<(string Name, string Value)> PlaceOf(string section, int account) =>
+    private IEnumerable<(string Name, string Value)> PlaceOf(string section, int account) => account == _accounts.Count ? S3Settings.Of(section, _s3!) :
     [
         ($"{section}__Azure__ConnectionString", _accounts[account].ConnectionString),
         ($"{section}__Azure__Container", ClusterProcesses.Container),
@@ -99,8 +121,9 @@ public sealed class AzureReplacementTests : IAsyncLifetime
         var copies = new List<RegionCopy>();
         foreach (var account in new[] { 3, 1, 2 })
         {
-            var container = new BlobContainerClient(_accounts[account].ConnectionString, ClusterProcesses.Container);
-            copies.Add(await RegionCopy.ReadAsync(Names[account], container, Stop));
+            copies.Add(await (account == _accounts.Count
+                ? RegionCopy.ReadAsync(Names[account], _s3!, S3Settings.Bucket, Stop)
+                : RegionCopy.ReadAsync(Names[account], new BlobContainerClient(_accounts[account].ConnectionString, ClusterProcesses.Container), Stop)));
         }
 
         return ReplicaComparison.Differences(copies);

@@ -3,14 +3,18 @@ using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
 using OrleansPim.TestKit.Azurite;
+using OrleansPim.TestKit.S3;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Goal: a region in Azure beside two embedded ones is a region like any other. Method: an Azurite that dies and loses everything.</summary>
+/// <summary>Goal: regions in Azure, S3 and a folder work together. Method: Azurite and SeaweedFS die and lose everything, one after the other.</summary>
 [Trait("Category", "Slow")]
 public sealed class MixedRegionsTests : IAsyncLifetime
 {
     private const string InAzure = "alpha";
+    private const string InS3 = "beta";
+    private const string InFolder = "gamma";
+    private S3Process _s3 = null!;
     private AzuriteProcess _azurite = null!;
     private BlobContainerClient _container = null!;
 
@@ -19,19 +23,26 @@ public sealed class MixedRegionsTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
+        Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
+        _s3 = await S3Process.StartNewAsync(Stop);
+        await _s3.CreateBucketAsync(S3Settings.Bucket, Stop);
         _azurite = await AzuriteProcess.StartNewAsync(Stop);
         _container = new BlobContainerClient(_azurite.ConnectionString, "region");
         await _container.CreateAsync(cancellationToken: Stop);
     }
 
-    public ValueTask DisposeAsync() => _azurite?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public async ValueTask DisposeAsync()
+    {
+        await (_azurite?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (_s3?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
 
     [Fact]
-    public async Task A_killed_account_is_missed_by_no_phone_and_catches_up_when_it_is_back()
+    public async Task A_killed_provider_is_missed_by_no_phone_and_catches_up_when_it_is_back()
     {
         await using var node = await StartNodeAsync();
         using var client = await NewPhoneAsync(node);
-        var contacts = new ContactSource(seed: 21).Take(30);
+        var contacts = new ContactSource(seed: 21).Take(50);
         await PutAsync(client, contacts.Take(10));
         await AzuriteProcess.SavedAsync(Stop);
 
@@ -39,20 +50,28 @@ public sealed class MixedRegionsTests : IAsyncLifetime
         await PutAsync(client, contacts.Skip(10).Take(10));
         await Eventually.HoldsAsync("the loss is noticed", async () => !(await node.RegionAsync(InAzure)).Available, node.Log.ToString);
         await _azurite.StartAsync(Stop);
-        await PutAsync(client, contacts.Skip(20));
+        await PutAsync(client, contacts.Skip(20).Take(10));
+        await AllCopiesAreEqualAsync(node);
+
+        await _s3.KillAsync();
+        await PutAsync(client, contacts.Skip(30).Take(10));
+        await Eventually.HoldsAsync("the loss is noticed", async () => !(await node.RegionAsync(InS3)).Available, node.Log.ToString);
+        await _s3.StartAsync(Stop);
+        await PutAsync(client, contacts.Skip(40));
 
         await AllCopiesAreEqualAsync(node);
         Assert.Equal(0, await node.StopAsync());
         Assert.Empty(await DifferencesAsync(node));
         Assert.False(node.Log.Contains(_azurite.Key), "The account's key was logged.");
+        Assert.False(node.Log.Contains(S3Process.SecretKey), "The bucket's key was logged.");
     }
 
     [Fact]
-    public async Task A_wiped_account_is_missed_by_no_phone_and_refilled_only_after_somebody_made_its_container()
+    public async Task A_wiped_provider_is_missed_by_no_phone_and_refilled_only_after_an_operator_created_its_store()
     {
         await using var node = await StartNodeAsync();
         using var client = await NewPhoneAsync(node);
-        var contacts = new ContactSource(seed: 22).Take(20);
+        var contacts = new ContactSource(seed: 22).Take(30);
         await PutAsync(client, contacts.Take(10));
         await node.AllRegionsVoteAsync();
         var before = (await node.RegionAsync(InAzure)).Incarnation;
@@ -60,21 +79,38 @@ public sealed class MixedRegionsTests : IAsyncLifetime
         await _azurite.StopAsync(Stop);
         _azurite.Wipe();
         await _azurite.StartAsync(Stop);
-        await PutAsync(client, contacts.Skip(10));
+        await PutAsync(client, contacts.Skip(10).Take(10));
         await Eventually.HoldsAsync("the loss is noticed", async () => !(await node.RegionAsync(InAzure)).HasVote, node.Log.ToString);
         Assert.False(await _container.ExistsAsync(Stop), "The node made a container, which it may not.");
 
         await _container.CreateAsync(cancellationToken: Stop);
-        await Eventually.HoldsAsync("the region votes again, in another incarnation",
-            async () => await node.RegionAsync(InAzure) is { HasVote: true, Available: true } now && now.Incarnation != before, node.Log.ToString);
-        await AllCopiesAreEqualAsync(node);
+        await IsRebuiltAsync(node, InAzure, before);
+
+        before = (await node.RegionAsync(InS3)).Incarnation;
+        await _s3.DeleteBucketAsync(S3Settings.Bucket, Stop);
+        await PutAsync(client, contacts.Skip(20));
+        await Eventually.HoldsAsync("the loss is noticed", async () => !(await node.RegionAsync(InS3)).HasVote, node.Log.ToString);
+        Assert.DoesNotContain((await _s3.Admin.ListBucketsAsync(Stop)).Buckets, bucket => bucket.BucketName == S3Settings.Bucket);
+
+        await _s3.CreateBucketAsync(S3Settings.Bucket, Stop);
+        await IsRebuiltAsync(node, InS3, before);
 
         foreach (var contact in contacts)
             Assert.Equal(contact.Text, await client.GetAsync("contacts", contact.Uid + ".vcf"));
     }
 
     private Task<NodeProcess> StartNodeAsync() => NodeProcess.StartNewAsync(
-        ("Pim__Regions__0__Azure__ConnectionString", _azurite.ConnectionString), ("Pim__Regions__0__Azure__Container", "region"));
+    [
+        ("Pim__Regions__0__Azure__ConnectionString", _azurite.ConnectionString), ("Pim__Regions__0__Azure__Container", "region"),
+        .. S3Settings.Of("Pim__Regions__1", _s3),
+    ]);
+
+    private async Task IsRebuiltAsync(NodeProcess node, string region, string? before)
+    {
+        await Eventually.HoldsAsync("the region votes again, in another incarnation",
+            async () => await node.RegionAsync(region) is { HasVote: true, Available: true } now && now.Incarnation != before, node.Log.ToString);
+        await AllCopiesAreEqualAsync(node);
+    }
 
     private static async Task<DavClient> NewPhoneAsync(NodeProcess node) =>
         new(node.Gateway, await node.Administration.AddSubscriberAsync("bob.", "phone", Stop));
@@ -102,6 +138,7 @@ public sealed class MixedRegionsTests : IAsyncLifetime
     private async Task<IReadOnlyList<string>> DifferencesAsync(NodeProcess node) => ReplicaComparison.Differences(
     [
         await RegionCopy.ReadAsync(InAzure, _container, Stop),
-        .. NodeProcess.RegionNames.Where(region => region != InAzure).Select(region => RegionCopy.Read(region, node.RegionFolder(region))),
+        await RegionCopy.ReadAsync(InS3, _s3, S3Settings.Bucket, Stop),
+        RegionCopy.Read(InFolder, node.RegionFolder(InFolder)),
     ]);
 }

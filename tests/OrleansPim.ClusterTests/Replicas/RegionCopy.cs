@@ -1,9 +1,11 @@
+using Amazon.S3.Model;
 using Azure.Storage.Blobs;
 using Microsoft.Data.Sqlite;
+using OrleansPim.TestKit.S3;
 
 namespace OrleansPim.ClusterTests.Replicas;
 
-/// <summary>Everything that one region's store holds, read from its file or container.</summary>
+/// <summary>Everything that one region's store holds, read from its file, container or bucket.</summary>
 /// <param name="Region">Which region.</param>
 /// <param name="Blobs">Content by key.</param>
 /// <remarks>Reads with plain SQL and a plain client, not through the product's own store: a fault of that store must not hide itself.</remarks>
@@ -20,6 +22,27 @@ internal sealed record RegionCopy(string Region, IReadOnlyDictionary<string, byt
         using var rows = select.ExecuteReader();
         while (rows.Read())
             blobs.Add(rows.GetString(0), rows.GetFieldValue<byte[]>(1));
+        return new RegionCopy(region, blobs);
+    }
+
+    /// <summary>Reads a region's bucket.</summary>
+    public static async Task<RegionCopy> ReadAsync(string region, S3Process server, string bucket, CancellationToken cancellationToken)
+    {
+        const int randomBytes = 16;
+        var blobs = new Dictionary<string, byte[]>();
+        var objects = server.Admin.Paginators.ListObjectsV2(new ListObjectsV2Request { BucketName = bucket }).Responses;
+        await foreach (var page in objects.WithCancellation(cancellationToken))
+        {
+            var names = (page.S3Objects ?? []).Select(line => line.Key);
+            foreach (var name in names.Where(name => !name.StartsWith("cluster.~probe.s3-", StringComparison.Ordinal)))
+            {
+                using var answer = await server.Admin.GetObjectAsync(bucket, name, cancellationToken);
+                using var body = new MemoryStream();
+                await answer.ResponseStream.CopyToAsync(body, cancellationToken);
+                blobs.Add(name.Replace(".~", "/", StringComparison.Ordinal).Replace("._", ".", StringComparison.Ordinal), body.ToArray()[randomBytes..]);
+            }
+        }
+
         return new RegionCopy(region, blobs);
     }
 

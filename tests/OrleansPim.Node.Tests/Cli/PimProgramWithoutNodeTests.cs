@@ -24,6 +24,7 @@ public sealed class PimProgramWithoutNodeTests : IDisposable
     [InlineData("gc", "--grace", "soon", "--token", "x")]
     [InlineData("cluster", "up", "--silos", "many")]
     [InlineData("cluster", "up", "--silos", "0")]
+    [InlineData("cluster", "up", "--azurite", "--mixed")]
     [InlineData("gc", "--grace", "NaN", "--token", "x")]
     [InlineData("gc", "--grace", "99999999999", "--token", "x")]
     [InlineData("vault", "restore", "--all", "--dry-run")]

@@ -8,7 +8,7 @@ using OrleansPim.Tests.Tidy;
 
 namespace OrleansPim.Tests.Kubernetes;
 
-/// <summary>Goal: the example with three providers fits the manifests. Method: give its settings to each pod, and run the script for the vault's secrets.</summary>
+/// <summary>Goal: the example with three providers fits the manifests. Method: give its settings to each pod, and create the vault's secrets.</summary>
 public sealed class MixedExampleTests : IDisposable
 {
     private const string Example = "k8s/mixed";
