@@ -105,12 +105,13 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
                 return Checked(variable, name);
         }
 
-        if (_local.FindToken(Address(parsed)) is { } usual)
+        var hasUrl = (parsed.GetValue(_url) ?? environment.Variable("PIM_ADMIN_URL")) is not null;
+        if (((hasUrl ? _local.FindTokenOfSurvivor(Address(parsed)) : null) ?? _local.FindToken(Address(parsed))) is { } usual)
             return Read(usual);
-        throw (parsed.GetValue(_url) ?? environment.Variable("PIM_ADMIN_URL")) is null && _local.FindStoppedCluster() is { } cluster
+        throw !hasUrl && _local.FindStoppedCluster() is { } cluster
             ? new CliException(
                 ExitCode.Unavailable,
-                $"No silo of the cluster in {cluster} is running, so no phone is served. See the logs in that folder, and run pim cluster up again.")
+                $"No silo of the cluster in {cluster} is running, so no phone is served. See the logs in that folder. Then restart pim cluster up.")
             : new CliException(
                 ExitCode.Denied,
                 "No admin token found. Pass --token-file, set PIM_ADMIN_TOKEN, or run pim in the folder from which the node or cluster was started.");

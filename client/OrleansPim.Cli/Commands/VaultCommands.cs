@@ -33,10 +33,13 @@ internal static class VaultCommands
 
     public static void Print(Printer printer, VaultReport report)
     {
-        printer.Line(string.Create(
-            CultureInfo.InvariantCulture,
-            $"{report.Place}: {report.Subscribers:N0} {(report.Subscribers == 1 ? "subscriber" : "subscribers")} in {report.Packs:N0} "
-            + $"{(report.Packs == 1 ? "pack" : "packs")}, {report.Bytes:N0} bytes."));
+        // The process counts during a run, so zeros before the first one do not mean that the vault is empty.
+        printer.Line(report is { CompleteAt: null, Packs: 0 }
+            ? $"{report.Place}: its contents have not been counted yet."
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"{report.Place}: {report.Subscribers:N0} {(report.Subscribers == 1 ? "subscriber" : "subscribers")} in {report.Packs:N0} "
+                + $"{(report.Packs == 1 ? "pack" : "packs")}, {report.Bytes:N0} bytes."));
         printer.Line(report.CompleteAt is { } complete
             ? string.Create(
                 CultureInfo.InvariantCulture,

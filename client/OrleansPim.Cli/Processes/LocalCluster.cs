@@ -170,7 +170,7 @@ internal sealed class LocalCluster(ClusterPlan plan, CliEnvironment environment)
     private static string Where(ClusterMember member) => member.Kind switch
     {
         MemberKind.Region => $"{member.Name}: process {member.Process.Id}, {member.Address}",
-        MemberKind.Prometheus => $"{member.Name}: process {member.Process.Id}, alerts {member.Address}alerts, queries {member.Address}graph",
+        MemberKind.Prometheus => $"{member.Name}: process {member.Process.Id}, alerts and queries {member.Address}",
         MemberKind.Silo or MemberKind.Vault => $"{member.Name}: process {member.Process.Id}, admin API {member.Address}",
         _ => $"{member.Name}: process {member.Process.Id}, clients {member.Phones}, admin API {member.Address}",
     };

@@ -37,21 +37,28 @@ internal sealed class LocalService(string folder)
     /// <summary>The folder of a cluster that was started here and has no running silo; otherwise <see langword="null"/>.</summary>
     public string? FindStoppedCluster() => File.Exists(Path.Combine(ClusterFolder, TokenFile)) && FindCluster() is null ? ClusterFolder : null;
 
-    // What a cluster says of itself stays behind if whoever runs it was killed.
-    private ClusterState? FindCluster()
+    /// <summary>The cluster's token file if any of its processes runs at this address; otherwise <see langword="null"/>.</summary>
+    public string? FindTokenOfSurvivor(Uri address) => ReadClusters()
+        .Where(state => state.Processes.Concat(state.Companions ?? []).Any(one => one.Address.Authority == address.Authority && IsRunning(one)))
+        .Select(state => Path.Combine(state.Data, TokenFile)).FirstOrDefault(File.Exists);
+
+    // A cluster's state file remains if pim cluster up was killed.
+    private ClusterState? FindCluster() => ReadClusters().FirstOrDefault(state => state.Processes.Any(IsLivingSilo));
+
+    private IEnumerable<ClusterState> ReadClusters()
     {
         var states = Path.Combine(ClusterFolder, "clusters");
         return Directory.Exists(states)
             ? Directory.EnumerateFiles(states, "*.json").Order(StringComparer.Ordinal)
                 .Select(path => new ClusterStateFile(ClusterFolder, Path.GetFileNameWithoutExtension(path)).Read())
-                .FirstOrDefault(state => state?.Processes.Any(IsLivingSilo) == true)
-            : null;
+                .OfType<ClusterState>()
+            : [];
     }
 
-    private static bool IsLivingSilo(MemberState process)
+    private static bool IsLivingSilo(MemberState process) => process.Kind == MemberKind.Silo && IsRunning(process);
+
+    private static bool IsRunning(MemberState process)
     {
-        if (process.Kind != MemberKind.Silo)
-            return false;
         try
         {
             using var living = Process.GetProcessById(process.Id);

@@ -55,7 +55,7 @@ internal static class VaultEndpoints
     }
 
     private static ProblemHttpResult NoVault() => TypedResults.Problem(
-        "This process has no backup vault. In a cluster, use the process with the role 'vault' (--url). "
+        "This process has no backup vault. In a cluster, use the process with the role 'vault' (--url); pim cluster up --vault prints its address. "
         + "A node with the role 'all' has a vault unless Pim:Vault:Enabled is false.",
         statusCode: StatusCodes.Status412PreconditionFailed);
 

@@ -88,7 +88,7 @@ public sealed class PimClusterTests
         var (processes, companions) = (cluster.Processes(), cluster.Processes("companions"));
         Assert.Equal(["silo", "gateway"], processes.Select(process => process.Kind));
         Assert.Equal(["vault", "prometheus"], companions.Select(process => process.Kind));
-        Assert.True(cluster.Log.Contains($"{companions[1].Address}alerts") && cluster.Log.Contains("grafana server"), cluster.Log.ToString());
+        Assert.True(cluster.Log.Contains($"queries {companions[1].Address}") && cluster.Log.Contains("grafana server"), cluster.Log.ToString());
 
         using var prometheus = new HttpClient { BaseAddress = companions[1].Address };
         async Task<JsonNode> GetAsync(string route) => JsonNode.Parse(await prometheus.GetStringAsync(new Uri(route, UriKind.Relative), stop))!["data"]!;

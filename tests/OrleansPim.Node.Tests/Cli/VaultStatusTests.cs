@@ -19,6 +19,7 @@ public sealed class VaultStatusTests
         Assert.Equal(ExitCode.Failed, VaultCommands.Judge(report));
         Assert.Equal(ExitCode.Ok, VaultCommands.Judge(report with { CompleteAt = DateTimeOffset.UnixEpoch, Error = null }));
         Assert.Contains("no backup run has completed since the process started 3 s ago", output.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("0 subscribers", output.ToString(), StringComparison.Ordinal);
         Assert.Contains(cause, output.ToString(), StringComparison.Ordinal);
     }
 }

@@ -13,7 +13,8 @@ internal static class OrderedMoment
     public static DateTimeOffset ReadTime(string text, TimeProvider clock)
     {
         var time = RestoreTime.Read(text)
-            ?? throw new InvalidException(InvalidReason.Limit, "This is neither a sequence nor a time such as 2026-03-01T12:00:00Z.");
+            ?? throw new InvalidException(
+                InvalidReason.Limit, $"'{text[..Math.Min(text.Length, 40)]}' is not valid here. Write a time such as 2026-03-01T12:00:00Z.");
         return RestoreTime.Refuse(time, clock.GetUtcNow()) is { } refusal ? throw new InvalidException(InvalidReason.Limit, refusal) : time;
     }
 

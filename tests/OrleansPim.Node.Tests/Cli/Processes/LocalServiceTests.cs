@@ -50,6 +50,20 @@ public sealed class LocalServiceTests(RunningNode node)
     }
 
     [Fact]
+    public async Task Process_that_outlives_all_silos_gets_the_cluster_s_token()
+    {
+        using var folder = new TemporaryFolder();
+        var data = Directory.CreateDirectory(Path.Combine(folder.Path, "data", "cluster")).FullName;
+        File.WriteAllText(Path.Combine(data, "admin.token"), node.Token);
+        new ClusterStateFile(data, "pim").Write(new ClusterState(
+            "pim", data, Restarts: false, [new MemberState("gateway-0", MemberKind.Gateway, Environment.ProcessId, "log", node.Administration, Phones: null)]));
+
+        var list = await CommandLine.RunInAsync(folder.Path, [], "subscriber", "list", "--url", node.Administration.ToString());
+
+        Assert.Equal(0, list.ExitCode);
+    }
+
+    [Fact]
     public async Task Inside_of_a_container_the_node_s_own_token_is_used()
     {
         var variables = new Dictionary<string, string> { ["PIM_ADMIN_URL"] = node.Administration.ToString(), ["Pim__Admin__Token"] = node.Token };
