@@ -52,8 +52,14 @@ internal static class CloudCommitBenchmark
     private static async Task<S3RegionStore> NewRegionAsync(this S3Process server, string bucket, CancellationToken cancellationToken)
     {
         await server.CreateBucketAsync(bucket, cancellationToken);
-        var store = new S3RegionStore(
-            new S3RegionStoreOptions { Bucket = bucket, Endpoint = server.Endpoint, AccessKey = S3Process.AccessKey, SecretKey = S3Process.SecretKey });
+        var store = new S3RegionStore(new S3RegionStoreOptions
+        {
+            Bucket = bucket,
+            Endpoint = server.Endpoint,
+            AccessKey = S3Process.AccessKey,
+            SecretKey = S3Process.SecretKey,
+            NetworkTimeoutMilliseconds = 60_000,
+        });
         await store.ProbeAsync(cancellationToken);
         return store;
     }

@@ -13,5 +13,8 @@ internal static class S3Settings
     [
         ($"{section}__S3__Bucket", Bucket), ($"{section}__S3__Endpoint", server.Endpoint),
         ($"{section}__S3__AccessKey", S3Process.AccessKey), ($"{section}__S3__SecretKey", S3Process.SecretKey),
+
+        // On a busy machine, SeaweedFS can take longer than the default for a bucket's first write.
+        ($"{section}__S3__NetworkTimeoutMilliseconds", "60000"),
     ];
 }
