@@ -16,7 +16,7 @@ public sealed class DrillGroundsTests
             return Task.FromResult(DrillGround.OfAddresses([new Uri("http://node.invalid/")], "token", [], [], name));
         }
 
-        await using var grounds = new DrillGrounds(() => StartAsync("cluster"), (name, _) => StartAsync(name));
+        await using var grounds = new DrillGrounds(() => StartAsync("cluster"), (name, _) => StartAsync(name), () => StartAsync("providers"));
         foreach (var drill in "angry-employee angry-employee forged-vault silo-kill bit-rot".Split(' '))
             await grounds.OpenAsync(DrillCatalog.Find(drill)!);
 
