@@ -40,7 +40,7 @@ internal static class NextStep
             DiagnosisKind.Denied when region.Trouble is { } trouble && ClockSkew.IsBlamedBy(trouble.Message) =>
                 $"Synchronize this machine's clock; region {name}'s {place} denies requests with a wrong time, even with a valid credential.",
             DiagnosisKind.Denied when place.IsBucket =>
-                $"Correct the cause in the reason for region {name}'s {place}; if the probe refused it, restart the silos afterwards, one at a time.",
+                $"Fix the reported error of region {name}'s {place}; if the probe refused it, restart the silos afterwards, one at a time.",
             DiagnosisKind.Denied => place.IsFolder
                 ? $"Give the node's user read and write access to region {name}'s {place}."
                 : $"Renew region {name}'s own credential for its {place}.",

@@ -53,7 +53,7 @@ internal sealed class RegionRecord(Region region, StoreHealth health, RegionPlac
             IsVerified = status.IsVerified,
             Reason = isSilent ? _silence!.Value.Reason : status.Reason.Length > 0 ? status.Reason : region.Standing.Reason,
             Rebuild = status.Rebuild,
-            Trouble = FindTrouble(isSilent, status.Rebuild is not null),
+            Trouble = FindTrouble(isSilent, status.Rebuild),
             Complaint = health.Troubles.MaxBy(trouble => trouble.At) is { } last && time.GetElapsedTime(last.At) < Memory ? last.Message : string.Empty,
             Archived = FindArchived(),
             Missing = missed.Count,
@@ -70,12 +70,12 @@ internal sealed class RegionRecord(Region region, StoreHealth health, RegionPlac
             ? last.Message
             : string.Empty;
 
-    private StoreTrouble? FindTrouble(bool isSilent, bool isBeingRebuilt)
+    private StoreTrouble? FindTrouble(bool isSilent, RebuildProgress? rebuild)
     {
         var troubles = health.Troubles;
         SeeDamage(troubles.FirstOrDefault(trouble => trouble.Failure == RegionFailure.Corrupt));
         return Telling.Select(failure => troubles.FirstOrDefault(trouble => trouble.Failure == failure))
-            .FirstOrDefault(trouble => trouble is not null && IsPresent(trouble, isSilent, isBeingRebuilt));
+            .FirstOrDefault(trouble => trouble is not null && IsPresent(trouble, isSilent, rebuild));
     }
 
     // Damage does not pass by itself, and shows only where somebody reads it: it stays until the store has a new incarnation, or was read whole.
@@ -87,13 +87,15 @@ internal sealed class RegionRecord(Region region, StoreHealth health, RegionPlac
         _damaged = region.Standing.Incarnation;
     }
 
-    private bool IsPresent(StoreTrouble trouble, bool isSilent, bool isBeingRebuilt)
+    private bool IsPresent(StoreTrouble trouble, bool isSilent, RebuildProgress? rebuild)
     {
         var age = time.GetElapsedTime(trouble.At);
         return trouble.Failure switch
         {
-            RegionFailure.Corrupt => !isBeingRebuilt && !WasMissingSince(trouble) && !WasReadSince(age) && _damaged == region.Standing.Incarnation,
-            RegionFailure.Missing => isSilent && !isBeingRebuilt && age < Memory,
+            RegionFailure.Corrupt => rebuild is null && !WasMissingSince(trouble) && !WasReadSince(age) && _damaged == region.Standing.Incarnation,
+
+            // A rebuild recreates a folder. For a deleted container or bucket, it only retries until an operator acts.
+            RegionFailure.Missing => isSilent && age < Memory && (rebuild is null || !place.IsFolder),
             _ => age < Memory,
         };
     }

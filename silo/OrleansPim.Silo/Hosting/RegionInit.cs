@@ -45,7 +45,8 @@ internal sealed class RegionInit(
         foreach (var status in supervisor.Statuses)
         {
             var standing = status.Region.Standing;
-            await console.WriteLineAsync($"{status.Region.Name}: {(standing.HasVote ? "votes" : $"no vote yet. {standing.Reason}")}");
+            var reason = options.Value.Recreate.Contains(status.Region.Name.Value) ? "Its store was created, and the silos will rebuild it." : standing.Reason;
+            await console.WriteLineAsync($"{status.Region.Name}: {(standing.HasVote ? "votes" : $"no vote yet. {reason}")}");
         }
     }
 

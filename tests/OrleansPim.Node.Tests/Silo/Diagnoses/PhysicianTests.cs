@@ -84,7 +84,7 @@ public sealed class PhysicianTests
     }
 
     [Theory]
-    [InlineData("denied", "Correct the cause in the reason for"), InlineData("missing", "Check the settings for")]
+    [InlineData("denied", "Fix the reported error of"), InlineData("missing", "Check the settings for")]
     [InlineData("expiring", "Correct the credential file for"), InlineData("full", "Raise the quota or add capacity for")]
     public void Bucket_gets_no_advice_about_Azure_or_disks(string kind, string advice)
     {

@@ -36,6 +36,16 @@ public sealed class RegionRecordTests
     }
 
     [Fact]
+    public void Deleted_container_stays_missing_while_a_rebuild_waits_for_it()
+    {
+        _health.Fail(new RegionUnavailableException(RegionFailure.Missing, "The container does not exist."));
+
+        var signs = _record.Read(new RegionStatus(_region, false, "The container does not exist.", new RebuildProgress(0, 0, _cluster.Time.GetUtcNow())));
+
+        Assert.Equal(RegionFailure.Missing, signs.Trouble?.Failure);
+    }
+
+    [Fact]
     public void Archived_blob_is_reported_by_name_for_an_hour_and_is_no_outage()
     {
         var status = new RegionStatus(_region, true, string.Empty, null);

@@ -8,6 +8,7 @@ using OrleansPim.Tests.Stores.S3;
 namespace OrleansPim.Tests.Silo.Regions;
 
 /// <summary>Goal: a node treats a bucket like any other region. Method: its settings, and a real node with one region in SeaweedFS or MinIO.</summary>
+[Trait("Category", "Integration")]
 public sealed class S3RegionTests(S3Fixture s3)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -50,7 +51,7 @@ public sealed class S3RegionTests(S3Fixture s3)
         Assert.DoesNotContain(S3Process.SecretKey, refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact]
     public async Task Node_serves_with_a_bucket_and_starts_again_after_it_was_deleted()
     {
         var bucket = await s3.NewBucketAsync();
@@ -69,7 +70,7 @@ public sealed class S3RegionTests(S3Fixture s3)
         Assert.Equal(0, (await CommandLine.RunAsync(node, "subscriber", "add", "bob")).ExitCode);
     }
 
-    [Fact, Trait("Category", "Integration")]
+    [Fact]
     public async Task First_start_with_minio_is_refused_and_names_the_step()
     {
         Assert.SkipWhen(S3Program.Minio.Path is null, S3Program.Minio.Missing);

@@ -49,7 +49,7 @@ public sealed class RegionInitTests(ThreeAccounts accounts) : IClassFixture<Thre
 
         var said = await InitAsync("--Pim:Recreate:0=alpha");
         Assert.True(await ContainerOf(_accounts[0]).ExistsAsync(Stop));
-        Assert.Contains("alpha: no vote yet", said, StringComparison.Ordinal);
+        Assert.Contains("alpha: no vote yet. Its store was created", said, StringComparison.Ordinal);
         Assert.Contains("beta: votes", said, StringComparison.Ordinal);
     }
 
