@@ -6,13 +6,13 @@ namespace OrleansPim.ClusterTests.Operators;
 [Trait("Category", "Integration")]
 public sealed class AlertTests
 {
-    [Fact]
-    public async Task Alerts_pass_their_cases()
+    [Theory, InlineData("alerts.test.yaml"), InlineData("slos.test.yaml"), InlineData("hours.test.yaml")]
+    public async Task Alerts_pass_their_cases(string cases)
     {
-        var promtool = ExternalProgram.Require("promtool", "prometheus");
+        // One thread computes for up to a minute, and gets a small share of a busy machine.
+        var promtool = new ExternalProgram(ExternalProgram.PathOf("promtool", "prometheus")) { TimeLimit = TimeSpan.FromMinutes(9) };
 
-        var result = await promtool.RunAsync(
-            Checkout.Monitoring, new Dictionary<string, string>(), ["test", "rules", "alerts.test.yaml", "slos.test.yaml", "hours.test.yaml"]);
+        var result = await promtool.RunAsync(Checkout.Monitoring, new Dictionary<string, string>(), ["test", "rules", cases]);
 
         result.Succeeded();
     }

@@ -6,8 +6,6 @@ namespace OrleansPim.ClusterTests.Programs;
 /// <summary>A real program of another project, found on the PATH.</summary>
 internal sealed class ExternalProgram
 {
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
-
     private readonly string _path;
 
     /// <summary>A program at a known place.</summary>
@@ -15,6 +13,9 @@ internal sealed class ExternalProgram
 
     /// <summary>The .NET host, which runs these tests and so is there.</summary>
     public static ExternalProgram Dotnet { get; } = new("dotnet");
+
+    /// <summary>The time after which a run counts as hung.</summary>
+    public TimeSpan TimeLimit { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>Finds a program; skips the test, by the program's name, on a machine without it.</summary>
     /// <param name="name">The program.</param>
