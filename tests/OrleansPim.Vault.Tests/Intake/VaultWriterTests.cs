@@ -91,6 +91,9 @@ public sealed class VaultWriterTests : IDisposable
     public Task One_region_less_changes_nothing_and_no_region_is_written(bool isSilent) => GrainScheduler.RunAsync(async () =>
     {
         await ChangeManyTimesAsync(50);
+
+        // Otherwise the subscriber's own idle timer writes a snapshot during a slow run.
+        await _ann.Cluster.DriveAsync(_ann.Ledger.FinishAsync(TimeSpan.FromMinutes(1)));
         if (isSilent)
         {
             _ann.Cluster.Lose(0);
