@@ -63,6 +63,7 @@ public static class PortalExtensions
         services.AddSingleton<IPortalArea, PhotoEndpoints>();
         services.AddSingleton<IPortalArea, ImportEndpoints>();
         services.AddSingleton<IPortalArea, NewsEndpoints>();
+        services.AddSingleton<IPortalArea, PortalScripts>();
         return services;
     }
 

@@ -63,7 +63,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
     [
         "/.well-known/caldav", "/.well-known/carddav", "/dav/{**path}", "/principals/{**path}", "/feed/{**path}",
         "/pages.css", "/desk/_pages.css", "/news.js", "/pim.mobileconfig", "/photo/{**path}", "/contacts/{collection}/{item}/portrait", "/settings/export",
-        "/events", "/account", "/signed-in",
+        "/events", "/account", "/signed-in", "/scripts/{name}",
     ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
