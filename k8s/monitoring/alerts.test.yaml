@@ -4,6 +4,17 @@ rule_files:
 
 evaluation_interval: 15s
 
+# Without this list, promtool evaluates the groups in a random order, and an alert may see the previous value of a recording rule.
+group_eval_order:
+  - orleanspim-recording
+  - orleanspim-outage
+  - orleanspim-slo
+  - orleanspim-safety
+  - orleanspim-regions
+  - orleanspim-availability
+  - orleanspim-capacity
+  - orleanspim-outbound
+
 tests:
   - name: PimIntegrityViolation fires
     interval: 1m

@@ -4,6 +4,17 @@ rule_files:
 
 evaluation_interval: 1m
 
+# Without this list, promtool evaluates the groups in a random order, and an alert may see the previous value of a recording rule.
+group_eval_order:
+  - orleanspim-recording
+  - orleanspim-outage
+  - orleanspim-slo
+  - orleanspim-safety
+  - orleanspim-regions
+  - orleanspim-availability
+  - orleanspim-capacity
+  - orleanspim-outbound
+
 tests:
   - name: every phone gets 5xx for an hour, and nothing reaches a commit
     interval: 1m

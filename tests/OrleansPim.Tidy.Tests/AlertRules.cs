@@ -20,6 +20,15 @@ public sealed partial class AlertRules
         Assert.All(Alerts, alert => Assert.Contains(cases, name => name.StartsWith($"{alert} is silent", StringComparison.Ordinal)));
     }
 
+    [Theory, InlineData("alerts"), InlineData("slos"), InlineData("hours")]
+    public void Cases_evaluate_all_rule_groups_in_a_fixed_order(string cases)
+    {
+        const string Group = "  - name: ";
+        var groups = Rules.Split('\n').Where(line => line.StartsWith(Group, StringComparison.Ordinal)).Select(line => $"  - {line[Group.Length..]}\n");
+
+        Assert.Contains($"group_eval_order:\n{string.Concat(groups)}\n", Repository.Read($"{Folder}/{cases}.test.yaml"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Every_alert_has_a_page_and_every_page_an_alert()
     {
