@@ -13,7 +13,25 @@ internal sealed record CommandLine(int ExitCode, string Output, string Error)
     public static Task<CommandLine> RunAsync(RunningNode node, params string[] arguments) =>
         RunInAsync(node.Folder, VariablesOf(node), arguments);
 
-    /// <summary>The same with something piped in.</summary>
+    /// <summary>Runs a command until it reports no problem, for up to a minute, and fails with its last output otherwise.</summary>
+    /// <remarks>A write to the slowest region can time out after it was acknowledged, so a node that was just healthy may briefly report a repair.</remarks>
+    public static async Task<CommandLine> RunUntilClearAsync(RunningNode node, params string[] arguments)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(500));
+        for (var attempt = 1; ; attempt++)
+        {
+            var result = await RunAsync(node, arguments);
+            if (result.ExitCode == 0)
+                return result;
+            Assert.True(attempt < 120, $"pim {string.Join(' ', arguments)} exited with {result.ExitCode}: {result.Output}{result.Error}");
+            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
+        }
+    }
+
+    /// <summary>Fails with the command's output unless it exited with 0.</summary>
+    public void Succeeded() => Assert.True(ExitCode == 0, $"pim exited with {ExitCode}: {Output}{Error}");
+
+    /// <summary>Runs it against a node, with something piped in.</summary>
     public static Task<CommandLine> PipeAsync(RunningNode node, string input, params string[] arguments) =>
         RunAsync(node.Folder, VariablesOf(node), input, arguments);
 

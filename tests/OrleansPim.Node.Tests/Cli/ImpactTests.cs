@@ -16,10 +16,9 @@ public sealed class ImpactTests
         await using var node = new RunningNode();
         await node.InitializeAsync();
         foreach (var id in (string[])["fine", "lost"])
-            Assert.Equal(0, (await CommandLine.RunAsync(node, "subscriber", "add", id)).ExitCode);
-        Assert.Equal(0, (await CommandLine.RunAsync(node, "device", "add", "lost", "tablet")).ExitCode);
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
-        var clear = await CommandLine.RunAsync(node, "impact");
+            (await CommandLine.RunAsync(node, "subscriber", "add", id)).Succeeded();
+        (await CommandLine.RunAsync(node, "device", "add", "lost", "tablet")).Succeeded();
+        var clear = await CommandLine.RunUntilClearAsync(node, "impact");
 
         await LoseHeadAsync(node, "lost");
         await node.StopAsync();
@@ -27,7 +26,6 @@ public sealed class ImpactTests
         await node.AwaitReadyAsync();
         var (table, json) = (await CommandLine.RunAsync(node, "impact"), await CommandLine.RunAsync(node, "impact", "--json"));
 
-        Assert.Equal(0, clear.ExitCode);
         Assert.Contains("Subscribers checked: 3 in", clear.Output, StringComparison.Ordinal);
         Assert.Contains("0 on hold, 0 under-replicated, 0 unknown", clear.Output, StringComparison.Ordinal);
         Assert.Equal((1, 1), (table.ExitCode, json.ExitCode));

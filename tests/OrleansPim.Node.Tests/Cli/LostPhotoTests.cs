@@ -22,7 +22,7 @@ public sealed class LostPhotoTests
         using var client = node.NewAdministrationClient();
         var metrics = await client.GetStringAsync(new Uri("/metrics", UriKind.Relative), TestContext.Current.CancellationToken);
         var again = await phone.SendAsync("PUT", phone.Photos + "a.jpg", new ByteArrayContent(new byte[300_000]));
-        var healed = (await CommandLine.RunAsync(node, "scrub"), await CommandLine.RunAsync(node, "impact"));
+        var healed = await CommandLine.RunAsync(node, "scrub");
 
         Assert.Equal((1, 1, 1), (scrub.ExitCode, impact.ExitCode, status.ExitCode));
         Assert.Contains("ann: Missing from all regions: content/ann/", impact.Output, StringComparison.Ordinal);
@@ -30,6 +30,7 @@ public sealed class LostPhotoTests
         Assert.Contains("pim impact", status.Output, StringComparison.Ordinal);
         Assert.Contains("pim_incomplete_ledgers", metrics, StringComparison.Ordinal);
         Assert.Equal(204, again.Code);
-        Assert.Equal((0, 0), (healed.Item1.ExitCode, healed.Item2.ExitCode));
+        healed.Succeeded();
+        await CommandLine.RunUntilClearAsync(node, "impact");
     }
 }

@@ -123,8 +123,7 @@ public sealed class RecoverTests
 
         Assert.Equal((1, 0), (none.ExitCode, end.ExitCode));
         Assert.Equal(207, (await ListAsync(node, phone)).Code);
-        await node.AwaitAsync("/admin/regions", IsHealthy);
-        Assert.Equal(0, (await CommandLine.RunAsync(node, "status")).ExitCode);
+        await CommandLine.RunUntilClearAsync(node, "status");
     }
 
     /// <summary>The node's own memory went with the regions, so that nothing proves that anybody has everything.</summary>
