@@ -8,9 +8,6 @@ namespace OrleansPim.ClusterTests.Packages;
 [Trait("Category", "Slow"), Collection(nameof(PackedFolder))]
 public sealed class FirstContactTests(PackedFolder packed)
 {
-    private static string Unpacked => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
-        ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
-
     [Fact]
     public async Task New_console_application_stores_a_contact()
     {
@@ -24,7 +21,7 @@ public sealed class FirstContactTests(PackedFolder packed)
             <configuration>
               <config><add key="globalPackagesFolder" value="unpacked" /></config>
               <packageSources><add key="OrleansPim" value="{packed.Path}" /></packageSources>
-              <fallbackPackageFolders><add key="Checkout" value="{Unpacked}" /></fallbackPackageFolders>
+              <fallbackPackageFolders><add key="Checkout" value="{PackedFolder.Unpacked}" /></fallbackPackageFolders>
             </configuration>
             """, TestContext.Current.CancellationToken);
         var project = folder.Make("FirstContact");

@@ -1,7 +1,9 @@
 using System.IO.Compression;
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Text.Json;
 using System.Xml.Linq;
+using OrleansPim.ClusterTests.Operators;
 
 namespace OrleansPim.ClusterTests.Packages;
 
@@ -45,6 +47,29 @@ public sealed class PackageTests(PackedFolder packed)
 
         Assert.Contains(package.Entries, entry => entry.Name == "OrleansPim.Silo.dll");
         Assert.DoesNotContain(package.Entries, entry => entry.Name.StartsWith("Microsoft.CodeAnalysis", StringComparison.Ordinal) || entry.Name == "libSkiaSharp.pdb");
+    }
+
+    [Theory, InlineData("OrleansPim.Node", "silo/OrleansPim.Silo"), InlineData("OrleansPim.Cli", "client/OrleansPim.Cli")]
+    public void Tool_has_a_notice_for_every_locked_package_whose_files_it_contains(string id, string project)
+    {
+        using var package = ZipFile.OpenRead(Assert.Single(Directory.GetFiles(packed.Path, $"{id}.?.*.nupkg")));
+        using var reader = new StreamReader(Assert.Single(package.Entries, entry => entry.Name == "THIRD-PARTY-NOTICES.txt").Open());
+        using var locked = JsonDocument.Parse(File.ReadAllText(Path.Combine(Checkout.Root, project, "packages.lock.json")));
+        var (notices, files) = (reader.ReadToEnd(), package.Entries.Select(entry => entry.Name).ToHashSet());
+
+        var contained = (
+            from dependency in locked.RootElement.GetProperty("dependencies").GetProperty("net10.0").EnumerateObject()
+            where dependency.Value.TryGetProperty("resolved", out _)
+            let version = dependency.Value.GetProperty("resolved").GetString()!
+            let folder = Path.Combine(PackedFolder.Unpacked, dependency.Name.ToLowerInvariant(), version)
+            where ((string[])["lib", "runtimes"]).Select(part => Path.Combine(folder, part)).Where(Directory.Exists)
+                .SelectMany(part => Directory.EnumerateFiles(part, "*", SearchOption.AllDirectories)).Any(file => files.Contains(Path.GetFileName(file)))
+            select $"\n{dependency.Name} {version}\n").ToList();
+
+        Assert.InRange(contained.Count, 30, 300);
+        Assert.All(contained, name => Assert.Contains(name, notices, StringComparison.Ordinal));
+        Assert.All(
+            (string[])["Permission is hereby granted", "Apache License", "Unicode, Inc."], text => Assert.Contains(text, notices, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -13,6 +13,10 @@ public sealed class PackedFolder : IAsyncLifetime
 
     private readonly TemporaryFolder _folder = new();
 
+    /// <summary>The folder into which NuGet has unpacked the packages that the checkout uses.</summary>
+    public static string Unpacked => Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+        ?? System.IO.Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+
     /// <summary>The folder of the packages.</summary>
     public string Path => _folder.Path;
 
