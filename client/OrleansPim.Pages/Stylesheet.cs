@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 
 namespace OrleansPim.Pages;
 
@@ -9,6 +10,9 @@ public static class Stylesheet
 
     /// <summary>Another one whenever the stylesheet is: with it in the address, browsers may keep it.</summary>
     public static string Version { get; } = Convert.ToHexStringLower(SHA256.HashData(Bytes), 0, 4);
+
+    /// <summary>The rules, for a page that embeds them.</summary>
+    public static string Text => Encoding.UTF8.GetString(Bytes);
 
     /// <summary>Answers a request for it.</summary>
     public static Task SendAsync(HttpContext http)

@@ -94,7 +94,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         var application = builder.Build();
         application.UseExceptionHandler();
         application.UseStatusCodePages();
-        application.MapStatusPage(node.GetRequiredService<GatewayStatus>().Read);
+        application.MapStatusPage(node.GetRequiredService<GatewayStatus>().Read, hasDesk: false);
         application.MapHealth();
         MapMetrics(application);
         application.MapFallback("/admin/{**path}", static () => Refuse("This gateway has no regions configured, so it cannot verify tokens. "
@@ -137,7 +137,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         application.UseWhen(
             context => context.Request.Path.StartsWithSegments("/admin"),
             branch => branch.Use(next => context => gate.InvokeAsync(context, next)));
-        application.MapStatusPage(node.GetRequiredService<StatusReader>().Read);
+        application.MapStatusPage(node.GetRequiredService<StatusReader>().Read, hasDesk: Role != NodeRole.Vault);
         application.MapHealth();
         MapMetrics(application);
         var administration = application.MapGroup("/admin").AddEndpointFilter<ProblemFilter>();

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using OrleansPim.Silo.Monitoring.Metrics;
 
 namespace OrleansPim.Silo.StatusPage;
@@ -46,30 +45,14 @@ internal sealed record LineChart(string Id, string Title, string Unit, params Ch
             """);
     }
 
-    // A gap ends a line and the next value begins another; a value between two gaps is a dot, which a line of one point would not show.
+    // The line connects the measured values across idle periods. A single value is repeated, because a line of one point is invisible.
     private static Markup DrawLine(ChartLine line, StatusView view, double top)
     {
-        var pieces = new StringBuilder();
-        var points = new List<string>();
-        foreach (var sample in view.History)
-        {
-            if (line.Value(sample) is { } value)
-                points.Add(Point(view.Now - sample.At, value / top));
-            else
-                Flush(pieces, points, line.Style);
-        }
-
-        Flush(pieces, points, line.Style);
-        return new Markup(pieces.ToString());
-    }
-
-    private static void Flush(StringBuilder pieces, List<string> points, string style)
-    {
-        if (points.Count == 1)
-            points.Add(points[0]);
-        if (points.Count > 0)
-            pieces.Append(CultureInfo.InvariantCulture, $"<polyline class=\"line {style}\" points=\"{string.Join(' ', points)}\"/>");
-        points.Clear();
+        var points = view.History.Where(sample => line.Value(sample) is not null)
+            .Select(sample => Point(view.Now - sample.At, line.Value(sample)!.Value / top)).ToList();
+        if (points is [var only])
+            points.Add(only);
+        return points.Count == 0 ? Markup.None : Markup.Of($"""<polyline class="line {line.Style}" points="{string.Join(' ', points)}"/>""");
     }
 
     private static string Point(TimeSpan age, double height)
@@ -106,5 +89,5 @@ internal sealed record LineChart(string Id, string Title, string Unit, params Ch
 /// <summary>One line of a chart.</summary>
 /// <param name="Name">What it shows.</param>
 /// <param name="Style">Its class in the style sheet.</param>
-/// <param name="Value">Its value in one sample; <see langword="null"/> leaves a gap.</param>
+/// <param name="Value">Its value in one sample; <see langword="null"/> if nothing was measured.</param>
 internal sealed record ChartLine(string Name, string Style, Func<NodeSample, double?> Value);

@@ -1,12 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
+using OrleansPim.Pages;
 
 namespace OrleansPim.Silo.StatusPage;
 
 /// <summary>What every page has around its content: head, style, script, and the policy that lets nothing else in.</summary>
 internal static class PageShell
 {
-    private static readonly string Style = Read("status.css");
+    private static readonly string Style = Stylesheet.Text + Read("status.css");
     private static readonly string Script = Read("status.js");
 
     /// <summary>
@@ -36,6 +37,12 @@ internal static class PageShell
         </body>
         </html>
 
+        """);
+
+    /// <summary>The logo and the name, as the portal and the support desk show them.</summary>
+    public static Markup Brand(string name) => Markup.Of($"""
+        <span class="brand"><svg width="24" height="24" viewBox="0 0 24 24" aria-hidden="true">
+        <path d="M3.5 4v5h5M4 9a8.7 8.7 0 1 1-.7 4.5M12 7.5V12l3 2"/></svg>{name}</span>
         """);
 
     private static string Read(string name)

@@ -9,15 +9,19 @@ internal static class StatusDocument
     private static readonly Markup OnePerson = new(
         "<p>Two-person approval is off until there are two named owners. Add one with <code>pim operator add NAME --role owner</code>.</p>");
 
+    private static readonly Markup DeskLink = new("""<a href="/desk/">Support desk</a>""");
+
     /// <summary>The page.</summary>
-    public static Markup Of(StatusView view)
+    /// <param name="view">The state of the node.</param>
+    /// <param name="hasDesk">Whether this process serves the support desk.</param>
+    public static Markup Of(StatusView view, bool hasDesk = false)
     {
         var advice = Adviser.Judge(view);
         var (style, headline) = Headline(view, advice);
         return PageShell.Of($"{headline} - OrleansPim", Markup.Of($"""
             <a class="skip" href="#content">Skip to the content</a>
             <header>
-            <p class="product">OrleansPim {NameOf(view)}</p>
+            <div class="masthead">{PageShell.Brand($"OrleansPim {NameOf(view)}")}{(hasDesk ? DeskLink : Markup.None)}</div>
             <div role="status"><h1 id="headline" data-live class="{style}">{headline}</h1></div>
             <p class="asof"><span id="asof" data-live>As of {Ages.Clock(view.Now)}, running for {Ages.Duration(view.Now - view.Began)}.{Processes(view)}</span>
             <button type="button" id="pause" aria-pressed="false" hidden>Pause refreshing</button></p>

@@ -14,9 +14,10 @@ internal static class StatusEndpoints
     /// <summary>Maps the page and the runbooks that it leads to.</summary>
     /// <param name="routes">Where to.</param>
     /// <param name="read">How the node is.</param>
-    public static void MapStatusPage(this IEndpointRouteBuilder routes, Func<StatusView> read)
+    /// <param name="hasDesk">Whether the same server has the support desk.</param>
+    public static void MapStatusPage(this IEndpointRouteBuilder routes, Func<StatusView> read, bool hasDesk)
     {
-        routes.MapMethods("/", Methods, (HttpContext http) => Page(http, StatusDocument.Of(read())));
+        routes.MapMethods("/", Methods, (HttpContext http) => Page(http, StatusDocument.Of(read(), hasDesk)));
 
         // Alerts link to NAME.md, so that their base URL can be a node or a copy of the repository.
         routes.MapMethods("/runbooks/{name}", Methods, Results<ContentHttpResult, NotFound> (string name, HttpContext http) =>
@@ -27,7 +28,10 @@ internal static class StatusEndpoints
 
     private static Markup Whole(Runbook runbook) => PageShell.Of(
         $"{runbook.Name} - OrleansPim",
-        Markup.Of($"""<main id="content" class="runbook">{RunbookMarkup.Of(runbook)}<p><a href="/">Node status</a></p></main>"""));
+        Markup.Of($"""
+            <header class="masthead">{PageShell.Brand("OrleansPim")}<a href="/">Node status</a></header>
+            <main id="content" class="runbook">{RunbookMarkup.Of(runbook)}</main>
+            """));
 
     private static ContentHttpResult Page(HttpContext http, Markup page)
     {

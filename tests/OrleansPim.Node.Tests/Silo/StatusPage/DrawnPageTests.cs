@@ -62,7 +62,7 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         var builder = WebApplication.CreateSlimBuilder();
         _server = builder.Build();
         _server.Urls.Add("http://127.0.0.1:0");
-        _server.MapStatusPage(() => View);
+        _server.MapStatusPage(() => View, hasDesk: true);
         await _server.StartAsync(Stop);
     }
 
@@ -169,14 +169,14 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         View = StatusViews.All["quarantined"];
         await Page.GotoAsync(Address);
         var reached = new List<string>();
-        for (var count = 0; count < 5; count++)
+        for (var count = 0; count < 6; count++)
         {
             await Page.Keyboard.PressAsync("Tab");
             reached.Add(await Page.EvaluateAsync<string>("document.activeElement.innerText"));
         }
 
         Assert.Equal(
-            ["Skip to the content", "Pause refreshing", "Full runbook: PimRegionQuarantined", "Metrics", "Readiness"], reached);
+            ["Skip to the content", "Support desk", "Pause refreshing", "Full runbook: PimRegionQuarantined", "Metrics", "Readiness"], reached);
         await Page.Locator("#pause").PressAsync("Enter");
         Assert.Equal("true", await Page.EvaluateAsync<string>("document.getElementById('pause').getAttribute('aria-pressed')"));
     }
@@ -217,6 +217,6 @@ public sealed class DrawnPageTests(SharedChromium chromium) : IClassFixture<Shar
         Assert.Empty(await Page.EvaluateAsync<string[]>("window.refused"));
         Assert.Equal(width, await Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
         Assert.InRange(await Page.EvaluateAsync<double>(LowestContrast), 4.5, 21);
-        Assert.Equal(dark, await Page.EvaluateAsync<bool>("getComputedStyle(document.body).backgroundColor === 'rgb(18, 21, 25)'"));
+        Assert.Equal(dark, await Page.EvaluateAsync<bool>("getComputedStyle(document.body).backgroundColor === 'rgb(19, 22, 24)'"));
     }
 }

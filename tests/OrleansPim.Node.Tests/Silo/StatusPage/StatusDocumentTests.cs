@@ -117,7 +117,7 @@ public sealed partial class StatusDocumentTests
     }
 
     [Fact]
-    public void Charts_draw_what_happened_and_leave_gaps_where_nothing_did()
+    public void Charts_draw_what_happened_and_end_at_the_last_value()
     {
         var lines = Polyline().Matches(StatusDocument.Of(StatusViews.All["below-quorum"]).Text);
 
@@ -139,6 +139,16 @@ public sealed partial class StatusDocumentTests
         var history = new[] { StatusViews.Healthy.History[5] with { CommitsPerSecond = highest } };
 
         Assert.Equal(end, Axis().Matches(StatusDocument.Of(StatusViews.Healthy with { History = history }).Text)[4].Groups[1].Value);
+    }
+
+    [Fact]
+    public void Latency_of_a_mostly_idle_node_is_one_line_not_loose_dots()
+    {
+        var history = StatusViews.Healthy.History.Select((sample, index) => index % 10 == 5 ? sample : sample with { MedianSeconds = null, P99Seconds = null });
+
+        var lines = Polyline().Matches(StatusDocument.Of(StatusViews.Healthy with { History = [.. history] }).Text);
+
+        Assert.Equal([120, 120, 12, 12], lines.Select(line => line.Groups[1].Value.Split(' ').Length));
     }
 
     [Fact]
