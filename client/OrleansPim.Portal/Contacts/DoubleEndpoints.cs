@@ -84,6 +84,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
 
     private async Task<IResult> MergeAsync(Visit visit)
     {
+        visit.IsMerging = true;
         var (keep, drop) = visit.Field("keep") == "1" ? (1, 0) : (0, 1);
         var (kept, dropped) = (await FindAsync(visit, keep), await FindAsync(visit, drop));
         if (kept is null || PlaceOf(visit, keep) == PlaceOf(visit, drop))

@@ -53,6 +53,9 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     /// <summary>The collection of another subscriber that this form has changed. Only its owner can undo the change.</summary>
     public CollectionId? ChangedElsewhere { get; set; }
 
+    /// <summary>Whether this form merges duplicates, which the history then says instead of "was deleted".</summary>
+    public bool IsMerging { get; set; }
+
     /// <summary>What the form before this page did.</summary>
     public Notice? Notice => Supplies.Envelope.Open<Notice>(NoticePurpose, Query(Notice.Parameter));
 

@@ -10,7 +10,11 @@ namespace OrleansPim.Portal.History;
 /// <param name="Change">What it is.</param>
 /// <param name="Name">Of the contact, event, task, photo or collection.</param>
 /// <param name="Fields">What differs; empty where that was not asked for.</param>
-internal sealed record NamedChange(ChangeDetail Change, string Name, IReadOnlyList<(string Label, string Before, string After)> Fields);
+internal sealed record NamedChange(ChangeDetail Change, string Name, IReadOnlyList<(string Label, string Before, string After)> Fields)
+{
+    /// <summary>What an edit did, as <see cref="ChangeAction"/> names it; <see langword="null"/> if it has no more specific name than "was changed".</summary>
+    public string? Action { get; init; }
+}
 
 /// <summary>One event of the history, in the reader's words.</summary>
 /// <param name="Event">What it is.</param>
@@ -23,6 +27,9 @@ internal sealed record ChangeRow(HistoryEvent Event, string By, IReadOnlyList<Na
 
     /// <summary>The only one; <see langword="null"/> if there are several.</summary>
     public NamedChange? Single => Count == 1 && Samples is [var only] ? only : null;
+
+    /// <summary>Whether it is a restore or undo with several kinds of effect, which the title must all name.</summary>
+    public bool IsMixedRestore => Event.IsRestore && ChangeWords.Sum(Event.Counts).DistinctBy(sum => sum.Change).Count() > 1;
 
     /// <summary>How many items it removed.</summary>
     public int Removed => Event.Counts.Where(count => count is { Change: ChangeKind.Removed, Kind: not ItemKind.Collection }).Sum(count => count.Count);
@@ -68,21 +75,28 @@ internal static class ChangeRows
         if (change.What.Kind == ItemKind.Collection)
         {
             var (then, now) = (ChangeWords.Place(visit, change.What.Collection, change.FormerDisplayName), ChangeWords.Place(visit, change.What));
-            return new NamedChange(change, now, change.What.Change == ChangeKind.Changed && then != now ? [(words["history.name"], then, now)] : []);
+            return change.What.Change == ChangeKind.Changed && then != now
+                ? new NamedChange(change, now, [(words["history.name"], then, now)]) { Action = ChangeAction.Renamed }
+                : new NamedChange(change, now, []);
         }
 
         var newest = (change.After ?? change.Before)!;
         var body = await ReadBodyAsync(visit, change, newest);
         var name = change.What.Kind == ItemKind.Photo ? newest.Info.Name.Value : ItemTitle.Of(body);
+        var isEdit = withFields && change is { What.Change: ChangeKind.Changed, After: not null };
+        var former = isEdit ? await ReadBodyAsync(visit, change, change.Before) : null;
         var fields = !withFields ? []
             : change.What.Change == ChangeKind.Moved ? [(words["history.place"], PlaceOf(change.Before!), PlaceOf(newest))]
             : body is null ? []
             : change.After is null ? ItemFacts.Compare(words, body, null)
-            : ItemFacts.Compare(words, await ReadBodyAsync(visit, change, change.Before), body);
+            : ItemFacts.Compare(words, former, body);
         return new NamedChange(
             change,
             name.Length == 0 ? words["history.no-name"] : Notice.Shorten(name, NameLength),
-            [.. fields.Take(MaximumFields).Select(field => (field.Label, Notice.Shorten(field.Before, FieldLength), Notice.Shorten(field.After, FieldLength)))]);
+            [.. fields.Take(MaximumFields).Select(field => (field.Label, Notice.Shorten(field.Before, FieldLength), Notice.Shorten(field.After, FieldLength)))])
+        {
+            Action = former is null || body is null ? null : ChangeAction.Of(words, change.What.Kind, (former, body), fields),
+        };
 
         string PlaceOf(Item item) => change.What.Kind == ItemKind.Photo ? $"{visit.NameOf(item.Info.Collection)} / {item.Info.Name}" : visit.NameOf(item.Info.Collection);
     }

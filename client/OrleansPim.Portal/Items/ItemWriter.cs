@@ -75,7 +75,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
         visit.ChangedElsewhere = subscriber.Source is null ? visit.ChangedElsewhere : changes[0].Collection;
 
         // All commits of one form are one row of the history.
-        var batch = new ChangeBatch(form ?? IntentionOf(visit), FileName: null);
+        var batch = new ChangeBatch(form ?? IntentionOf(visit), FileName: null) { IsMerge = visit.IsMerging };
         var change = new ChangeRequest { RequestId = request, Device = visit.Author, Changes = changes, Quota = options.Value.SubscriberQuota, Batch = batch };
         var result = await subscriber.ChangeAsync(change, visit.Cancellation);
         return result.Refusal is { Reason: RefusalReason.LimitReached or RefusalReason.QuotaExceeded or RefusalReason.NotAllowed or RefusalReason.ComponentNotAccepted } refusal

@@ -8,4 +8,8 @@ public sealed record ChangeBatch([property: Id(0)] RequestId Id, [property: Id(1
 {
     /// <summary>The maximum length of a stored file name, in characters.</summary>
     public const int MaximumFileNameLength = 100;
+
+    /// <summary>Gets a value indicating whether the action merges duplicates, so that the items it deletes live on in others.</summary>
+    [Id(2)]
+    public bool IsMerge { get; init; }
 }

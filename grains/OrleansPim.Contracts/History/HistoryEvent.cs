@@ -40,4 +40,8 @@ public sealed record HistoryEvent
     /// <summary>Gets the name of the imported file. It is <see langword="null"/> for other events, and unless contents were requested.</summary>
     [Id(7)]
     public string? FileName { get; init; }
+
+    /// <summary>Gets a value indicating whether the event merged duplicates.</summary>
+    [Id(8)]
+    public bool IsMerge { get; init; }
 }

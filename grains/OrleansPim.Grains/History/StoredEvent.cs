@@ -84,6 +84,7 @@ internal sealed record StoredEvent(
         Counts = Counts,
         Samples = withContents ? [.. Samples.Select(change => change.ToDetail(now))] : [],
         FileName = withContents && Batch is { FileName.Length: > 0 } ? Batch.FileName : null,
+        IsMerge = Batch is { IsMerge: true },
         IsBack = !Removed.IsEmpty && Removed.All(item => item.IsIn(now)),
     };
 

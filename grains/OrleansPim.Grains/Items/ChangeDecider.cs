@@ -71,6 +71,7 @@ internal static class ChangeDecider
     {
         Id = FormerEpochs.ToBytes(batch.Id.Value),
         FileName = string.Concat((batch.FileName ?? string.Empty).EnumerateRunes().Take(ChangeBatch.MaximumFileNameLength)),
+        IsMerge = batch.IsMerge,
     };
 
     private static StoredLimit? ToStored(ReachedLimit? limit) =>

@@ -25,7 +25,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
         var mother = await host.SignInAsync(phone, chromium);
 
         await mother.FollowAsync("History");
-        await mother.ToggleAsync("Samira Haddad was changed");
+        await mother.ToggleAsync("Samira Haddad has a new number");
         Assert.Contains("Old-phone deleted 46 contacts", await mother.ReadAsync(), StringComparison.Ordinal);
         await mother.InspectAsync("history");
         await mother.FollowAsync("Go back to just before this");
@@ -88,7 +88,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
 
         var done = await browser.PressAsync(history, "Undo this");
 
-        Assert.Matches("Samira was changed .*phone.* 070-1 070-2", history.Text);
+        Assert.Matches("Samira has a new number .*phone.* 070-1 070-2", history.Text);
         Assert.Matches("Samira is as it was .*You, in the browser", done.Text);
         Assert.Equal(old, (await phone.GetAsync(phone.Contacts + "s.vcf")).Text);
     }
@@ -144,7 +144,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
 
         Assert.Matches("Samira becomes as it was [^:]*: 0, in the place of 104 Contacts Go back", look.Text);
         Assert.Contains("CELL:0\r", (await phone.GetAsync(phone.Contacts + "s.vcf")).Text, StringComparison.Ordinal);
-        Assert.Contains("Samira was changed", (await browser.FollowAsync(await browser.GetAsync("/history"), "Earlier changes")).Text, StringComparison.Ordinal);
+        Assert.Contains("Samira has a new number", (await browser.FollowAsync(await browser.GetAsync("/history"), "Earlier changes")).Text, StringComparison.Ordinal);
     }
 
     [Fact]
