@@ -83,6 +83,9 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<JsonApiFilter>();
         services.TryAddSingleton<UnmatchedAnswer>();
         services.TryAddSingleton<ItemEndpoints>();
+        services.TryAddSingleton<BatchEndpoint>();
+        services.TryAddSingleton<UploadEndpoint>();
+        services.TryAddSingleton<HistoryEndpoints>();
         services.TryAddSingleton<ShareEndpoints>();
         services.TryAddSingleton<ArchiveExport>();
         services.TryAddSingleton<FileImport>();

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
@@ -81,7 +80,7 @@ internal sealed class AccountEndpoints(LockGuard locks, PimClient client, IOptio
             OnlyRestores = model.OnlyRestores || model.Entries is not null,
             OnlyEntries = model.Entries,
             By = call.Device,
-            Order = string.IsNullOrEmpty(order) ? null : new RequestId(new Guid(SHA256.HashData(Encoding.UTF8.GetBytes(order)).AsSpan(0, 16))),
+            Order = string.IsNullOrEmpty(order) ? null : JsonParameters.DeriveRequestId(Encoding.UTF8.GetBytes(order)),
         };
         var result = await call.Subscriber.RestoreAsync(request, call.Cancellation);
         return TypedResults.Ok(new RestoredModel(result.Before, result.Sequence, result.Restored, result.Removed, result.IsRepeated));

@@ -1,21 +1,18 @@
 using Microsoft.AspNetCore.Http.HttpResults;
-using Microsoft.Extensions.Options;
-using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Dav.Rfc6578Sync;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.JsonApi;
 
-/// <summary>Reads and changes items.</summary>
-internal sealed class ItemEndpoints(
-    SyncTokenCodec tokens, ItemAnswer answers, LockGuard locks, CollectionDirectory directory, RecentDeletions deletions, IOptions<GatewayOptions> options)
+/// <summary>Reads collections and items.</summary>
+internal sealed class ItemEndpoints(SyncTokenCodec tokens, ItemAnswer answers, CollectionDirectory directory)
 {
     public static async Task<Ok<CollectionModel[]>> CollectionsAsync(HttpContext http)
     {
         var call = JsonCall.Of(http);
         var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
-        return TypedResults.Ok(collections.Select(CollectionModel.Of).ToArray());
+        return TypedResults.Ok(collections.Select(CollectionLabels.ModelOf).ToArray());
     }
 
     public async Task<Ok<ItemPageModel>> ItemsAsync(
@@ -26,11 +23,11 @@ internal sealed class ItemEndpoints(
         {
             Collection = CollectionAddress.Read(kind, collection),
             After = after is null ? null : CollectionAddress.ReadItem(after),
-            Limit = ReadLimit(limit, ListRequest.MaximumLimit),
-            WithBodies = ReadFlag(bodies),
+            Limit = JsonParameters.ReadLimit(limit, ListRequest.MaximumLimit),
+            WithBodies = JsonParameters.ReadFlag(bodies, nameof(bodies)),
         };
         var page = await call.Subscriber.ListAsync(request, call.Cancellation) ?? throw HttpRefusal.NotFound();
-        var items = page.Items.Select(item => item.Body is { } body && request.WithBodies ? ItemModel.Of(item.Info, body) : ItemModel.Of(item.Info));
+        var items = page.Items.Select(item => ItemModel.Of(item, request.WithBodies));
         return TypedResults.Ok(new ItemPageModel([.. items], page.After?.Value));
     }
 
@@ -41,6 +38,7 @@ internal sealed class ItemEndpoints(
         var item = await call.Subscriber.GetItemAsync(
             CollectionAddress.Read(kind, collection), CollectionAddress.ReadItem(name), call.Cancellation)
             ?? throw HttpRefusal.NotFound();
+        TagText.Quote(http.Request.Headers);
         await answers.WriteAsync(http, call.Subscriber, item);
         return http.Response switch
         {
@@ -58,7 +56,7 @@ internal sealed class ItemEndpoints(
         var token = string.IsNullOrEmpty(since)
             ? (SyncToken?)null
             : tokens.ReadAny(call.Subscriber.Id, id, since) ?? throw HttpRefusal.BadRequest("The sync token is not valid for this collection.");
-        var request = SyncToken.ToRequest(id, token, call.Device, ReadLimit(limit, SyncRequest.MaximumLimit));
+        var request = SyncToken.ToRequest(id, token, call.Device, JsonParameters.ReadLimit(limit, SyncRequest.MaximumLimit));
         var page = await call.Subscriber.SyncAsync(request, call.Cancellation) ?? throw HttpRefusal.NotFound();
         return page.Token switch
         {
@@ -66,36 +64,11 @@ internal sealed class ItemEndpoints(
                 [.. page.Changes.Select(change => new ChangedItemModel(change.Name.Value, change.Info is null, change.Info is { } info ? ItemModel.Of(info) : null))],
                 tokens.Write(call.Subscriber.Id, id, SyncToken.After(page)),
                 page.HasMore,
-                [.. (page.Folders ?? []).Select(change => new ChangedFolderModel(change.Id.Name, change.Info is null, change.Info is { } info ? CollectionModel.Of(info) : null))])),
+                [.. (page.Folders ?? []).Select(change =>
+                    new ChangedFolderModel(change.Id.Name, change.Info is null, change.Info is { } info ? CollectionLabels.ModelOf(info) : null))])),
             SyncTokenState.TooOld => throw new HttpRefusal(
                 StatusCodes.Status410Gone, "The sync token is too old. Start a full sync, and do not delete local items just because they are not listed."),
             _ => throw new UnavailableException("A sync token is ahead of the ledger: acknowledged changes were lost. The subscriber is on hold."),
         };
-    }
-
-    public async Task<Ok<BatchResultModel>> ChangeAsync(HttpContext http)
-    {
-        var (call, request) = await BatchReader.ReadAsync(JsonCall.Of(http), directory, options.Value);
-        locks.Check(call.Subscriber.Id, request.Changes);
-        var result = await call.Subscriber.ChangeAsync(request, call.Cancellation);
-        if (result.Refusal is { } refusal)
-            throw new RefusedException(refusal, request.Changes[refusal.Index].Collection);
-        if (request.Changes.Any(change => change is DeleteItem or DeleteCollection))
-            deletions.Note(call.Subscriber, call.Device);
-        return TypedResults.Ok(new BatchResultModel(
-            result.Sequence, [.. result.Outcomes.Select(outcome => new OutcomeModel(outcome.Created, outcome.ETag?.Value))]));
-    }
-
-    private static bool ReadFlag(string? text) =>
-        bool.TryParse(text ?? bool.FalseString, out var flag) ? flag : throw HttpRefusal.BadRequest("The bodies parameter must be true or false.");
-
-    private static int ReadLimit(string? text, int maximum)
-    {
-        if (text is null)
-            return maximum;
-        return int.TryParse(text, System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out var limit)
-            && limit >= 1 && limit <= maximum
-                ? limit
-                : throw HttpRefusal.BadRequest($"The limit must be a number from 1 to {maximum}.");
     }
 }

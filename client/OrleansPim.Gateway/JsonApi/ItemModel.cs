@@ -40,8 +40,10 @@ internal sealed record ItemModel
         TakenAt = info.TakenAt,
     };
 
+    public static ItemModel Of(Item item, bool withBody) => withBody && item.Body is { } body ? Of(item.Info, body) : Of(item.Info);
+
     /// <summary>With the body, exactly: text that is not UTF-8 goes as Base64, since a replacement character would lose bytes.</summary>
-    public static ItemModel Of(ItemInfo info, ReadOnlyMemory<byte> body)
+    private static ItemModel Of(ItemInfo info, ReadOnlyMemory<byte> body)
     {
         if (info.Collection.Kind == CollectionKind.Photos)
             return Of(info) with { BodyBase64 = Convert.ToBase64String(body.Span) };

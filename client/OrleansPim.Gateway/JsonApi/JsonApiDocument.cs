@@ -1,7 +1,10 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.OpenApi;
+using Microsoft.Net.Http.Headers;
 using Microsoft.OpenApi;
+using OrleansPim.Contracts.History;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
 
@@ -20,9 +23,9 @@ internal static class JsonApiDocument
             Describe(document);
             return Task.CompletedTask;
         });
-        options.AddOperationTransformer(static (operation, context, _) =>
+        options.AddOperationTransformer(static (operation, _, _) =>
         {
-            Describe(operation, isContent: context.Description.RelativePath?.EndsWith("/content", StringComparison.Ordinal) == true);
+            Describe(operation);
             return Task.CompletedTask;
         });
         options.AddSchemaTransformer(static (schema, context, _) =>
@@ -36,7 +39,7 @@ internal static class JsonApiDocument
     {
         document.Info.Title = "OrleansPim";
         document.Info.Description =
-            "A subscriber's contacts, calendars, tasks and photos. Every error response is a problem document (RFC 9457). "
+            "A subscriber's contacts, calendars, tasks and photos. Every error response is a problem document (RFC 9457) with a reason. "
             + "A 503 response has a Retry-After header and does not mean that data is gone: it is only temporarily unreadable. "
             + "Every GET operation also supports HEAD. Send Cache-Control: no-cache to read the latest data across all regions.";
         document.Info.License = new OpenApiLicense { Name = "MIT", Identifier = "MIT" };
@@ -44,7 +47,7 @@ internal static class JsonApiDocument
         {
             new() { Name = JsonApiEndpoints.Items, Description = "Read, change and sync collections and their items." },
             new() { Name = JsonApiEndpoints.Archive, Description = "Export and import all data as one file." },
-            new() { Name = JsonApiEndpoints.Account, Description = "Account information, sharing and point-in-time restore." },
+            new() { Name = JsonApiEndpoints.Account, Description = "Account information, sharing, history, undo and point-in-time restore." },
         };
 
         // Paths begin with a slash, so an address that ends in one would have two in the middle.
@@ -61,15 +64,17 @@ internal static class JsonApiDocument
         document.Security = [new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference(Scheme, document)] = [] }];
     }
 
-    private static void Describe(OpenApiOperation operation, bool isContent)
+    private static void Describe(OpenApiOperation operation)
     {
         operation.Parameters ??= [];
         if (operation.Parameters.All(parameter => parameter.Name != "id"))
             operation.Parameters.Insert(0, new OpenApiParameter { Name = "id", In = ParameterLocation.Path, Schema = new OpenApiSchema { Type = JsonSchemaType.String } });
-        if (isContent)
+        if (operation.OperationId == JsonApiEndpoints.GetContent)
             operation.Parameters.Add(new OpenApiParameter { Name = "size", In = ParameterLocation.Query, Schema = new OpenApiSchema() });
+        foreach (var (name, description) in HeadersOf(operation.OperationId))
+            operation.Parameters.Add(new OpenApiParameter { Name = name, In = ParameterLocation.Header, Description = description, Schema = Text() });
         foreach (var parameter in operation.Parameters.OfType<OpenApiParameter>())
-            Describe(parameter);
+            Describe(parameter, operation.OperationId);
         foreach (var status in (ReadOnlySpan<string>)["429", "503"])
         {
             if (operation.Responses?.GetValueOrDefault(status) is OpenApiResponse later)
@@ -77,10 +82,27 @@ internal static class JsonApiDocument
         }
     }
 
+    private static (string Name, string Description)[] HeadersOf(string? operation) => operation switch
+    {
+        JsonApiEndpoints.GetContent =>
+        [
+            (HeaderNames.Range, "The bytes to return, such as bytes=0-1023."),
+            (HeaderNames.IfRange, "An ETag, with or without quotes. If the item has another one, the whole body is returned."),
+            (HeaderNames.IfMatch, "An ETag, with or without quotes. If the item has another one, the response is 412."),
+            (HeaderNames.IfNoneMatch, "An ETag, with or without quotes. If the item has this one, the response is 304."),
+        ],
+        JsonApiEndpoints.PutContent =>
+        [
+            (HeaderNames.IfMatch, "The ETag that the item must have, with or without quotes, or * if the item must exist."),
+            (HeaderNames.IfNoneMatch, "* if the item must not exist."),
+        ],
+        _ => [],
+    };
+
     private static OpenApiHeader NewRetryAfter() =>
         new() { Description = "The number of seconds to wait before retrying.", Schema = new OpenApiSchema { Type = JsonSchemaType.Integer } };
 
-    private static void Describe(OpenApiParameter parameter)
+    private static void Describe(OpenApiParameter parameter, string? operation)
     {
         (parameter.Description, parameter.Required, parameter.Schema) = parameter.Name switch
         {
@@ -92,6 +114,16 @@ internal static class JsonApiDocument
             "share" => ("The id of a received share.", true, Text()),
             "after" => ("The \"after\" value of the previous page.", false, Text()),
             "since" => ("The \"next\" value of an earlier response. Omit it to get all items.", false, Text()),
+            "requestId" => (
+                "A random UUID. A retry with the same id takes effect once and returns the first response.",
+                true, new OpenApiSchema { Type = JsonSchemaType.String, Format = "uuid" }),
+            "before" => ("The \"before\" value of the previous page.", false, Sequence()),
+            "text" => ("Returns only changes of items whose name or title contains this text, each as its own event.", false, Text()),
+            "onlyRemovals" => ("Whether to return only events that removed items.", false, new OpenApiSchema { Type = JsonSchemaType.Boolean }),
+            "first" or "last" => ($"The sequence number of the span's {parameter.Name} entry.", true, Sequence()),
+            "device" => ("The device of the span. Omit it to get the changes of all devices.", false, Text()),
+            "from" => ("The \"from\" value of the previous page.", false, Text()),
+            "limit" when operation == JsonApiEndpoints.GetHistory => ("The maximum number of events.", false, Number(HistoryRequest.MaximumLimit)),
             "limit" => ("The maximum page size. A page of changes can exceed it by up to 99.", false, Number(ListRequest.MaximumLimit)),
             "bodies" => (
                 "Whether to include bodies of up to 8 KiB, at most 4 MiB per page. Larger bodies are null; get them from /content.",
@@ -120,6 +152,8 @@ internal static class JsonApiDocument
         Maximum = maximum.ToString(CultureInfo.InvariantCulture),
     };
 
+    private static OpenApiSchema Sequence() => new() { Type = JsonSchemaType.Integer, Format = "int64", Minimum = "1" };
+
     private static OpenApiSchema Sizes() => new()
     {
         Type = JsonSchemaType.Integer,
@@ -134,9 +168,37 @@ internal static class JsonApiDocument
             schema.Type = type & ~JsonSchemaType.String;
             schema.Pattern = null;
         }
-        if (context.JsonPropertyInfo is { Name: "op" })
-            schema.Enum = ["put", "delete"];
-        else if (context.JsonPropertyInfo is { Name: "kind" })
-            schema.Enum = [.. CollectionAddress.Kinds.Select(kind => (JsonNode)kind)];
+        if (ValuesOf(context.JsonPropertyInfo?.Name) is { } values)
+            schema.Enum = [.. values.Select(value => (JsonNode)value)];
+        if (context.JsonTypeInfo.Type == typeof(ProblemDetails))
+            DescribeProblem(schema.Properties ??= new Dictionary<string, IOpenApiSchema>());
+    }
+
+    private static IEnumerable<string>? ValuesOf(string? member) => member switch
+    {
+        "op" => ChangeReader.Ops,
+        "kind" => CollectionAddress.Kinds,
+        "access" => [ShareEndpoints.Read, ShareEndpoints.ReadWrite],
+        "itemKind" => Enum.GetValues<ItemKind>().Select(HistoryEndpoints.NameOf),
+        "change" => Enum.GetValues<ChangeKind>().Select(HistoryEndpoints.NameOf),
+        _ => null,
+    };
+
+    private static void DescribeProblem(IDictionary<string, IOpenApiSchema> members)
+    {
+        var reason = Text([.. ProblemReasons.All]);
+        reason.Description = "The cause. Later versions may add values; handle an unknown one by its status code.";
+        members["reason"] = reason;
+        members["index"] = new OpenApiSchema
+        {
+            Type = JsonSchemaType.Integer | JsonSchemaType.Null,
+            Format = "int32",
+            Description = "The zero-based position of the refused change in a batch. Absent or null if the problem concerns the whole request.",
+        };
+        members["existing"] = new OpenApiSchema
+        {
+            Type = JsonSchemaType.String | JsonSchemaType.Null,
+            Description = "For UidConflict, the name of the item that has the UID.",
+        };
     }
 }

@@ -20,6 +20,9 @@ internal static class JsonApiEndpoints
     /// <inheritdoc cref="Items"/>
     public const string Account = "account";
 
+    /// <summary>The id of an operation whose parameters the document completes.</summary>
+    public const string GetContent = "getContent", PutContent = "putContent", GetHistory = "getHistory";
+
     private const string Root = $"/api/{Version}/subscribers/{{id}}";
     private const string Document = $"/api/{Version}/openapi.json";
     private const string Zip = "application/zip";
@@ -48,14 +51,8 @@ internal static class JsonApiEndpoints
         MapRead(group, "/export", (Delegate)export.ExportAsync).WithName("export").WithTags(Archive)
             .WithSummary("Exports all data as one archive of .vcf files, .ics files and photos.")
             .Produces<Stream>(StatusCodes.Status200OK, Zip);
-        group.MapPost("/changes", (Delegate)items.ChangeAsync).WithName("change").WithTags(Items)
-            .WithSummary("Commits up to 100 changes atomically. Safe to retry.")
-            .Accepts<BatchModel>(Json)
-            .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status409Conflict)
-            .ProducesProblem(StatusCodes.Status412PreconditionFailed).ProducesProblem(StatusCodes.Status413PayloadTooLarge)
-            .ProducesProblem(StatusCodes.Status415UnsupportedMediaType)
-            .ProducesProblem(StatusCodes.Status422UnprocessableEntity).ProducesProblem(StatusCodes.Status423Locked)
-            .ProducesProblem(StatusCodes.Status507InsufficientStorage);
+        MapWrites(group, services.GetRequiredService<BatchEndpoint>(), services.GetRequiredService<UploadEndpoint>());
+        MapHistory(group, services.GetRequiredService<HistoryEndpoints>());
         group.MapPost("/import", import.ImportAsync).WithName("import").WithTags(Archive)
             .WithSummary("Imports an exported archive or a third-party .vcf or .ics file. Deletes nothing.")
             .Accepts<Stream>(Zip, VCard.MediaType, "text/x-vcard", CalendarObject.MediaType, "text/x-vcalendar", "text/directory", "text/ldif", "text/csv", "text/tab-separated-values", "text/plain", "application/octet-stream", "application/x-zip-compressed", "application/vnd.ms-excel")
@@ -86,7 +83,7 @@ internal static class JsonApiEndpoints
         MapRead(group, "/items", items.ItemsAsync).WithName("getItems").WithTags(Items)
             .WithSummary("Returns one page of a collection's items, with bodies if bodies=true.")
             .ProducesProblem(StatusCodes.Status404NotFound);
-        MapRead(group, "/content", items.ContentAsync).WithName("getContent").WithTags(Items)
+        MapRead(group, "/content", items.ContentAsync).WithName(GetContent).WithTags(Items)
             .WithSummary("Returns an item's body byte for byte, whole or in parts (Range). For a photo, returns a thumbnail if size is given.")
             .Produces<Stream>(StatusCodes.Status200OK, "application/octet-stream", "text/vcard", "text/calendar", "image/jpeg", "image/png")
             .Produces<Stream>(StatusCodes.Status206PartialContent, "application/octet-stream", "multipart/byteranges")
@@ -96,6 +93,41 @@ internal static class JsonApiEndpoints
         MapRead(group, "/changes", items.ChangesAsync).WithName("getChanges").WithTags(Items)
             .WithSummary("Returns the changes in a collection since a sync token, or all items if no token is given.")
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status410Gone);
+    }
+
+    private static void MapWrites(RouteGroupBuilder group, BatchEndpoint batches, UploadEndpoint uploads)
+    {
+        RouteHandlerBuilder[] writes =
+        [
+            group.MapPost("/changes", (Delegate)batches.ChangeAsync).WithName("change")
+                .WithSummary("Commits up to 100 changes of items and collections atomically. Safe to retry.")
+                .Accepts<BatchModel>(Json),
+            group.MapPut("/content", uploads.UploadAsync).WithName(PutContent)
+                .WithSummary("Stores the request body as one item of any allowed size. Safe to retry. An interrupted upload stores nothing.")
+                .Accepts<Stream>("application/octet-stream", VCard.MediaType, CalendarObject.MediaType, "image/jpeg", "image/png", "*/*"),
+        ];
+        foreach (var write in writes)
+        {
+            write.WithTags(Items)
+                .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status409Conflict)
+                .ProducesProblem(StatusCodes.Status412PreconditionFailed).ProducesProblem(StatusCodes.Status413PayloadTooLarge)
+                .ProducesProblem(StatusCodes.Status415UnsupportedMediaType).ProducesProblem(StatusCodes.Status422UnprocessableEntity)
+                .ProducesProblem(StatusCodes.Status423Locked).ProducesProblem(StatusCodes.Status507InsufficientStorage);
+        }
+    }
+
+    private static void MapHistory(RouteGroupBuilder group, HistoryEndpoints history)
+    {
+        MapRead(group, "/history", HistoryEndpoints.HistoryAsync).WithName(GetHistory).WithTags(Account)
+            .WithSummary("Returns one page of the history of the subscriber's own items and collections, newest first.");
+        MapRead(group, "/history/changes", HistoryEndpoints.ChangesAsync).WithName("getHistoryChanges").WithTags(Account)
+            .WithSummary("Returns one page of the individual changes in a span of the history, each with the item before and after.")
+            .ProducesProblem(StatusCodes.Status404NotFound);
+        group.MapPost("/undo", (Delegate)history.UndoAsync).WithName("undo").WithTags(Account)
+            .WithSummary("Undoes selected changes and keeps all others. Safe to retry. The undo can be undone.")
+            .Accepts<UndoModel>(Json)
+            .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status413PayloadTooLarge)
+            .ProducesProblem(StatusCodes.Status415UnsupportedMediaType).ProducesProblem(StatusCodes.Status423Locked);
     }
 
     private static void MapShares(RouteGroupBuilder group, ShareEndpoints shares)

@@ -10,7 +10,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, PimClient 
     {
         var http = context.HttpContext;
         using var trace = RequestTrace.Start(http.Request.Method);
-        if (http.Request.Path.Value!.EndsWith("/import", StringComparison.Ordinal))
+        if (http.Request.Path.Value!.EndsWith("/import", StringComparison.Ordinal) || IsPhotoUpload(http.Request))
             BodyReader.LiftServerLimit(http);
         try
         {
@@ -31,4 +31,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, PimClient 
             return problems.Answer(http, exception);
         }
     }
+
+    private static bool IsPhotoUpload(HttpRequest request) =>
+        HttpMethods.IsPut(request.Method) && request.Query["kind"] == CollectionAddress.KindText(CollectionKind.Photos);
 }

@@ -8,4 +8,10 @@ internal static class JsonApiLimits
 
     /// <summary>The longest body of a restore, in bytes.</summary>
     public const int RestoreBytes = 16 * 1024;
+
+    /// <summary>The longest body of an undo, in bytes: enough for the most spans and change ids.</summary>
+    public const int UndoBytes = 256 * 1024;
+
+    /// <summary>The longest display name of a collection, in characters.</summary>
+    public const int DisplayNameLength = 255;
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using OrleansPim.Gateway.Requests;
@@ -20,6 +21,7 @@ internal static class JsonBody
     /// <param name="limit">The most bytes.</param>
     /// <param name="name">What the body is, for a refusal.</param>
     /// <exception cref="HttpRefusal">It is too long, or not that.</exception>
+    /// <exception cref="RefusedException">One change of a batch is malformed.</exception>
     public static async Task<T> ReadAsync<T>(HttpContext http, int limit, string name)
     {
         var bytes = await BodyReader.ReadAsync(http, limit);
@@ -29,7 +31,10 @@ internal static class JsonBody
         }
         catch (JsonException exception)
         {
-            throw HttpRefusal.BadRequest($"The body is not a valid {name}: error at {exception.Path ?? "$"}, line {exception.LineNumber}.");
+            var refusal = HttpRefusal.BadRequest($"The body is not a valid {name}: error at {exception.Path ?? "$"}, line {exception.LineNumber}.");
+            if (exception.Path?.Split('[', ']') is ["$.changes", var position, ..] && int.TryParse(position, CultureInfo.InvariantCulture, out var index))
+                throw RefusedException.At(index, refusal);
+            throw refusal;
         }
     }
 }

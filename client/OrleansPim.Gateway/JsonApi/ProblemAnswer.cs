@@ -6,8 +6,12 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Tells what went wrong as a problem document (RFC 9457).</summary>
 internal sealed class ProblemAnswer(FailureAnswer failures)
 {
-    /// <summary>A problem without further members.</summary>
-    public static IResult Of(int status, string detail) => Results.Problem(detail, statusCode: status);
+    /// <summary>A problem that concerns the whole request.</summary>
+    /// <param name="status">The HTTP status code.</param>
+    /// <param name="detail">The human-readable message.</param>
+    /// <param name="reason">The reason, if it is more specific than the status code.</param>
+    public static IResult Of(int status, string detail, string? reason = null) =>
+        Results.Problem(detail, statusCode: status, extensions: new Dictionary<string, object?> { ["reason"] = reason ?? ProblemReasons.Of(status) });
 
     /// <summary>The answer to a failure.</summary>
     public IResult Answer(HttpContext http, Exception exception)
@@ -21,31 +25,27 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
 
         return exception switch
         {
-            RefusedException refused => Refused(http, refused),
-            HttpRefusal { Status: StatusCodes.Status403Forbidden, Precondition: not null } content =>
-                Of(StatusCodes.Status422UnprocessableEntity, content.Message),
-            HttpRefusal refusal => Of(refusal.Status, refusal.Message),
+            RefusedException refused => Refused(refused),
+            HttpRefusal refusal => Of(RefusedException.StatusOf(refusal), refusal.Message),
             InvalidException { Reason: InvalidReason.ContentMissing } => Unavailable(http, exception),
-            InvalidException invalid => Of(FailureAnswer.Translate(invalid).Status, invalid.Message),
+            InvalidException invalid => Of(FailureAnswer.Translate(invalid).Status, invalid.Message, ReasonOf(invalid)),
             BadHttpRequestException bad => Of(bad.StatusCode, "The request is malformed."),
             IOException => Of(StatusCodes.Status400BadRequest, "The request is malformed."),
             _ => Unavailable(http, exception),
         };
     }
 
-    private static IResult Refused(HttpContext http, RefusedException refused)
-    {
-        var answer = Refusals.Translate(refused.Refusal, JsonCall.Of(http).Subscriber.Id, refused.Collection);
+    private static IResult Refused(RefusedException refused) => Results.Problem(
+        refused.Message,
+        statusCode: refused.Status,
+        extensions: new Dictionary<string, object?> { ["index"] = refused.Index, ["reason"] = refused.Reason, ["existing"] = refused.Existing?.Value });
 
-        // What WebDAV says of a method at an address is here a conflict of one change with what there is.
-        var status = answer.Status == StatusCodes.Status405MethodNotAllowed ? StatusCodes.Status409Conflict : answer.Status;
-        return Results.Problem(answer.Message, statusCode: status, extensions: new Dictionary<string, object?>
-        {
-            ["index"] = refused.Refusal.Index,
-            ["reason"] = refused.Refusal.Reason.ToString(),
-            ["existing"] = refused.Refusal.Existing?.Value,
-        });
-    }
+    private static string? ReasonOf(InvalidException invalid) => invalid.Reason switch
+    {
+        InvalidReason.RequestId => ProblemReasons.RequestIdReused,
+        InvalidReason.HistoryLost => ProblemReasons.HistoryLost,
+        _ => null,
+    };
 
     /// <summary>Never 404, never empty: whatever cannot be read now is still there.</summary>
     private IResult Unavailable(HttpContext http, Exception exception)
@@ -53,16 +53,6 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
         failures.Postpone(http.Response, exception);
         return Of(StatusCodes.Status503ServiceUnavailable, "The service is temporarily unavailable. Your data is safe. Please try again later.");
     }
-}
-
-/// <summary>A batch that was refused as a whole.</summary>
-/// <param name="refusal">Which change, and why.</param>
-/// <param name="collection">The collection that this change was for.</param>
-internal sealed class RefusedException(ChangeRefusal refusal, CollectionId collection) : Exception("The batch was refused.")
-{
-    public ChangeRefusal Refusal { get; } = refusal;
-
-    public CollectionId Collection { get; } = collection;
 }
 
 /// <summary>Tells in a problem document why no operation takes a request: its address, its method or the media type of its body.</summary>

@@ -8,9 +8,10 @@ namespace OrleansPim.Gateway.JsonApi;
 /// <summary>Gives, ends, accepts and leaves shares. Each request may be sent again, and is answered with all shares as they are then.</summary>
 internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestIds)
 {
+    public const string Read = "read";
+    public const string ReadWrite = "read-write";
+
     private const int MaximumBytes = 4 * 1024;
-    private const string Read = "read";
-    private const string ReadWrite = "read-write";
 
     public async Task<Ok<SharesModel>> ListAsync(HttpContext http)
     {

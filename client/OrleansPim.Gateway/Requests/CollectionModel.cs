@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansPim.Gateway.Requests;
 
 /// <summary>One collection.</summary>
@@ -12,6 +14,14 @@ namespace OrleansPim.Gateway.Requests;
 internal sealed record CollectionModel(
     string Kind, string Name, int ItemCount, long Sequence, IReadOnlyList<string> Components, IReadOnlyDictionary<string, string>? Properties = null)
 {
+    /// <summary>The name that apps show, as plain text, if one is set.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DisplayName { get; init; }
+
+    /// <summary>The color, usually #RRGGBB or #RRGGBBAA, if one is set.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Color { get; init; }
+
     public static CollectionModel Of(CollectionInfo info) =>
         new(CollectionAddress.KindText(info.Id.Kind), info.Id.Name, info.ItemCount, info.Sequence, info.Components, info.Properties);
 }

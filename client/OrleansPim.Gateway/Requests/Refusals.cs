@@ -12,6 +12,7 @@ internal static class Refusals
         RefusalReason.ItemMissing => HttpRefusal.NotFound(),
         RefusalReason.CollectionMissing => new HttpRefusal(StatusCodes.Status409Conflict, "The collection does not exist."),
         RefusalReason.CollectionExists => new HttpRefusal(StatusCodes.Status405MethodNotAllowed, "A resource already exists at this URL."),
+        RefusalReason.CollectionNotEmpty => new HttpRefusal(StatusCodes.Status409Conflict, "The collection is not empty."),
         RefusalReason.UidConflict => HttpRefusal.Refused(
             Preconditions.UidConflict(target.Kind, refusal.Existing is { } name ? Hrefs.Item(owner, target, name) : Hrefs.Collection(owner, target)),
             "Another item in the collection has this UID, or the item at this URL has a different UID."),

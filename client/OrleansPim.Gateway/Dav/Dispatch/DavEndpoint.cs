@@ -65,7 +65,7 @@ internal sealed class DavEndpoint(
     }
 
     /// <summary>Bodies are stored as they come, so one in a coding would be stored in it (RFC 9110 section 8.4).</summary>
-    private static void CheckEncoding(HttpContext http)
+    public static void CheckEncoding(HttpContext http)
     {
         if (http.Request.Headers.ContentEncoding.ToString() is not ("" or "identity"))
         {

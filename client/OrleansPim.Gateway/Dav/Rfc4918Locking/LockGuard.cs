@@ -38,6 +38,12 @@ internal sealed class LockGuard(LockTable table, SyncTokenCodec syncTokens)
             {
                 PutItem put => held.Covers(Hrefs.Item(subscriber, put.Collection, put.Name)),
                 DeleteItem delete => IsTouchedByRemoval(held, Hrefs.Item(subscriber, delete.Collection, delete.Name)),
+                MoveItem move => (!move.Copy && IsTouchedByRemoval(held, Hrefs.Item(subscriber, move.Collection, move.Name)))
+                    || IsTouchedByRemoval(held, Hrefs.Item(subscriber, move.Destination, move.DestinationName)),
+                PutCollectionProperties => held.Covers(Hrefs.Collection(subscriber, change.Collection)),
+                CreateCollection or DeleteCollection => IsTouchedByRemoval(held, Hrefs.Collection(subscriber, change.Collection)),
+                TransferCollection transfer => (!transfer.Copy && IsTouchedByRemoval(held, Hrefs.Collection(subscriber, transfer.Collection)))
+                    || IsTouchedByRemoval(held, Hrefs.Collection(subscriber, transfer.Destination)),
                 _ => false,
             };
             if (isInTheWay)

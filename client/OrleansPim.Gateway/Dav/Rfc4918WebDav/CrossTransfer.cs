@@ -7,7 +7,7 @@ namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
 /// <summary>COPY and MOVE of an item between a subscriber's own collection and one that comes from elsewhere.</summary>
 /// <remarks>No commit covers two ledgers: the item is stored before it is deleted, so what breaks off leaves it in both.</remarks>
-internal sealed class CrossTransfer(PimClient client, CollectionDirectory directory)
+internal sealed class CrossTransfer(PimClient client, CollectionDirectory directory, RequestIdSource requestIds)
 {
     /// <returns>Whether the item is new at its destination; <see langword="null"/> if both collections are the subscriber's own, and nothing was done.</returns>
     public async ValueTask<bool?> TryAsync(DavCall call, Destination destination, bool isCopy)
@@ -25,34 +25,53 @@ internal sealed class CrossTransfer(PimClient client, CollectionDirectory direct
         var item = await call.Subscriber.GetItemAsync(source.Collection, source.Item, call.Cancellation) ?? throw HttpRefusal.NotFound();
         if (await WriteCondition.ReadAsync(call) is var condition && (condition.MustNotExist || (condition.IfMatch ?? item.Info.ETag) != item.Info.ETag))
             throw HttpRefusal.PreconditionFailed();
-        var put = await NewPutAsync(call, receiver, item, destination);
-        var result = await receiver.ChangeAsync(call.Device, [put], call.Cancellation);
-        if (result.Refusal is { } refusal)
-            throw Refusals.Translate(refusal, source.Owner, target.Collection);
-        if (isCopy)
-            return result.Outcomes[0].Created;
-        var delete = new DeleteItem { Collection = source.Collection, Name = source.Item, IfMatch = item.Info.ETag };
-        return (await call.Subscriber.ChangeAsync(call.Device, [delete], call.Cancellation)).Refusal is { Reason: RefusalReason.PreconditionFailed }
-            ? throw new HttpRefusal(
-                StatusCodes.Status409Conflict, "The item changed during the move. It was copied, and the changed version remains at the source.")
-            : result.Outcomes[0].Created;
+        var move = new MoveItem
+        {
+            Collection = source.Collection,
+            Name = source.Item,
+            Destination = target.Collection,
+            DestinationName = target.Item,
+            Overwrite = destination.MayOverwrite,
+            Copy = isCopy,
+        };
+        var result = await CommitAsync(call.Subscriber, receiver, item, move, requestIds.Next(), call.Device, call.Cancellation);
+        return result.Refusal is { } refusal ? throw Refusals.Translate(refusal, source.Owner, target.Collection) : result.Outcomes[0].Created;
     }
 
-    private static async Task<PutItem> NewPutAsync(DavCall call, SubscriberClient receiver, Item item, Destination destination)
+    /// <summary>Stores the item at its destination, then deletes the source unless it is a copy. Both ledgers get the same request id.</summary>
+    /// <returns>The result of the put. For a move, it has the sequence number of the deletion.</returns>
+    /// <exception cref="HttpRefusal">409: the source changed in the meantime, and was kept.</exception>
+    public static async Task<ChangeResult> CommitAsync(
+        SubscriberClient sender, SubscriberClient receiver, Item item, MoveItem move, RequestId id, DeviceId device, CancellationToken cancellationToken)
     {
-        var body = await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation);
+        var request = new ChangeRequest { RequestId = id, Device = device, Changes = [await NewPutAsync(sender, receiver, item, move, cancellationToken)] };
+        var stored = await receiver.ChangeAsync(request, cancellationToken);
+        if (move.Copy || !stored.IsCommitted)
+            return stored;
+        var delete = new DeleteItem { Collection = move.Collection, Name = move.Name, IfMatch = item.Info.ETag };
+        var deleted = await sender.ChangeAsync(request with { Changes = [delete] }, cancellationToken);
+        return deleted.Refusal is { Reason: RefusalReason.PreconditionFailed }
+            ? throw new HttpRefusal(
+                StatusCodes.Status409Conflict, "The item changed during the move. It was copied, and the changed version remains at the source.")
+            : stored with { Sequence = deleted.Sequence };
+    }
+
+    private static async Task<PutItem> NewPutAsync(
+        SubscriberClient sender, SubscriberClient receiver, Item item, MoveItem move, CancellationToken cancellationToken)
+    {
+        var body = await ItemBody.ReadAsync(sender, item, cancellationToken);
         var isInline = body.Length <= PutItem.MaximumInlineLength || receiver.Source is not null;
         using var stream = BodyReader.Open(body);
         return new PutItem
         {
-            Collection = destination.Path.Collection,
-            Name = destination.Path.Item,
+            Collection = move.Destination,
+            Name = move.DestinationName,
             Body = isInline ? body.ToArray() : null,
-            Content = isInline ? null : await receiver.WriteContentAsync(stream, call.Cancellation),
+            Content = isInline ? null : await receiver.WriteContentAsync(stream, cancellationToken),
             ContentType = item.Info.ContentType,
             Uid = item.Info.Uid,
             Component = item.Info.Component,
-            MustNotExist = !destination.MayOverwrite,
+            MustNotExist = !move.Overwrite,
         };
     }
 }

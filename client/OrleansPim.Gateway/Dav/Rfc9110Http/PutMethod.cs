@@ -44,7 +44,7 @@ internal sealed class PutMethod(UploadReader uploads) : IDavMethod
         call.Answer(outcome.Created ? StatusCodes.Status201Created : StatusCodes.Status204NoContent);
     }
 
-    private static PutItem NewChange(DavPath path, Upload upload, WriteCondition condition) => new()
+    public static PutItem NewChange(DavPath path, Upload upload, WriteCondition condition) => new()
     {
         Collection = path.Collection,
         Name = path.Item,

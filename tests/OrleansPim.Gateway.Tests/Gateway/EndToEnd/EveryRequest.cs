@@ -87,6 +87,7 @@ internal sealed record EveryRequest(string Method, string Path, byte[]? Body, pa
         [
             "collections", "export", $"items?{Where}", $"items?{Where}&bodies=true", "items?kind=photos", "items?kind=calendar&collection=none", $"changes?{Where}",
             $"changes?{Where}&since={Uri.EscapeDataString(token)}", $"content?{Where}&name=a.vcf", $"content?{Where}&name=none.vcf", "content?kind=photos&collection=2026&name=a.jpg&size=64",
+            "history", "history/changes?first=2&last=2",
         ];
         foreach (var read in reads)
         {
@@ -96,6 +97,10 @@ internal sealed record EveryRequest(string Method, string Path, byte[]? Body, pa
         var put = new JsonObject { ["op"] = "put", ["kind"] = "addressBook", ["collection"] = "contacts", ["name"] = "j.vcf", ["body"] = Samples.Card("j") };
         var batch = new JsonObject { ["requestId"] = Guid.NewGuid(), ["changes"] = new JsonArray(put) };
         yield return new("POST", api + "changes", Encoding.UTF8.GetBytes(batch.ToJsonString()), ("Content-Type", "application/json"));
+        yield return new("PUT", $"{api}content?kind=photos&name=j.jpg&requestId={Guid.NewGuid()}", new byte[20_000]);
+        yield return new("PUT", $"{api}content?{Where}&name=u.vcf&requestId={Guid.NewGuid()}", Encoding.UTF8.GetBytes(Samples.Card("u")));
+        var undo = $$"""{"requestId":"{{Guid.NewGuid()}}","spans":[{"first":2,"last":2}],"onlyRemovals":true}""";
+        yield return new("POST", api + "undo", Encoding.UTF8.GetBytes(undo), ("Content-Type", "application/json"));
         yield return new("POST", api + "import", Archive("contacts/contacts/i.vcf", Samples.Card("i")), ("Content-Type", "application/zip"));
         yield return new("POST", api + "import", Archive("photos/2026/a.jpg", "a"), ("Content-Type", "application/zip"));
     }

@@ -302,7 +302,8 @@ public sealed class JsonApiTests(GatewayHost host)
         Assert.Equal(
             [
                 "delete /account", "delete /shares/given", "get /account", "get /changes", "get /collections", "get /content", "get /events", "get /export",
-                "get /items", "get /orders", "get /shares", "post /changes", "post /import", "post /restore", "post /shares/received/{share}", "put /shares/given",
+                "get /history", "get /history/changes", "get /items", "get /orders", "get /shares", "post /changes", "post /import", "post /restore",
+                "post /shares/received/{share}", "post /undo", "put /content", "put /shares/given",
             ],
             operations);
         foreach (var (path, operation) in document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject().Select(o => (path.Key, o.Value!))))

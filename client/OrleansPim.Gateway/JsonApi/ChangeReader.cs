@@ -1,0 +1,138 @@
+using System.Text;
+using OrleansPim.Contracts.Feeds;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.JsonApi;
+
+/// <summary>Validates one change of a batch, and converts it.</summary>
+internal static class ChangeReader
+{
+    private const string Put = "put";
+    private const string Delete = "delete";
+    private const string Move = "move";
+    private const string Create = "createCollection";
+    private const string Update = "updateCollection";
+    private const string Rename = "moveCollection";
+    private const string Remove = "deleteCollection";
+
+    private static readonly (string Member, Func<ChangeModel, bool> IsSet, string[] Ops)[] Members =
+    [
+        ("name", model => model.Name is not null, [Put, Delete, Move]),
+        ("body", model => model.Body is not null, [Put]),
+        ("bodyBase64", model => model.BodyBase64 is not null, [Put]),
+
+        // Earlier versions ignore it in a delete.
+        ("contentType", model => model.ContentType is not null, [Put, Delete]),
+        ("ifMatch", model => model.IfMatch is not null, [Put, Delete, Move]),
+        ("mustNotExist", model => model.MustNotExist, [Put]),
+        ("toCollection", model => model.ToCollection is not null, [Move, Rename]),
+        ("toName", model => model.ToName is not null, [Move]),
+        ("overwrite", model => model.Overwrite, [Move]),
+        ("displayName", model => model.DisplayName is not null, [Create, Update]),
+        ("color", model => model.Color is not null, [Create, Update]),
+        ("components", model => model.Components is not null, [Create]),
+        ("mustBeEmpty", model => model.MustBeEmpty, [Remove]),
+    ];
+
+    /// <summary>All values of "op".</summary>
+    public static string[] Ops { get; } = [Put, Delete, Move, Create, Update, Rename, Remove];
+
+    /// <exception cref="HttpRefusal">The change is malformed, or its body is too long or invalid.</exception>
+    public static Change Read(ChangeModel? model, GatewayOptions options)
+    {
+        if (model is null)
+            throw HttpRefusal.BadRequest("Each change must be a JSON object.");
+        if (!Ops.Contains(model.Op))
+            throw HttpRefusal.BadRequest($"The op must be one of {string.Join(", ", Ops)}.");
+        if (Array.Find(Members, member => member.IsSet(model) && !member.Ops.Contains(model.Op)).Member is { } unused)
+            throw HttpRefusal.BadRequest($"The op {model.Op} does not take {unused}.");
+        var collection = CollectionAddress.Read(model.Kind, model.Collection);
+        var tag = model.IfMatch is { } text ? TagText.Read(text, "ifMatch") : (ETag?)null;
+        return model.Op switch
+        {
+            Put => ReadPut(model, collection, options) with { IfMatch = tag, MustNotExist = model.MustNotExist },
+            Delete => new DeleteItem { Collection = collection, Name = NameOf(model), IfMatch = tag },
+            Move => ReadMove(model, collection) with { IfMatch = tag },
+            Create => ReadCreation(model, collection),
+            Update => CollectionLabels.Read(model.DisplayName, model.Color) is { Count: > 0 } labels
+                ? new PutCollectionProperties { Collection = collection, Properties = labels }
+                : throw HttpRefusal.BadRequest($"The op {Update} requires displayName or color."),
+            Rename => model.ToCollection is { } name
+                ? new TransferCollection { Collection = collection, Destination = CheckNew(CollectionAddress.Read(model.Kind, name)) }
+                : throw HttpRefusal.BadRequest($"The op {Rename} requires toCollection."),
+            _ => new DeleteCollection { Collection = collection, MustBeEmpty = model.MustBeEmpty },
+        };
+    }
+
+    /// <summary>The grain refuses such a name too, but only after the upload, and without the index of the change.</summary>
+    /// <exception cref="HttpRefusal">No new item can have this name.</exception>
+    public static ItemName CheckNew(ItemName name) =>
+        ItemName.IsValidForNew(name.Value) ? name : throw HttpRefusal.Forbidden("A new name must consist of valid XML characters.");
+
+    private static CollectionId CheckNew(CollectionId collection)
+    {
+        if (ShareId.Of(collection) is not null || Feed.IsAddress(collection))
+            throw HttpRefusal.Forbidden("This name is reserved for shared collections, external calendars and the birthday calendar.");
+        foreach (var part in collection.Name.Split('/', StringSplitOptions.RemoveEmptyEntries))
+            CheckNew(new ItemName(part));
+        return collection;
+    }
+
+    private static ItemName NameOf(ChangeModel model) =>
+        CollectionAddress.ReadItem(model.Name ?? throw HttpRefusal.BadRequest($"The op {model.Op} requires name."));
+
+    private static PutItem ReadPut(ChangeModel model, CollectionId collection, GatewayOptions options)
+    {
+        var (name, body) = (CheckNew(NameOf(model)), BodyOf(model));
+
+        // Phones are told this limit, and could not fetch a longer item.
+        var limit = collection.Kind == CollectionKind.Photos ? options.MaximumPhotoLength : options.MaximumItemLength;
+        return body.Length <= limit ? UploadReader.NewPut(collection, name, body, model.ContentType) : throw HttpRefusal.TooLarge(limit);
+    }
+
+    private static MoveItem ReadMove(ChangeModel model, CollectionId collection)
+    {
+        var move = new MoveItem
+        {
+            Collection = collection,
+            Name = NameOf(model),
+            Destination = CollectionAddress.Read(model.Kind, model.ToCollection ?? model.Collection),
+            DestinationName = CheckNew(CollectionAddress.ReadItem(model.ToName ?? model.Name)),
+            Overwrite = model.Overwrite,
+        };
+        return move.Destination != collection || move.DestinationName != move.Name
+            ? move
+            : throw HttpRefusal.BadRequest($"The op {Move} requires a toCollection or toName that differs from the source.");
+    }
+
+    private static CreateCollection ReadCreation(ChangeModel model, CollectionId collection)
+    {
+        List<string> components = [.. (model.Components ?? []).Distinct()];
+        if (components.Count > 0 && (collection.Kind != CollectionKind.Calendar || components.Except(CalendarObject.SupportedComponents).Any()))
+            throw HttpRefusal.BadRequest($"Only a calendar has components, and they must be among {string.Join(", ", CalendarObject.SupportedComponents)}.");
+        var labels = CollectionLabels.Read(model.DisplayName, model.Color).Where(label => label.Value is not null);
+        return new CreateCollection
+        {
+            Collection = CheckNew(collection),
+            Components = components,
+            Properties = labels.ToDictionary(label => label.Key, label => label.Value!),
+        };
+    }
+
+    private static byte[] BodyOf(ChangeModel model)
+    {
+        if ((model.Body is null) == (model.BodyBase64 is null))
+            throw HttpRefusal.BadRequest("A put must have either body or bodyBase64.");
+        if (model.Body is { } text)
+            return Encoding.UTF8.GetBytes(text);
+        try
+        {
+            return Convert.FromBase64String(model.BodyBase64!);
+        }
+        catch (FormatException)
+        {
+            throw HttpRefusal.BadRequest("The bodyBase64 value is not valid Base64.");
+        }
+    }
+}

@@ -1,0 +1,35 @@
+namespace OrleansPim.Gateway.JsonApi;
+
+/// <summary>The values of "reason" in a problem document: those of <see cref="RefusalReason"/>, and the gateway's own.</summary>
+internal static class ProblemReasons
+{
+    public const string RequestIdReused = nameof(RequestIdReused);
+    public const string HistoryLost = nameof(HistoryLost);
+    public const string UploadInterrupted = nameof(UploadInterrupted);
+
+    private const string InvalidRequest = nameof(InvalidRequest);
+
+    private static readonly Dictionary<int, string> ByStatus = new()
+    {
+        [StatusCodes.Status401Unauthorized] = "Unauthenticated",
+        [StatusCodes.Status403Forbidden] = nameof(RefusalReason.NotAllowed),
+        [StatusCodes.Status404NotFound] = "NotFound",
+        [StatusCodes.Status409Conflict] = "Conflict",
+        [StatusCodes.Status410Gone] = "TokenExpired",
+        [StatusCodes.Status412PreconditionFailed] = nameof(RefusalReason.PreconditionFailed),
+        [StatusCodes.Status413PayloadTooLarge] = "TooLarge",
+        [StatusCodes.Status415UnsupportedMediaType] = "UnsupportedMediaType",
+        [StatusCodes.Status416RangeNotSatisfiable] = "RangeNotSatisfiable",
+        [StatusCodes.Status422UnprocessableEntity] = "InvalidContent",
+        [StatusCodes.Status423Locked] = "Locked",
+        [StatusCodes.Status429TooManyRequests] = "RateLimited",
+        [StatusCodes.Status503ServiceUnavailable] = "Unavailable",
+        [StatusCodes.Status507InsufficientStorage] = nameof(RefusalReason.QuotaExceeded),
+    };
+
+    public static IEnumerable<string> All =>
+        Enum.GetNames<RefusalReason>().Union([InvalidRequest, RequestIdReused, HistoryLost, UploadInterrupted]).Union(ByStatus.Values);
+
+    /// <summary>The reason of a problem whose status code names the cause.</summary>
+    public static string Of(int status) => ByStatus.GetValueOrDefault(status, InvalidRequest);
+}

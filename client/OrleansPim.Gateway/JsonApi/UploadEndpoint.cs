@@ -1,0 +1,69 @@
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.Net.Http.Headers;
+using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.Gateway.Dav.Resources;
+using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Dav.Rfc9110Http;
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.JsonApi;
+
+/// <summary>Stores the request body as one item, with the validation and streaming of a WebDAV PUT.</summary>
+internal sealed class UploadEndpoint(UploadReader uploads, LockGuard locks, CollectionDirectory directory)
+{
+    public async Task<Ok<UploadResultModel>> UploadAsync(HttpContext http, string? kind, string? collection, string? name, string? requestId)
+    {
+        var id = JsonParameters.ReadRequestId(Guid.TryParse(requestId, out var parsed) ? parsed : null);
+        var (target, item) = (CollectionAddress.Read(kind, collection), ChangeReader.CheckNew(CollectionAddress.ReadItem(name)));
+        var condition = ReadCondition(http.Request.Headers);
+        DavEndpoint.CheckEncoding(http);
+        var call = await JsonCall.Of(http).OpenAsync(directory, target);
+        var path = new DavPath(DavPathKind.Item, call.Subscriber.Id, target, item, IsCollectionAddress: false);
+        var put = PutMethod.NewChange(path, await ReadAsync(new DavCall(http, path, call.Subscriber, call.Device)), condition);
+        locks.Check(call.Subscriber.Id, [put]);
+        var result = await call.Subscriber.ChangeAsync(new ChangeRequest { RequestId = id, Device = call.Device, Changes = [put] }, call.Cancellation);
+        return result.Refusal is { } refusal
+            ? throw RefusedException.Of(refusal, call.Subscriber.Id, target, index: null)
+            : TypedResults.Ok(new UploadResultModel(result.Sequence, result.Outcomes[0].Created, result.Outcomes[0].ETag!.Value.Value));
+    }
+
+    /// <summary>Accepts only the conditions that the grain checks with the commit. Only the grain can tell a conflict from a retry.</summary>
+    private static WriteCondition ReadCondition(IHeaderDictionary headers) => ((string?)headers.IfMatch, (string?)headers.IfNoneMatch) switch
+    {
+        _ when headers.IfUnmodifiedSince.Count > 0 => throw HttpRefusal.BadRequest("If-Unmodified-Since is not supported here. Use If-Match."),
+        (null, null) => default,
+        (null, "*") => new WriteCondition(null, MustNotExist: true, MustExist: false),
+        ("*", null) => new WriteCondition(null, MustNotExist: false, MustExist: true),
+        ({ } tag, null) => new WriteCondition(TagText.Read(tag, HeaderNames.IfMatch), MustNotExist: false, MustExist: false),
+        _ => throw HttpRefusal.BadRequest("If-None-Match must be *, and cannot be combined with If-Match."),
+    };
+
+    private async Task<Upload> ReadAsync(DavCall call)
+    {
+        try
+        {
+            // Without the condition, which no longer holds when a committed upload is retried. That leaves the check for a missing collection.
+            await EarlyRefusal.CheckAsync(call, condition: default);
+            return await uploads.ReadAsync(call);
+        }
+        catch (HttpRefusal refusal) when (refusal.Status == StatusCodes.Status409Conflict)
+        {
+            throw new RefusedException(refusal.Status, refusal.Message, nameof(RefusalReason.CollectionMissing));
+        }
+        catch (HttpRefusal refusal) when (refusal.Precondition == Preconditions.MaximumSize(call.Path.Collection.Kind))
+        {
+            // CardDAV and CalDAV require 403 for this.
+            throw new HttpRefusal(StatusCodes.Status413PayloadTooLarge, refusal.Message);
+        }
+        catch (BadHttpRequestException bad)
+        {
+            throw new RefusedException(bad.StatusCode, "The upload was interrupted, and no item was stored. Send it again.", ProblemReasons.UploadInterrupted);
+        }
+    }
+}
+
+/// <summary>An upload that is committed: durable on a quorum of regions.</summary>
+/// <param name="Sequence">The entry that holds it.</param>
+/// <param name="Created">Whether the item did not exist before.</param>
+/// <param name="ETag">The stored item's ETag.</param>
+internal sealed record UploadResultModel(long Sequence, bool Created, string ETag);
