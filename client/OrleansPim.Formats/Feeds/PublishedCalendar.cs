@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Collections.Frozen;
 using System.Security.Cryptography;
 using System.Text;
+using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
-using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Feeds;
@@ -17,8 +17,12 @@ internal sealed class PublishedCalendar(bool showsDetails, byte[] key, DateTime 
     // Exactly what docs/feeds.md lists. A URL, for example, may be the key to a meeting.
     private static readonly FrozenSet<string> Details = FrozenSet.Create(StringComparer.Ordinal, "SUMMARY", "DESCRIPTION", "LOCATION", "CATEGORIES");
 
-    private readonly HashSet<string> _zones = new(StringComparer.Ordinal);
+    private static readonly FrozenSet<string> Repeatable = FrozenSet.Create(StringComparer.Ordinal, "RRULE", "RDATE", "EXRULE", "EXDATE", "CATEGORIES");
+    private static readonly FrozenSet<string> Dates = FrozenSet.Create(StringComparer.Ordinal, "DTSTART", "DTEND", "DUE", "RECURRENCE-ID", "RDATE", "EXDATE");
+
+    private readonly PublishedZones _zones = new();
     private readonly StepBudget _budget = new(StepBudget.ForRequest);
+    private bool _hasEvents;
 
     /// <summary>What the file ends with.</summary>
     public static ReadOnlyMemory<byte> End { get; } = "END:VCALENDAR\r\n"u8.ToArray();
@@ -35,8 +39,8 @@ internal sealed class PublishedCalendar(bool showsDetails, byte[] key, DateTime 
         ContentLineWriter.WriteFolded(output, $"X-WR-CALNAME:{LineText.Escape(name)}");
         if (colour is ['#', ..] and { Length: 7 or 9 } && colour[1..].All(char.IsAsciiHexDigit))
             ContentLineWriter.Write(output, $"X-APPLE-CALENDAR-COLOR:{colour[..7]}");
-        if (zone?.Split('\n').FirstOrDefault(line => line.StartsWith("TZID:", StringComparison.Ordinal)) is { } id)
-            ContentLineWriter.WriteFolded(output, $"X-WR-TIMEZONE:{LineText.Escape(id["TZID:".Length..].Trim())}");
+        if (KnownZoneOf(zone) is { } known)
+            ContentLineWriter.WriteFolded(output, $"X-WR-TIMEZONE:{known.Zone.Id}");
         return output.WrittenMemory;
     }
 
@@ -46,25 +50,81 @@ internal sealed class PublishedCalendar(bool showsDetails, byte[] key, DateTime 
     {
         if (ReadersView.Of(body, withReminders: false) is not { } shown || CalendarObject.TryRead(shown) is not { ComponentName: "VEVENT" } calendar || !IsWanted(calendar))
             return ReadOnlyMemory<byte>.Empty;
-        var output = new ArrayBufferWriter<byte>();
-        foreach (var zone in calendar.Root.Components.Where(part => part.Name == "VTIMEZONE" && _zones.Add(LineText.Of(part.Find("TZID")))))
-            ContentLineWriter.WriteSource(output, zone);
+        var (output, events) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        var clocks = new ClockSet(calendar.Root, DatabaseClock.Utc, _budget.NewForObject());
+        var names = new Dictionary<string, string?>(StringComparer.Ordinal);
         foreach (var part in calendar.Instances)
         {
-            part.Components.Clear();
-            part.Lines.RemoveAll(line => !ReadersView.Times.Contains(line.Name) && !Details.Contains(line.Name));
-            if (showsDetails)
-            {
-                ContentLineWriter.WriteSource(output, part);
-                continue;
-            }
-
-            ReadersView.LeaveTimes(part);
-            output.Write(ForeignUid.Put(part, Hide(calendar.Uid)));
+            if (!showsDetails)
+                ReadersView.LeaveTimes(part);
+            WriteEvent(events, part, showsDetails ? calendar.Uid : Hide(calendar.Uid), NameOf);
         }
 
+        _hasEvents = true;
+        output.Write(events.WrittenSpan);
+        return output.WrittenMemory;
+
+        string? NameOf(string id) =>
+            names.TryGetValue(id, out var name) ? name : names[id] = _zones.Define(output, id, clocks.Knows(id) ? clocks.Find(id) : null);
+    }
+
+    /// <summary>What follows the last item: the calendar's own time zone if no event has defined it, and <see cref="End"/>.</summary>
+    /// <param name="zone">As given to <see cref="Begin"/>.</param>
+    public ReadOnlyMemory<byte> Finish(string? zone)
+    {
+        // A calendar needs at least one component (RFC 5545 section 3.6).
+        var output = new ArrayBufferWriter<byte>();
+        if ((KnownZoneOf(zone) ?? (_hasEvents ? null : DatabaseClock.Utc)) is { } known)
+            _zones.Define(output, known.Zone.Id, known);
+        output.Write(End.Span);
         return output.WrittenMemory;
     }
+
+    // Readers look X-WR-TIMEZONE up in their own database, so any other name is useless.
+    private static DatabaseClock? KnownZoneOf(string? zone) =>
+        zone?.Split('\n').FirstOrDefault(line => line.StartsWith("TZID:", StringComparison.Ordinal)) is { } id
+            ? DatabaseClock.Find(id["TZID:".Length..].Trim())
+            : null;
+
+    // Stored events are as careless as their clients, and a strict reader rejects the whole file for one of them.
+    private static void WriteEvent(ArrayBufferWriter<byte> output, Component part, string uid, Func<string, string?> nameOf)
+    {
+        ContentLineWriter.Write(output, "BEGIN:VEVENT");
+        ContentLineWriter.WriteFolded(output, $"UID:{uid}");
+        var written = new HashSet<string>(StringComparer.Ordinal) { "UID" };
+        if (part.Find("DTEND") is not null)
+            written.Add("DURATION");
+        foreach (var line in part.Lines.Where(line => (ReadersView.Times.Contains(line.Name) || Details.Contains(line.Name)) && !IsBlank(line)))
+        {
+            if (written.Add(line.Name) || Repeatable.Contains(line.Name))
+                WriteLine(output, line, nameOf);
+        }
+
+        if (!written.Contains("DTSTAMP"))
+            ContentLineWriter.Write(output, MadeEvent.Stamp);
+        ContentLineWriter.Write(output, "END:VEVENT");
+    }
+
+    private static void WriteLine(ArrayBufferWriter<byte> output, ContentLine line, Func<string, string?> nameOf)
+    {
+        const int DayLength = 8;
+        var header = line.Parameters.Count == 0 ? LineHeader.Of(line.Name) : LineHeader.Of(line).Without("TZID");
+        if (!Dates.Contains(line.Name))
+        {
+            ContentLineWriter.WriteFolded(output, $"{header}:", line.Bytes.Span);
+            return;
+        }
+
+        // Days and UTC times must not have a zone. A time in an unknown zone is floating, as it is in CalDAV queries.
+        var values = line.Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (Array.TrueForAll(values, value => value.Length == DayLength))
+            header = header.Without("VALUE").With("VALUE=DATE");
+        else if (line.Parameter("TZID") is { } id && Array.Exists(values, value => !value.Contains('Z', StringComparison.Ordinal)) && nameOf(id) is { } name)
+            header = header.With($"TZID={name}");
+        ContentLineWriter.WriteFolded(output, $"{header}:{string.Join(',', values)}");
+    }
+
+    private static bool IsBlank(ContentLine line) => !Details.Contains(line.Name) && !line.Bytes.Span.ContainsAnyExcept(", \t"u8);
 
     private bool IsWanted(CalendarObject calendar)
     {

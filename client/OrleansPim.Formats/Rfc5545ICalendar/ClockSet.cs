@@ -75,7 +75,8 @@ internal sealed class ClockSet(Component calendar, ILocalClock floating, StepBud
         return start with { Local = (isMoment ? ToLocal(date.Local, start) : date.Local).Date };
     }
 
-    private ILocalClock Find(string id)
+    /// <summary>The clock of a zone name; the floating one if the name is unknown.</summary>
+    public ILocalClock Find(string id)
     {
         if (_clocks.TryGetValue(id, out var clock))
             return clock;

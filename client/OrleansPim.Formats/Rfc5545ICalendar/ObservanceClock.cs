@@ -9,6 +9,7 @@ internal sealed class ObservanceClock : ILocalClock
     private const int MaximumYears = 512;
     private readonly List<Observance> _observances = [];
     private readonly Dictionary<int, List<(DateTime Onset, TimeSpan Offset)>> _years = [];
+    private readonly List<Component> _definition = [];
     private readonly StepBudget _budget;
 
     public ObservanceClock(Component zone, StepBudget budget)
@@ -23,9 +24,13 @@ internal sealed class ObservanceClock : ILocalClock
                 if (component.Find("RRULE") is { } text && RecurrenceRule.TryParse(text.Value, out var read))
                     rule = read;
                 _observances.Add(new Observance(start.Local, from, to, rule));
+                _definition.Add(component);
             }
         }
     }
+
+    /// <summary>The <c>STANDARD</c> and <c>DAYLIGHT</c> components that are well-formed.</summary>
+    public IReadOnlyList<Component> Definition => _definition;
 
     public DateTime ToUtc(DateTime local)
     {

@@ -75,7 +75,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
             await file.WriteAsync(head, http.RequestAborted);
             var published = new PublishedCalendar(linked.ShowsDetails, Encoding.UTF8.GetBytes(secret.Secret), since);
             await WriteEventsAsync(file, client.Subscriber(secret.Subscriber), linked.Calendar, published, http.RequestAborted);
-            await file.WriteAsync(PublishedCalendar.End, http.RequestAborted);
+            await file.WriteAsync(published.Finish(TextOf(linked.Calendar, TimeZone)), http.RequestAborted);
 
             var disposition = new ContentDispositionHeaderValue("inline");
             disposition.SetHttpFileName($"{string.Concat(name.EnumerateRunes().Where(Rune.IsLetterOrDigit).Take(60))}.ics");

@@ -45,6 +45,19 @@ public sealed class ZoneTests
             Assert.Equal(DatabaseClock.Find(zone)!.ToUtc(day), own.ToUtc(day));
     }
 
+    [Theory]
+    [InlineData("Europe/Berlin"), InlineData("America/New_York"), InlineData("America/Sao_Paulo"), InlineData("America/Santiago"), InlineData("Europe/Dublin")]
+    [InlineData("Asia/Jerusalem"), InlineData("Africa/Cairo"), InlineData("Africa/Casablanca"), InlineData("Europe/Istanbul"), InlineData("Asia/Tehran")]
+    public void Definition_follows_a_zone_through_changed_abolished_and_irregular_rules(string zone)
+    {
+        var definition = string.Join("\r\n", ZoneDefinition.Write(zone, 1971)!) + "\r\n";
+        var own = new ObservanceClock(ComponentReader.Read(Encoding.UTF8.GetBytes(definition)), new StepBudget(int.MaxValue));
+        var known = DatabaseClock.Find(zone)!;
+
+        for (var day = new DateTime(1971, 1, 1, 12, 0, 0); day.Year <= 2050; day = day.AddDays(3))
+            Assert.Equal(known.ToUtc(day), own.ToUtc(day));
+    }
+
     private static int HourOf(string name, string observances)
     {
         var body = $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\nBEGIN:VTIMEZONE\r\nTZID:{name}\r\n{observances}END:VTIMEZONE\r\nBEGIN:VEVENT\r\nUID:a\r\nDTSTART;TZID={name}:20260715T100000\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n";
