@@ -90,8 +90,11 @@ internal sealed class PropfindMethod(PropertyContextSource contexts, CollectionD
             Hrefs.Principals => [DavResource.OfPrincipal(info.Id)],
             var folder => HomesIn(folder, info),
         },
+
+        // Contacts on a Mac shows only the first address book of a home.
         DavPathKind.Home => info.Collections
             .Where(collection => collection.Id.Kind == path.Collection.Kind)
+            .OrderBy(collection => collection.Id != CollectionId.Contacts)
             .Select(collection => DavResource.OfCollection(path.Owner, collection)),
         _ => [],
     };
