@@ -87,7 +87,7 @@ internal static class CalendarFile
     /// <summary>Where each line with its folds begins and ends.</summary>
     private static IEnumerable<(int Start, int End)> Lines(ReadOnlyMemory<byte> file)
     {
-        var start = file.Span.StartsWith("\uFEFF"u8) ? "\uFEFF"u8.Length : 0;
+        var start = file.Length - file.Span.TrimStart("\uFEFF \t\r\n"u8).Length;
         var end = start;
         while (end < file.Length)
         {

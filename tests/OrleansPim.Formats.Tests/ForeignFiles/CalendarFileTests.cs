@@ -168,6 +168,22 @@ public sealed class CalendarFileTests
         Encoding.UTF8.GetString(Assert.Single(CalendarFile.Split(Encoding.UTF8.GetBytes($"BEGIN:VCALENDAR\r\nVERSION:2.0\r\nBEGIN:VEVENT\r\nUID:a\r\n{lines}\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n")))),
         StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("DTSTART;VALUE=DATE:20211231\r\nDTEND:20211231T050001Z", "DTEND;VALUE=DATE:20220101")]
+    [InlineData("DTSTART;VALUE=DATE:20211231\r\nDTEND;VALUE=DATE:20211231", "DTEND;VALUE=DATE:20220101")]
+    [InlineData("DTSTART;VALUE=DATE:20211231\r\nDTEND;TZID=Europe/Berlin:20211230T100000", "DTEND;VALUE=DATE:20220101")]
+    [InlineData("DTSTART;VALUE=DATE:20260616\r\nDTEND:20260618T235959", "DTEND;VALUE=DATE:20260619")]
+    [InlineData("DTSTART;VALUE=DATE:20260616\r\nDUE:20260616T170000Z", "DUE:20260616T170000Z")]
+    [InlineData("DTSTART;VALUE=DATE:20260616T000000\r\nDURATION:PT23H59M", "DURATION:P1D")]
+    [InlineData("DTSTART;VALUE=DATE:20260616T000000\r\nRRULE:FREQ=DAILY;UNTIL=20260619T220000Z;WKST=MO", "RRULE:FREQ=DAILY;UNTIL=20260620;WKST=MO")]
+    [InlineData("DTSTART;VALUE=DATE:20260616T000000\r\nRRULE:FREQ=DAILY;UNTIL=20260620T235959Z", "RRULE:FREQ=DAILY;UNTIL=20260620")]
+    [InlineData("DTSTART:20260616T090000\r\nRRULE:FREQ=DAILY;UNTIL=20260620T090000", "RRULE:FREQ=DAILY;UNTIL=20260620T070000Z")]
+    public void Repair_gives_no_value_that_the_RFC_forbids(string lines, string expected) => Assert.Contains(
+        $"\r\n{expected}\r\n", Assert.Single(Split($"{Start}X-WR-TIMEZONE:Europe/Berlin\r\n{Event("a", lines)}{End}")), StringComparison.Ordinal);
+
+    [Fact]
+    public void Blanks_before_the_calendar_are_skipped() => Assert.Single(Split($"\uFEFF\r\n  {Start}{Event("a", "DTSTART:20260105T090000Z")}{End}"));
+
     private static string Event(string uid, string lines) => $"BEGIN:VEVENT\r\nUID:{uid}\r\nDTSTAMP:20260101T000000Z\r\n{lines}\r\nEND:VEVENT\r\n";
 
     private static List<string> Split(string file) => [.. CalendarFile.Split(Encoding.UTF8.GetBytes(file)).Select(Encoding.UTF8.GetString)];
