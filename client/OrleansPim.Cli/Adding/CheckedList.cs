@@ -14,18 +14,31 @@ internal sealed class CheckedList
     private readonly Dictionary<string, (int Line, int ProfileHash)> _first = new(StringComparer.Ordinal);
     private readonly HashSet<string> _disputed = new(StringComparer.Ordinal);
     private readonly List<string> _mistakes = [];
+    private readonly List<string> _totals = [];
     private int _doubles;
     private int _capitals;
+    private int _fractions;
 
     /// <summary>Looks at every line.</summary>
     /// <exception cref="CliException">The table cannot be read.</exception>
     public CheckedList(ListTable table)
     {
         _table = table;
+        var strays = new StrayRows();
         foreach (var line in table.Read())
         {
-            if ((line.Mistake ?? Add(line)) is { } mistake && ++Wrong <= MaximumTold)
-                _mistakes.Add(string.Create(CultureInfo.InvariantCulture, $"Line {line.Line}: {mistake}"));
+            if (line.Total is { } total)
+                Skip(line, total);
+            else if ((line.Mistake ?? Add(line)) is { } mistake)
+                Refuse(line, mistake);
+            else
+                strays.Add(line);
+        }
+
+        foreach (var (line, caption) in strays.Find())
+        {
+            _disputed.Add(line.Subscriber.Id);
+            Refuse(line, $"\"{caption}\" looks like a heading or a total among customer numbers. Delete the line. If it is a subscriber, add it separately.");
         }
     }
 
@@ -33,14 +46,15 @@ internal sealed class CheckedList
     public int Count => _first.Count - _disputed.Count;
 
     /// <summary>How many lines are wrong.</summary>
-    public int Wrong { get; }
+    public int Wrong { get; private set; }
 
     /// <summary>The first of them, with their numbers.</summary>
     public IReadOnlyList<string> Mistakes => _mistakes;
 
     /// <summary>Each who can be added, once.</summary>
     public IEnumerable<NewSubscriber> Subscribers => _table.Read()
-        .Where(line => line.Mistake is null && LineOf(line.Subscriber.Id) == line.Line && !_disputed.Contains(line.Subscriber.Id)).Select(line => line.Subscriber);
+        .Where(line => line is { Mistake: null, Total: null } && LineOf(line.Subscriber.Id) == line.Line && !_disputed.Contains(line.Subscriber.Id))
+        .Select(line => line.Subscriber);
 
     /// <summary>Where an id stands first.</summary>
     public int LineOf(string id) => _first[id].Line;
@@ -54,6 +68,22 @@ internal sealed class CheckedList
             yield return string.Create(CultureInfo.InvariantCulture, $"Duplicate lines (counted once): {_doubles:N0}.");
         if (_capitals > 0)
             yield return string.Create(CultureInfo.InvariantCulture, $"Ids converted to lower case: {_capitals:N0}.");
+        if (_fractions > 0)
+            yield return string.Create(CultureInfo.InvariantCulture, $"Ids read without a trailing .0: {_fractions:N0}.");
+        if (_totals.Count > 0)
+            yield return $"Ignored rows of totals: {string.Join(", ", _totals.Take(MaximumTold))}{(_totals.Count > MaximumTold ? ", ..." : ".")}";
+    }
+
+    private void Skip(ListLine line, string total)
+    {
+        if (_totals.Count <= MaximumTold)
+            _totals.Add(string.Create(CultureInfo.InvariantCulture, $"\"{total}\" (line {line.Line})"));
+    }
+
+    private void Refuse(ListLine line, string mistake)
+    {
+        if (++Wrong <= MaximumTold)
+            _mistakes.Add(string.Create(CultureInfo.InvariantCulture, $"Line {line.Line}: {mistake}"));
     }
 
     // Nobody knows which of two people is meant to have an id, so neither gets it.
@@ -62,7 +92,8 @@ internal sealed class CheckedList
         var (id, hash) = (line.Subscriber.Id, line.Subscriber.Profile?.GetHashCode() ?? 0);
         if (_first.TryAdd(id, (line.Line, hash)))
         {
-            _capitals += line.HadCapitals ? 1 : 0;
+            _capitals += line.TypedId.Any(char.IsUpper) ? 1 : 0;
+            _fractions += line.HadFraction ? 1 : 0;
             return null;
         }
 

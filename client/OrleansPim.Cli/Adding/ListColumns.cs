@@ -25,6 +25,7 @@ internal sealed partial class ListColumns
     }.SelectMany(language => language.Item2.Split(' ').Select(name => (name, language.Item1))).ToDictionary(StringComparer.Ordinal);
 
     private readonly int[] _whole, _given, _family, _company, _email, _phone, _language, _zone;
+    private readonly bool _mayBePart;
 
     /// <summary>Reads a row as the names of the columns.</summary>
     /// <param name="names">The row.</param>
@@ -36,6 +37,7 @@ internal sealed partial class ListColumns
         var known = Array.ConvertAll(names, ColumnWords.Find);
         Ids = Where(index => idName is null ? IdNames.Contains(string.Concat(words[index])) : string.Equals(Names[index], idName.Trim(), StringComparison.OrdinalIgnoreCase));
         (_whole, _given, _family, _company) = (Of(TableField.FullName), Of(TableField.GivenName), Of(TableField.FamilyName), Of(TableField.Organization));
+        _mayBePart = (_given.Length == 0 || _family.Length == 0) && _whole.Any(index => NameWords.IsPlainHeading(names[index]));
         (_language, _zone, _email) = (Named(LanguageNames), Named(ZoneNames), Of(TableField.Email));
         _phone = [.. Of(TableField.Phone).Union(Named(OtherPhoneNames)).Where(index => !words[index].Any(word => word.EndsWith("FAX", StringComparison.Ordinal)))
             .OrderByDescending(index => words[index].Any(MobileWords.Contains))];
@@ -62,18 +64,21 @@ internal sealed partial class ListColumns
     public SubscriberProfile Read(string[] row) => new SubscriberProfile
     {
         Name = Spaces().Replace(NameOf(row), " "),
-        Email = First(row, _email),
-        Phone = First(row, _phone),
-        Language = LanguageOf(First(row, _language)),
-        TimeZone = First(row, _zone),
+        Email = Code(row, _email),
+        Phone = CellText.WithoutFraction(Code(row, _phone)),
+        Language = LanguageOf(Code(row, _language)),
+        TimeZone = Code(row, _zone),
     }.Trimmed();
 
+    /// <summary>The id, address or number in the first of these cells that has one.</summary>
+    public static string Code(string[] row, int[] columns) => CellText.AsCode(First(row, columns));
+
     /// <summary>The first of these cells that says something, without what spreadsheets put around a number that is to stay text.</summary>
-    public static string First(string[] row, int[] columns)
+    private static string First(string[] row, int[] columns)
     {
         foreach (var column in columns)
         {
-            var cell = column < row.Length ? row[column].Trim() : string.Empty;
+            var cell = column < row.Length ? CellText.AsName(row[column]) : string.Empty;
             cell = cell switch { ['=', '"', .., '"'] => cell[2..^1], ['\'', '+' or (>= '0' and <= '9'), ..] => cell[1..], _ => cell };
             if (cell is not ("" or "-" or "NULL" or "\\N" or "N/A" or "n/a"))
                 return cell;
@@ -86,7 +91,7 @@ internal sealed partial class ListColumns
     private string NameOf(string[] row)
     {
         var (whole, given, family) = (First(row, _whole), First(row, _given), First(row, _family));
-        var name = whole.Length > 0 && whole.Contains(given, StringComparison.Ordinal) && whole.Contains(family, StringComparison.Ordinal)
+        var name = whole.Length > 0 && (_mayBePart ? NameWords.Extends(whole, $"{given} {family}") : NameWords.Holds(whole, $"{given} {family}"))
             ? whole
             : $"{(given.Length > 0 ? given : whole)} {(family.Length > 0 || given.Length == 0 ? family : whole)}".Trim();
         return name.Length > 0 ? name : First(row, _company);

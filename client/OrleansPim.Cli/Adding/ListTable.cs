@@ -1,16 +1,16 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using CsvHelper;
 using CsvHelper.Configuration;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Formats.ContactTables;
 
 namespace OrleansPim.Cli.Adding;
 
 /// <summary>A list of subscribers as a provider exports it: an id on each line, or a table under a row that names its columns.</summary>
-internal sealed partial class ListTable
+internal sealed class ListTable
 {
     /// <summary>How many rows may stand above the names of the columns.</summary>
     private const int MaximumTitleRows = 10;
@@ -35,6 +35,7 @@ internal sealed partial class ListTable
     /// <exception cref="CliException">It cannot be told which column has the ids.</exception>
     public static ListTable Find(string text, string? idName)
     {
+        text = CellText.WithoutMarks(text);
         var start = text[..Math.Min(text.Length, MaximumStart)];
         var best = Delimiters.SelectMany(delimiter => FindHeaders(start, delimiter, idName)).OrderByDescending(header => header.Columns.Known.Count).FirstOrDefault();
         if (best.Columns is { Ids.Length: 1 })
@@ -60,7 +61,7 @@ internal sealed partial class ListTable
                 throw new CliException(ExitCode.Usage, $"Line {row.Line:N0} has an opening quote that is never closed. Nothing was changed.");
 
             // Exports that were joined have the header more than once.
-            if (!row.IsComment && !(_headerLine > 0 && row.Cells.Select(cell => cell.Trim().TrimStart('\uFEFF')).SequenceEqual(_columns.Names)))
+            if (!row.IsComment && !(_headerLine > 0 && row.Cells.Select(cell => cell.Trim()).SequenceEqual(_columns.Names)))
                 yield return Judge(row);
         }
     }
@@ -81,9 +82,24 @@ internal sealed partial class ListTable
 
     private ListLine Judge(Row row)
     {
-        var typed = ListColumns.First(row.Cells, _columns.Ids);
-        var subscriber = new NewSubscriber(typed.ToLowerInvariant(), _columns.Read(row.Cells));
-        return new ListLine(row.Line, subscriber, FindMistake(row, typed, subscriber.Profile!)) { HadCapitals = subscriber.Id != typed };
+        var (typed, profile) = (ListColumns.Code(row.Cells, _columns.Ids), _columns.Read(row.Cells));
+        var id = CellText.WithoutFraction(typed);
+        return new ListLine(row.Line, new NewSubscriber(id.ToLowerInvariant(), profile), FindMistake(row, id, profile))
+        {
+            TypedId = typed,
+            HadFraction = id != typed,
+            Total = FindTotal(row, id, profile),
+        };
+    }
+
+    // "sum" can be a login, and "Total" a company. So the row must not describe a person, and a plain list of ids has no totals among its logins.
+    private string? FindTotal(Row row, string id, SubscriberProfile profile)
+    {
+        if (profile.Email?.Contains('@', StringComparison.Ordinal) == true)
+            return null;
+        var caption = id.Length > 0 ? id : Array.Find(row.Cells, cell => cell.Trim().Length > 0)?.Trim() ?? string.Empty;
+        var isLogin = SubscriberId.TryParse(id.ToLowerInvariant(), out _) && (_columns.Names.Length == 1 || !id.All(char.IsAsciiLetter));
+        return !isLogin && (profile.Name is not { } name || name == caption || name.Any(char.IsAsciiDigit)) && CellText.IsTotal(caption) ? caption : null;
     }
 
     private string? FindMistake(Row row, string id, SubscriberProfile profile)
@@ -92,7 +108,7 @@ internal sealed partial class ListTable
             return _headerLine == 0 ? "The line has more than an id, but no header row names the columns." : "The line has more cells than there are columns.";
         if (!row.HasEnd && (row.IsMisquoted || row.Cells.Length < _columns.Names.Length))
             return "The line ends before the last column. The file may be truncated.";
-        if (new[] { id, profile.Phone }.FirstOrDefault(cell => cell is not null && Shortened().IsMatch(cell)) is { } number)
+        if (new[] { id, profile.Phone }.FirstOrDefault(cell => cell is not null && CellText.IsShortened(cell)) is { } number)
             return $"{Show(number)} is missing digits that a spreadsheet dropped. Save the column as text.";
         var cell = id;
         try
@@ -133,9 +149,6 @@ internal sealed partial class ListTable
         }
     }
 
-    [GeneratedRegex(@"^[0-9](?:[.,][0-9]+)?[Ee]\+[0-9]+$")]
-    private static partial Regex Shortened();
-
     private readonly record struct Row(int Line, string[] Cells, bool IsMisquoted, bool HasLines, bool HasEnd)
     {
         public bool IsComment => Cells[0].TrimStart() is ['#', ..] and not ['#', >= '0' and <= '9', ..];
@@ -148,6 +161,12 @@ internal sealed partial class ListTable
 /// <param name="Mistake">Why it cannot be added, for people; <see langword="null"/> if it can.</param>
 internal sealed record ListLine(int Line, NewSubscriber Subscriber, string? Mistake)
 {
-    /// <summary>Whether the id was written with capitals.</summary>
-    public bool HadCapitals { get; init; }
+    /// <summary>The id as it was written.</summary>
+    public required string TypedId { get; init; }
+
+    /// <summary>Whether the id was written with a fraction of zeros.</summary>
+    public bool HadFraction { get; init; }
+
+    /// <summary>The caption, if the row holds totals instead of a subscriber.</summary>
+    public string? Total { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using OrleansPim.Formats.ContactTables;
 
 namespace OrleansPim.Cli.Commands;
 
@@ -82,7 +83,7 @@ internal sealed class SubscriberIds
         var ids = new List<string>();
         for (var number = 1; reader.ReadLine() is { } line; number++)
         {
-            var text = line.Trim('\uFEFF').Trim();
+            var text = CellText.AsCode(line);
             if (text.Length == 0 || text[0] == '#')
                 continue;
             if (text.Length > MaximumLineLength || text.Any(char.IsControl))

@@ -45,12 +45,25 @@ internal static class ColumnWords
     // Where a number is reached, without a word for number.
     private static readonly HashSet<string> Places = ["HOME", "WORK", "OTHER", "OFFICE", "BUSINESS", "MAIN", "PRIVATE"];
 
+    private static readonly HashSet<string> Anniversaries =
+    [
+        "ANNIVERSARY", "WEDDING ANNIVERSARY", "JAHRESTAG", "HOCHZEITSTAG", "ANNIVERSAIRE DE MARIAGE", "ANNIVERSAIRE DE MARIAGE OU FETE", "ANNIVERSARIO",
+        "VYROCI", "ROCZNICA", "TROUWDAG",
+    ];
+
+    /// <summary>A column of wedding days.</summary>
+    public static TableColumn Anniversary { get; } = new(TableField.Day, string.Empty, string.Empty, "Anniversary");
+
     /// <summary>What a column says; <see langword="null"/> if nobody here knows its name.</summary>
     public static TableColumn? Find(string name)
     {
         var words = Split(name);
         if (Whole.TryGetValue(string.Join(' ', words), out var field))
             return new TableColumn(field, string.Empty, string.Empty);
+        if (Anniversaries.Contains(string.Join(' ', words)))
+            return Anniversary;
+        if (words is ["EVENT", var place, "LABEL" or "TYPE" or "VALUE"])
+            return new TableColumn(words[^1] == "VALUE" ? TableField.Day : TableField.Label, $"EVENT {place}", string.Empty);
         if (words.Any(Nothing.Contains))
             return new TableColumn(TableField.Ignored, string.Empty, string.Empty);
         if (words.Any(Own.Contains))

@@ -1,12 +1,11 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using CsvHelper;
 using CsvHelper.Configuration;
 
 namespace OrleansPim.Formats.ContactTables;
 
 /// <summary>Contacts as a table, as spreadsheets and many programs save them: a row for each, under a row that names the columns.</summary>
-internal sealed partial class ContactTable
+internal sealed class ContactTable
 {
     /// <summary>How many rows may stand above the names of the columns.</summary>
     private const int MaximumTitleRows = 10;
@@ -52,10 +51,10 @@ internal sealed partial class ContactTable
     /// <summary>The first phone number of which a spreadsheet has kept the first digits only, such as 4.2E+11.</summary>
     /// <returns><see langword="null"/> if there is none.</returns>
     public string? FindShortened() => Contacts().SelectMany(row => row.Where((text, index) =>
-        index < _header.Columns.Count && _header.Columns[index]?.Field == TableField.Phone && Shortened().IsMatch(text))).FirstOrDefault();
+        index < _header.Columns.Count && _header.Columns[index]?.Field == TableField.Phone && CellText.IsShortened(text))).FirstOrDefault();
 
-    [GeneratedRegex(@"^\s*[0-9](?:[.,][0-9]+)?E\+[0-9]+\s*$")]
-    private static partial Regex Shortened();
+    /// <summary>The caption of a row of totals that <see cref="Read"/> has skipped so far; <see langword="null"/> if there is none.</summary>
+    public string? SkippedTotal { get; private set; }
 
     /// <summary>The last contact, if its row has fewer columns than all others and no end: the file may be cut off there.</summary>
     /// <returns><see langword="null"/> if it is like the others.</returns>
@@ -137,14 +136,27 @@ internal sealed partial class ContactTable
     public IEnumerable<byte[]> Read()
     {
         var days = new DayOrder();
-        foreach (var (index, column) in _header.Columns.Index().Where(column => column.Item?.Field == TableField.Birthday))
+        foreach (var (index, column) in _header.Columns.Index().Where(column => column.Item?.Field is TableField.Birthday or TableField.Day))
         {
             foreach (var row in Contacts().Where(row => row.Length > index))
                 days.Learn(row[index]);
         }
 
         var card = new TableCard(_header, days);
-        return Contacts().Select(card.Write).OfType<byte[]>();
+        return Contacts().Where(row => !SkipsTotal(row)).Select(card.Write).OfType<byte[]>();
+    }
+
+    // A person or a company may be called Total or Suma. So the rest of the row must be sums in columns of other programs, or counts.
+    private bool SkipsTotal(string[] row)
+    {
+        const int MaximumCountLength = 4;
+        var cells = row.Select((text, index) => (Text: text.Trim(), IsKnown: index < _header.Columns.Count && _header.Columns[index] is not null))
+            .Where(cell => cell.Text.Length > 0).ToList();
+        var isTotal = cells.Count > 1 && CellText.IsTotal(cells[0].Text) && cells.Skip(1).All(cell => cell.IsKnown
+            ? cell.Text.Length <= MaximumCountLength && cell.Text.All(char.IsAsciiDigit)
+            : cell.Text.Any(char.IsAsciiDigit));
+        SkippedTotal ??= isTotal ? cells[0].Text : null;
+        return isTotal;
     }
 
     /// <summary>The contact in the middle of which the file ends, as far as it goes.</summary>

@@ -1,11 +1,11 @@
 using System.Buffers;
-using System.Text.RegularExpressions;
+using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;
 
 namespace OrleansPim.Formats.ContactTables;
 
 /// <summary>Writes one row of a table as a contact (RFC 2426).</summary>
-internal sealed partial class TableCard(TableHeader header, DayOrder days)
+internal sealed class TableCard(TableHeader header, DayOrder days)
 {
     /// <summary>Programs put several values into one cell with this between.</summary>
     private const string Separator = ":::";
@@ -19,13 +19,14 @@ internal sealed partial class TableCard(TableHeader header, DayOrder days)
     /// <summary>The contact; <see langword="null"/> if the row says nothing.</summary>
     public byte[]? Write(string[] row)
     {
-        var cells = header.Columns.Zip(row, (column, text) => (Column: column, Text: column?.Field is TableField.Phone or TableField.PostalCode ? Digits().Replace(Clean(text), "$1") : Clean(text)))
+        var cells = header.Columns.Zip(row, (column, text) => (Column: column, Text: Read(column?.Field, Clean(text))))
             .Where(cell => cell.Column is not null && cell.Column.Field != TableField.Ignored && cell.Text.Length > 0).Select(cell => (Column: cell.Column!, cell.Text)).ToList();
         if (!cells.Any(cell => cell.Column.Field is not (TableField.Label or TableField.Categories)))
             return null;
         var output = new ArrayBufferWriter<byte>();
         Write(output, "BEGIN", "VCARD");
         Write(output, "VERSION", "3.0");
+        TakeNameAsPart(cells);
         WriteName(output, cells);
         WriteValues(output, cells);
         var items = 0;
@@ -39,6 +40,49 @@ internal sealed partial class TableCard(TableHeader header, DayOrder days)
             WriteAddress(output, [.. address], LabelOf(cells, address.Key));
         Write(output, "END", "VCARD");
         return ForeignCard.Mend(output.WrittenSpan.ToArray());
+    }
+
+    // In free text, direction marks are part of the writing.
+    private static string Read(TableField? field, string text) => field switch
+    {
+        null or TableField.Note or TableField.Custom => text,
+        TableField.Phone or TableField.PostalCode => CellText.WithoutFraction(CellText.AsCode(text)),
+        TableField.Email or TableField.Web => CellText.AsCode(text),
+        _ => CellText.AsName(text),
+    };
+
+    /// <summary>Beside "Vorname" alone, "Name" is the family name, unless it is the full name. Beside "Surname" alone, it is the given name.</summary>
+    private void TakeNameAsPart(List<(TableColumn Column, string Text)> cells)
+    {
+        var index = cells.FindIndex(cell => cell.Column.Field == TableField.FullName);
+        if (index < 0 || header.MissingNamePart is not { } missing || !ReferenceEquals(cells[index].Column, header.PlainName))
+            return;
+        var other = Find(cells, missing == TableField.GivenName ? TableField.FamilyName : TableField.GivenName);
+        if (other.Length > 0 && !NameWords.Extends(cells[index].Text, other))
+            cells[index] = (cells[index].Column with { Field = missing }, cells[index].Text);
+    }
+
+    /// <summary>Writes anniversaries and other days as Apple's programs do.</summary>
+    /// <returns>A line for the note for each cell that is no unambiguous day.</returns>
+    private List<string> WriteDays(ArrayBufferWriter<byte> output, List<(TableColumn Column, string Text)> cells)
+    {
+        var notes = new List<string>();
+        foreach (var (index, (column, text)) in cells.Where(cell => cell.Column.Field == TableField.Day).Index())
+        {
+            var label = column.Label.Length > 0 ? column.Label : LabelOf(cells, column.Group);
+            if (days.Read(text) is { } date && Birthday.Read(date) is { } day)
+            {
+                ContentLineWriter.WriteFolded(output, $"event{index + 1}.X-ABDATE{ForeignDay.Write(day)}");
+                Write(output, $"event{index + 1}.X-ABLabel", ContactDay.Labelled(label, day).WriteLabel());
+            }
+            else if (text.Any(letter => char.IsLetterOrDigit(letter) && letter != '0'))
+            {
+                // Outlook writes 0/0/00 for no day.
+                notes.Add($"{(label.Length > 0 ? label : Clean(column.Name))}: {text}");
+            }
+        }
+
+        return notes;
     }
 
     private static void WriteName(ArrayBufferWriter<byte> output, List<(TableColumn Column, string Text)> cells)
@@ -78,6 +122,8 @@ internal sealed partial class TableCard(TableHeader header, DayOrder days)
             var (year, date) = (Find(cells, TableField.BirthYear), $"{month.PadLeft(2, '0')}-{dayOfMonth.PadLeft(2, '0')}");
             Write(output, year.Length > 0 ? "BDAY;VALUE=date" : "BDAY", $"{(year.Length > 0 ? year : "-")}-{date}");
         }
+
+        notes.AddRange(WriteDays(output, cells));
 
         // Whoever has invented a column knows what is in it.
         notes.AddRange(cells.Where(cell => cell.Column.Field == TableField.Custom)
@@ -139,10 +185,6 @@ internal sealed partial class TableCard(TableHeader header, DayOrder days)
 
     // What fixed columns and terminals leave behind, and what is no character at all.
     private static bool IsNoText(char character) => (char.IsControl(character) && character is not ('\n' or '\r' or '\t')) || character >= '\uFFFE';
-
-    /// <summary>Spreadsheets write a number with a point where a column has lost its format.</summary>
-    [GeneratedRegex(@"^(\+?[0-9]+)\.0$")]
-    private static partial Regex Digits();
 
     private static string Escape(string text) => text.ReplaceLineEndings("\n").Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal)
         .Replace(",", "\\,", StringComparison.Ordinal).Replace(";", "\\;", StringComparison.Ordinal);

@@ -15,7 +15,19 @@ internal sealed class TableHeader
 
     private readonly TableColumn?[] _columns;
 
-    private TableHeader(string[] names, TableColumn?[] columns) => (Names, _columns) = (names, columns);
+    private TableHeader(string[] names, TableColumn?[] columns)
+    {
+        (Names, _columns) = (names, columns);
+        PlainName = Array.Find(columns, column => column is not null && NameWords.IsPlainHeading(column.Name));
+        var missing = ((TableField[])[TableField.GivenName, TableField.FamilyName]).Where(part => !columns.Any(column => column?.Field == part)).ToList();
+        MissingNamePart = missing.Count == 1 ? missing[0] : null;
+    }
+
+    /// <summary>The column that is just called "Name"; <see langword="null"/> if there is none.</summary>
+    public TableColumn? PlainName { get; }
+
+    /// <summary>The given or the family name, if only the other one has a column.</summary>
+    public TableField? MissingNamePart { get; }
 
     /// <summary>The names as they stand.</summary>
     public IReadOnlyList<string> Names { get; }
@@ -60,6 +72,13 @@ internal sealed class TableHeader
         if (title >= 0 && ColumnWords.Split(row[title]) is ["TITLE"] && !columns.Any(column => column?.Field is TableField.JobTitle or TableField.Suffix))
             columns[title] = columns[title]! with { Field = TableField.JobTitle };
 
+        // "Aniversario" is the birthday in Portuguese, and the anniversary beside the Spanish "Cumpleaños".
+        if (columns.Count(column => column?.Field == TableField.Birthday) > 1
+            && Array.FindIndex(row, name => ColumnWords.Split(name) is ["ANIVERSARIO"]) is >= 0 and var anniversary)
+        {
+            columns[anniversary] = ColumnWords.Anniversary with { Name = row[anniversary].Trim() };
+        }
+
         // "Street" and "Street 2" beside one town are two lines of one address.
         var towns = columns.Where(column => column?.Field is TableField.City or TableField.PostalCode).Select(column => column!.Group).ToHashSet(StringComparer.Ordinal);
         columns = Array.ConvertAll(columns, column => column?.Field is TableField.Street or TableField.Address && towns.Contains(ColumnWords.AddressOf(null, column.Types))
@@ -99,6 +118,9 @@ internal enum TableField
     BirthYear,
     BirthMonth,
     BirthDay,
+
+    /// <summary>An anniversary, or a day that a label beside it names.</summary>
+    Day,
     Note,
     Categories,
     Web,

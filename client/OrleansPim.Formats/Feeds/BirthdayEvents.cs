@@ -22,10 +22,14 @@ internal static class BirthdayEvents
         try
         {
             var root = ComponentReader.Read(card);
-            var labels = new GroupLabels(root);
-            var dates = root.Lines.Select(line => Find(labels, line)).OfType<Date>().DistinctBy(date => date.Key).Take(ContactFields.MaximumValues).ToList();
+            var dates = ContactDay.AllOf(root).Take(ContactFields.MaximumValues).Select(DateOf).ToList();
             var name = dates.Count > 0 ? Shorten(ContactFields.Of(root).Name) : string.Empty;
-            return [.. dates.Select(date => Write(MadeEvent.UidOf($"{identity}\n{date.Key}"), name, date, reminderDays))];
+
+            // Only a second anniversary shares its key with another date.
+            var keys = new HashSet<string>(StringComparer.Ordinal);
+            return [.. dates.Select(date => Write(MadeEvent.UidOf($"{identity}\n{KeyOf(date)}"), name, date, reminderDays))];
+
+            string KeyOf(Date date) => keys.Add(date.Key) ? date.Key : $"{date.Key} {Text(date.Day.Date)}";
         }
         catch (ContentFormatException)
         {
@@ -33,19 +37,11 @@ internal static class BirthdayEvents
         }
     }
 
-    private static Date? Find(GroupLabels labels, ContentLine line)
+    private static Date DateOf(ContactDay date)
     {
-        if (line.Name is not ("BDAY" or "ANNIVERSARY" or "X-ANNIVERSARY" or "X-EVOLUTION-ANNIVERSARY" or "X-ABDATE") || Birthday.Find(line) is not { } day)
-            return null;
-
         // Programs that must write a year write one of these.
-        if (day.Year is 1904 or <= Birthday.NoYear or >= 9999)
-            day = day with { Year = null };
-        if (line.Name != "X-ABDATE")
-            return new Date(line.Name == "BDAY" ? Born : Married, string.Empty, day);
-        var label = labels.Of(line);
-        return label == "_$!<Anniversary>!$_" ? new Date(Married, string.Empty, day)
-            : new Date(Other, label.StartsWith("_$!<", StringComparison.Ordinal) ? string.Empty : Shorten(label), day);
+        var day = date.Day.Year is 1904 or <= Birthday.NoYear or >= 9999 ? date.Day with { Year = null } : date.Day;
+        return new Date(date.Kind switch { ContactDayKind.Birthday => Born, ContactDayKind.Anniversary => Married, _ => Other }, Shorten(date.Label), day);
     }
 
     private static MadeEvent Write(string uid, string name, Date date, int? reminderDays)

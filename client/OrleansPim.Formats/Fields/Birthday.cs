@@ -20,12 +20,18 @@ internal readonly partial record struct Birthday(int? Year, int Month, int Day)
         year is null or (>= 1 and <= 9999) && month is >= 1 and <= 12 && day >= 1 && day <= DateTime.DaysInMonth(year ?? NoYear, month) ? new(year, month, day) : null;
 
     /// <returns><see langword="null"/> if the line tells no day.</returns>
-    public static Birthday? Find(ContentLine? line)
+    public static Birthday? Find(ContentLine? line) => line is null ? null : Read(line.Value, line.Parameter("X-APPLE-OMIT-YEAR"));
+
+    /// <summary>Reads the notations that cannot mean two days: the year first, no year, or <c>31.12.1984</c>.</summary>
+    /// <param name="text">The day.</param>
+    /// <param name="omittedYear">A year that stands for none.</param>
+    /// <returns><see langword="null"/> if the text is no day.</returns>
+    public static Birthday? Read(string text, string? omittedYear = null)
     {
-        if (line is null || Form().Match(line.Value.Trim()) is not { Success: true } form)
+        if (Form().Match(text.Trim()) is not { Success: true } form)
             return null;
         var year = form.Groups["year"].Value;
-        var isKnown = year != "--" && year != line.Parameter("X-APPLE-OMIT-YEAR") && Number("year") is not (0 or NoYear);
+        var isKnown = year is not ("--" or "") && year != omittedYear && Number("year") is not (0 or NoYear);
         return Find(isKnown ? Number("year") : null, Number("month"), Number("day"));
 
         int Number(string name) => int.Parse(form.Groups[name].ValueSpan, CultureInfo.InvariantCulture);
@@ -34,6 +40,7 @@ internal readonly partial record struct Birthday(int? Year, int Month, int Day)
     /// <summary>When it is celebrated in a year; 29 February on the 28th where there is none.</summary>
     public DateOnly In(int year) => new(year, Month, Math.Min(Day, DateTime.DaysInMonth(year, Month)));
 
-    [GeneratedRegex("^(?<year>--|[0-9]{4})-?(?<month>[0-9]{2})-?(?<day>[0-9]{2})(T.*)?$")]
+    [GeneratedRegex(@"^(?:(?<year>--|[0-9]{4})-?(?<month>[0-9]{2})-?(?<day>[0-9]{2})|(?<year>[0-9]{4})[-/.](?<month>[0-9]{1,2})[-/.](?<day>[0-9]{1,2})"
+        + @"|(?<day>[0-9]{1,2})\.(?<month>[0-9]{1,2})\.(?<year>[0-9]{4})?)(?:T.*| [0-9]{1,2}:.*)?$")]
     private static partial Regex Form();
 }

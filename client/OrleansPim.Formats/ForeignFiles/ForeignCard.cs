@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
@@ -116,7 +118,6 @@ internal static partial class ForeignCard
 internal static partial class ForeignDay
 {
     private const string NoYear = "1604";
-    private const string AndroidEvent = "vnd.android.cursor.item/contact_event";
 
     /// <summary>The property in the form of its version.</summary>
     /// <returns><see langword="null"/> if it is fine already, or no day.</returns>
@@ -132,23 +133,29 @@ internal static partial class ForeignDay
     /// <summary>The days that an Android phone keeps in a property of its own, as others read them; of a birthday only where the card has none.</summary>
     public static IEnumerable<string> FindAndroid(Component card)
     {
-        const string Anniversary = "1";
-        const string Birthday = "3";
-        const int Parts = 3;
         var count = 0;
-        foreach (var line in card.Lines.Where(line => line.Name == "X-ANDROID-CUSTOM"))
+        HashSet<string>? groups = null;
+        foreach (var (day, written) in ContactDay.OnlyAndroidOf(card).Select(day => (day, Write(day.Day))))
         {
-            if (line.Value.Split(';', Parts + 1) is not [AndroidEvent, var day, var kind, ..] || Form().Match(day.Trim()) is not { Success: true } form)
+            if (day.Kind == ContactDayKind.Birthday)
+            {
+                if (card.Count("BDAY") == 0)
+                    yield return $"BDAY{written}";
                 continue;
-            if (kind == Birthday && card.Count("BDAY") == 0)
-                yield return $"BDAY{Write(form, isNewer: false)}";
-            var written = Write(form, isNewer: false);
-            if (kind != Anniversary || card.Lines.Exists(other => other.Name == "X-ABDATE" && written.EndsWith($":{other.Value.Trim()}", StringComparison.Ordinal)))
-                continue;
-            yield return $"event{++count}.X-ABDATE{written}";
-            yield return $"event{count}.X-ABLabel:_$!<Anniversary>!$_";
+            }
+
+            groups ??= card.Lines.Select(line => line.Group).ToHashSet(StringComparer.Ordinal);
+            do
+                count++;
+            while (groups.Contains($"EVENT{count}"));
+            yield return $"event{count}.X-ABDATE{written}";
+            yield return $"event{count}.X-ABLabel:{day.WriteLabel()}";
         }
     }
+
+    /// <summary>The parameters and the value of a day in version 3.0.</summary>
+    public static string Write(Birthday day) =>
+        $"{(day.Year is null ? $";X-APPLE-OMIT-YEAR={NoYear}" : null)};VALUE=date:{day.Date.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}";
 
     private static string Write(Match form, bool isNewer)
     {

@@ -96,6 +96,8 @@ internal sealed class ForeignImport(
                 tally.Note(
                     $"The last row, {ForeignName.Of(last)}, ends before the last column. "
                     + "If the file is truncated, undo the import before you import the complete file.", new ImportRemark("short-row", ForeignName.Of(last)));
+            if (table.SkippedTotal is { } total)
+                tally.Note($"The row \"{total}\" was skipped, because it is a row of totals.", null);
             var unknown = table.FindUnknown();
             if (unknown.Count > 0)
                 tally.Note(

@@ -147,5 +147,31 @@ public sealed class ContactTableTests
     public void Row_that_ends_before_all_others_is_told_of(string rows, string? expected) =>
         Assert.Equal(expected, ContactTable.Find($"Name,Phone,E-mail\n{rows}")!.FindShort() is { } last ? ForeignName.Of(last) : null);
 
+    [Theory]
+    [InlineData("Name;Vorname\nPetersen;Peter", "N:Petersen;Peter;;;\r\nFN:Peter Petersen")]
+    [InlineData("Name;Vorname\nPeter Petersen;Peter", "FN:Peter Petersen")]
+    [InlineData("Name,Surname\nAnna,Ann", "N:Ann;Anna;;;\r\nFN:Anna Ann")]
+    [InlineData("Display name,First name\nMum,Anna", "FN:Mum")]
+    public void Column_called_name_beside_one_part_of_the_name_is_the_other_part(string table, string expected) =>
+        Assert.Contains($"\r\n{expected}\r\n", Assert.Single(Read(table)), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("Name;Phone\nAnn;447700900101,0", "TEL:447700900101"), InlineData("Name;Phone\nAnn;447700900101.00", "TEL:447700900101")]
+    [InlineData("Name;Phone\nAnn;555.0000", "TEL:555.0000"), InlineData("Name;Phone\nAnn;\u202A+44\u00A07700\u202C", "TEL:+44 7700")]
+    [InlineData("Name;E-mail\nAnn;\u2066a@example.org\u200D\u200B", "EMAIL:a@example.org"), InlineData("Name;Phone\n\u200FAnn\u200C;1", "FN:Ann")]
+    [InlineData("Name;Phone\nعلی\u200Cرضا\u200F;1", "FN:علی\u200Cرضا"), InlineData("Name;Note\nAnn;a\u200Fb", "NOTE:a\u200Fb")]
+    public void Cell_is_stored_without_a_fraction_of_zeros_and_invisible_marks(string table, string expected) =>
+        Assert.Contains($"\r\n{expected}\r\n", Assert.Single(Read(table)), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("Total;;30", "Total"), InlineData("Summe:;2;30,50 €", "Summe:"), InlineData("Итого;;30", "Итого")]
+    [InlineData("Total;+33 1 47 44 45 46;30", null), InlineData("Suma;;", null)]
+    public void Row_of_totals_is_no_contact_and_is_reported(string row, string? skipped)
+    {
+        var table = ContactTable.Find($"Name;Phone;Fee\nAnn;1;30\n{row}\n")!;
+
+        Assert.Equal((skipped is null ? 2 : 1, skipped), (table.Read().Count(), table.SkippedTotal));
+    }
+
     private static List<string> Read(string table) => [.. ContactTable.Find(table)!.Read().Select(Encoding.UTF8.GetString)];
 }

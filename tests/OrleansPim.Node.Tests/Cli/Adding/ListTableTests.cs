@@ -83,5 +83,59 @@ public sealed class ListTableTests
         Assert.StartsWith("Line 43210:", Assert.Single(Check($"{text}").Mistakes), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Total,,,30"), InlineData("Grand total:,,2,30"), InlineData("Summe,2 Kunden,,30"), InlineData(",Gesamt,,30"), InlineData("Итого,,,30")]
+    [InlineData("合計,,,30"), InlineData("TOTAAL")]
+    public void Row_of_totals_is_left_out_and_reported(string row)
+    {
+        var list = Check($"Customer number,Name,Email,Fee\r\n10001,Anna,anna@example.org,10\r\n{row}\r\n10002,Ben,,20\r\n{row}");
+
+        Assert.Empty(list.Mistakes);
+        Assert.Equal(["10001", "10002"], list.Subscribers.Select(one => one.Id));
+        Assert.Contains(list.Notes(), note => note.StartsWith("Ignored rows of totals", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("10001\n10002\nTotal\n", "Line 3: \"Total\""), InlineData("Kunden\n10001\n10002\n", "Line 1: \"Kunden\"")]
+    [InlineData("id,name,fee\nK-1,Ann,1\nK-2,Ben,2\nJumlah,,3\n", "Line 4: \"Jumlah\"")]
+    [InlineData("name,id\nAnn,10001\nBen,10002\nTotal,2\n", "Line 4: \"Total\"")]
+    public void Word_above_or_below_customer_numbers_is_named(string text, string expected)
+    {
+        var list = Check(text);
+
+        Assert.StartsWith(expected, Assert.Single(list.Mistakes), StringComparison.Ordinal);
+        Assert.Equal((2, 2), (list.Count, list.Subscribers.Count()));
+    }
+
+    [Theory]
+    [InlineData("ann\nbob\nsum\n"), InlineData("10001\nann\n10002\n"), InlineData("ann1\nbob2\neve\n")]
+    [InlineData("id,name\nann,Ann\nbob,Bob\nsuma,Suma Rao\n")]
+    [InlineData("id,name,email\n10001,Ann,\n10002,Bob,\ntotal,Total,office@total.example\n")]
+    public void Subscriber_whose_id_is_a_word_stays(string text) => Assert.Equal((0, 3), (Check(text).Wrong, Check(text).Count));
+
+    [Theory]
+    [InlineData("Name;Vorname", "Petersen;Peter", "Peter Petersen"), InlineData("Name;Vorname", "Müller-Peter;Peter", "Peter Müller-Peter")]
+    [InlineData("Name;Vorname", "Thomas;Thomas", "Thomas Thomas"), InlineData("Name;Vorname", "PETERSEN, PETER;Peter", "PETERSEN, PETER")]
+    [InlineData("Name;Surname", "Anna;Ann", "Anna Ann"), InlineData("Full name;First name", "Cher;Cher", "Cher")]
+    [InlineData("Name;First name;Last name", "Dr. Ann Lee;Ann;Lee", "Dr. Ann Lee"), InlineData("Name;First name;Last name", "Annan;Ann;Annan", "Ann Annan")]
+    public void Parts_of_a_name_are_compared_as_whole_words(string columns, string cells, string expected) =>
+        Assert.Equal(expected, Assert.Single(Check($"id;{columns}\n1;{cells}\n").Subscribers).Profile!.Name);
+
+    [Theory, InlineData(".0"), InlineData(",0"), InlineData(".00"), InlineData(",000000")]
+    public void Numbers_lose_a_fraction_of_zeros(string fraction) => Assert.Equal(
+        [new NewSubscriber("10001", new SubscriberProfile { Phone = "447700900101" })],
+        Check($"id;phone\n10001{fraction};447700900101{fraction}\n").Subscribers);
+
+    [Theory]
+    [InlineData("\u200B"), InlineData("\u200C"), InlineData("\u200D"), InlineData("\u200E"), InlineData("\u202A"), InlineData("\u202C"), InlineData("\u2066")]
+    [InlineData("\u2060"), InlineData("\uFEFF"), InlineData("\u00AD"), InlineData("\u061C"), InlineData("\u00A0")]
+    public void Invisible_marks_are_not_stored(string mark) => Assert.Equal(
+        [Nora],
+        Check("id,name,email,phone,language\n~k1~,~Nora Müller~,nora@example.org~,~+49\u00A0171 1234567~,de~\n"
+            .Replace("~", mark, StringComparison.Ordinal)).Subscribers);
+
+    [Theory, InlineData("علی\u200Cرضا"), InlineData("രാമന്\u200D")]
+    public void Joiners_stay_within_a_name(string name) => Assert.Equal(name, Assert.Single(Check($"id,name\n1,\u200F{name}\n").Subscribers).Profile!.Name);
+
     private static CheckedList Check(string text) => new(ListTable.Find(text, idName: null));
 }
