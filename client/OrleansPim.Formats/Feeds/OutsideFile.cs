@@ -20,6 +20,10 @@ internal sealed record OutsideFile(IReadOnlyList<MadeEvent> Events, string? Name
     public const int MaximumWritten = 32 * 1024 * 1024;
 
     private const int MaximumNameLength = 80;
+    private const string Start = "BEGIN:VCALENDAR";
+
+    /// <summary>Whether the file is a calendar at all. An empty body is not, and has no events either.</summary>
+    public bool IsCalendar { get; private init; }
 
     /// <param name="file">The file, in UTF-8.</param>
     /// <param name="keepsReminders">Whether its reminders stay.</param>
@@ -44,7 +48,10 @@ internal sealed record OutsideFile(IReadOnlyList<MadeEvent> Events, string? Name
             throw new ContentFormatException("Most of the events are malformed.");
         var name = string.Concat((Find(file, "X-WR-CALNAME", "NAME") ?? string.Empty).EnumerateRunes().Where(IsLetterOfName).Take(MaximumNameLength)).Trim();
         var hasInterval = ICalendarDuration.TryParse(Find(file, "REFRESH-INTERVAL", "X-PUBLISHED-TTL") ?? string.Empty, out var interval);
-        return new OutsideFile([.. events.Values], name.Length > 0 ? name : null, hasInterval ? interval : null);
+        return new OutsideFile([.. events.Values], name.Length > 0 ? name : null, hasInterval ? interval : null)
+        {
+            IsCalendar = file.Length >= Start.Length && Ascii.EqualsIgnoreCase(file.Span[..Start.Length], Start),
+        };
     }
 
     private static void Add(Dictionary<string, MadeEvent> events, CalendarObject calendar, bool keepsReminders)

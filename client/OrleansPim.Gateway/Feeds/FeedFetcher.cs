@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Contracts.Feeds;
+using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Outbound;
@@ -20,6 +21,9 @@ internal sealed class FeedFetcher : IDisposable
     private const int MaximumRedirects = 5;
     private const int MaximumAtOnce = 32;
 
+    // Office 365 and some firewalls serve only agents that look like a browser.
+    private const string Agent = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36 OrleansPim";
+
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     private readonly SemaphoreSlim _places = new(MaximumAtOnce);
@@ -36,18 +40,26 @@ internal sealed class FeedFetcher : IDisposable
 
     /// <summary>The URL that somebody means; <see langword="null"/> if there is none to which we may go.</summary>
     /// <remarks><c>webcal:</c> means HTTPS, and so does <c>http:</c> where that is not allowed: most sites have both.</remarks>
-    public Uri? Understand(string typed)
+    /// <param name="typed">The URL, which may contain a user name and a password.</param>
+    /// <param name="user">A user name that was typed separately; it replaces the URL's.</param>
+    /// <param name="password">The same for the password.</param>
+    public Uri? Understand(string typed, string user = "", string password = "")
     {
-        var parts = typed.Trim().Split("://", 2);
+        var parts = CellText.WithoutMarks(typed).Trim().Split("://", 2);
+        var rest = WithCredentials(parts[^1], user, password);
         string[] schemes = parts.Length == 1 ? ["https"] : parts[0].ToUpperInvariant() switch
         {
             "HTTPS" or "WEBCAL" or "WEBCALS" => ["https"],
             "HTTP" => ["http", "https"],
             _ => [],
         };
-        return schemes.Select(scheme => Uri.TryCreate($"{scheme}://{parts[^1]}", UriKind.Absolute, out var address) ? address : null)
+        return schemes.Select(scheme => Uri.TryCreate($"{scheme}://{rest}", UriKind.Absolute, out var address) ? address : null)
             .FirstOrDefault(address => address is { AbsoluteUri.Length: <= Feed.MaximumSourceLength } && _guard.Allows(address));
     }
+
+    /// <summary>Whether a URL may have a password with <c>/</c>, <c>?</c> or <c>#</c>. Guessing its host could leak the password.</summary>
+    public static bool MayHidePassword(string typed) => typed.Split("://", 2)[^1] is var rest && rest.LastIndexOf('@') is >= 0 and var end
+        && rest.AsSpan(0, end).Contains(':') && rest.AsSpan(0, end).ContainsAny("/?#");
 
     /// <summary>Reads it once. Whatever goes wrong, the copy from before stays.</summary>
     public async Task<FeedState> FetchAsync(Uri address, bool keepsReminders, FeedCopy? former)
@@ -65,6 +77,8 @@ internal sealed class FeedFetcher : IDisposable
             {
                 HttpStatusCode.NotModified when former is not null => new FeedState(former with { ReadAt = failed.TriedAt }, null, failed.TriedAt),
                 HttpStatusCode.OK => Take(OutsideFile.Read(await ReadAsync(response.Content, deadline.Token), keepsReminders), response, failed),
+                HttpStatusCode.Unauthorized => failed with { Trouble = address.UserInfo.Length > 0 ? FeedTrouble.WrongPassword : FeedTrouble.NoPassword },
+                HttpStatusCode.Forbidden => failed with { Trouble = FeedTrouble.Forbidden },
                 _ => failed,
             };
         }
@@ -85,10 +99,20 @@ internal sealed class FeedFetcher : IDisposable
         _places.Dispose();
     }
 
-    // A file without events is never taken: this gateway may not know that there were fifty.
+    // As in browsers, the host begins after the last @ before the path, so a user name may be an e-mail address.
+    private static string WithCredentials(string rest, string user, string password)
+    {
+        var end = rest.AsSpan(0, rest.AsSpan().IndexOfAny("/?#") is >= 0 and var path ? path : rest.Length).LastIndexOf('@');
+        var written = Array.ConvertAll(rest[..Math.Max(end, 0)].Split(':', 2), Uri.UnescapeDataString);
+        (user, password) = (user.Length > 0 ? user : written[0], password.Length > 0 || written.Length == 1 ? password : written[1]);
+        var credentials = Uri.EscapeDataString(user) + (password.Length > 0 ? $":{Uri.EscapeDataString(password)}" : null);
+        return (credentials.Length > 0 ? $"{credentials}@" : null) + rest[(end + 1)..];
+    }
+
+    // An empty calendar never replaces events. This gateway may not know that there were fifty, so OutsideCalendars also asks the ledger.
     private static FeedState Take(OutsideFile? file, HttpResponseMessage response, FeedState failed)
     {
-        if (file is not { Events.Count: > 0 })
+        if (file is null || (file.Events.Count == 0 && (!file.IsCalendar || failed.Copy is { IsEmpty: false })))
             return failed with { Trouble = file is null ? FeedTrouble.TooLarge : FeedTrouble.Empty };
         var calendar = MadeCalendar.After(failed.Copy?.Calendar, file.Events, failed.TriedAt);
         var copy = new FeedCopy(calendar, failed.TriedAt, file.Name, file.Interval, response.Headers.ETag, response.Content.Headers.LastModified);
@@ -118,20 +142,21 @@ internal sealed class FeedFetcher : IDisposable
                 await text.CopyToAsync(whole, cancellationToken);
         }
 
-        var named = content.Headers.ContentType?.CharSet is { } charset ? CodePages.Find(charset.Trim('"')) : null;
-        return SavedText.ToUtf8(whole.ToArray(), named is { IsSingleByte: true } ? named : CodePages.Usual);
+        return OutsideText.Read(whole.ToArray(), content.Headers.NonValidated.TryGetValues("Content-Type", out var type) ? type.ToString() : null);
     }
 
     /// <returns><see langword="null"/> if it leads where we may not go, or too far.</returns>
     private async Task<HttpResponseMessage?> FollowAsync(Uri first, FeedCopy? former, CancellationToken cancellationToken)
     {
-        var address = first;
+        var (address, cookies) = (first, new SiteCookies());
         for (var redirects = 0; redirects <= MaximumRedirects && _guard.Allows(address); redirects++)
         {
             using var request = NewRequest(address, first, former);
+            cookies.AddTo(request);
             var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if ((int)response.StatusCode is not (301 or 302 or 303 or 307 or 308) || response.Headers.Location is not { } next)
                 return response;
+            cookies.Keep(request.RequestUri!, response);
             response.Dispose();
             address = new Uri(address, next);
         }
@@ -142,7 +167,7 @@ internal sealed class FeedFetcher : IDisposable
     private static HttpRequestMessage NewRequest(Uri address, Uri first, FeedCopy? former)
     {
         var request = new HttpRequestMessage(HttpMethod.Get, address.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped));
-        request.Headers.UserAgent.ParseAdd("OrleansPim");
+        request.Headers.UserAgent.ParseAdd(Agent);
         request.Headers.Accept.ParseAdd("text/calendar, */*;q=0.5");
         request.Headers.IfModifiedSince = former?.LastModified;
         if (former?.Tag is { } tag)
@@ -170,7 +195,12 @@ internal sealed record FeedState(FeedCopy? Copy, FeedTrouble? Trouble, DateTimeO
 }
 
 /// <summary>A good answer: its events, when it was given last, what it says of itself, and by what its site knows it.</summary>
-internal sealed record FeedCopy(MadeCalendar Calendar, DateTimeOffset ReadAt, string? Name, TimeSpan? Interval, EntityTagHeaderValue? Tag, DateTimeOffset? LastModified);
+internal sealed record FeedCopy(
+    MadeCalendar Calendar, DateTimeOffset ReadAt, string? Name, TimeSpan? Interval, EntityTagHeaderValue? Tag, DateTimeOffset? LastModified)
+{
+    /// <summary>Whether the calendar has no events.</summary>
+    public bool IsEmpty => Calendar.Events.Count == 0;
+}
 
 /// <summary>Why an answer was not taken.</summary>
 internal enum FeedTrouble
@@ -181,7 +211,16 @@ internal enum FeedTrouble
     /// <summary>It is something else, or only a part of a calendar.</summary>
     NoCalendar,
 
-    /// <summary>It has no events.</summary>
+    /// <summary>The site asks for credentials (401), and the address has none.</summary>
+    NoPassword,
+
+    /// <summary>The site rejects the credentials in the address (401).</summary>
+    WrongPassword,
+
+    /// <summary>The site denies access (403).</summary>
+    Forbidden,
+
+    /// <summary>It is blank, or it has no events although the calendar had some.</summary>
     Empty,
 
     /// <summary>It is beyond the limits.</summary>

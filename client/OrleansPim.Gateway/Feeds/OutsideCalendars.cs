@@ -5,6 +5,7 @@ namespace OrleansPim.Gateway.Feeds;
 /// <summary>Keeps the last good copy of each outside calendar, once for all who have its address, and reads it again when it is asked for and due.</summary>
 /// <remarks>
 /// The ledger knows a hash of the newest reading. So a gateway whose copy is older than what another one has shown reads again, or shows nothing.
+/// A reading without events is never recorded, so a feed has a recorded reading exactly if devices may have seen events of it.
 /// Thread-safe; one for a process.
 /// </remarks>
 internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, TimeProvider time)
@@ -23,11 +24,11 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     public async Task<FeedState> ReadAsync(SubscriberClient subscriber, Feed feed, TimeSpan patience, CancellationToken cancellationToken)
     {
         var (address, keepsReminders) = (new Uri(feed.Source!), feed.Settings.KeepsReminders);
-        var state = memory.Find<FeedState>(subscriber.Id, KeyOf(address, keepsReminders)) ?? new FeedState(null, null, DateTimeOffset.UnixEpoch);
+        var state = For(feed, memory.Find<FeedState>(subscriber.Id, KeyOf(address, keepsReminders)) ?? new FeedState(null, null, DateTimeOffset.UnixEpoch));
         try
         {
             if (IsDue(state, feed, time.GetUtcNow()))
-                state = await FetchAsync(subscriber.Id, address, keepsReminders).WaitAsync(patience, time, cancellationToken);
+                state = For(feed, await FetchAsync(subscriber.Id, address, keepsReminders).WaitAsync(patience, time, cancellationToken));
         }
         catch (TimeoutException)
         {
@@ -43,8 +44,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     /// <summary>Reads a feed now, for all gateways.</summary>
     public async Task<FeedState> ReadNowAsync(SubscriberClient subscriber, Feed feed, CancellationToken cancellationToken)
     {
-        var state = await FetchAsync(subscriber.Id, new Uri(feed.Source!), feed.Settings.KeepsReminders)
-            .WaitAsync(cancellationToken);
+        var state = For(feed, await FetchAsync(subscriber.Id, new Uri(feed.Source!), feed.Settings.KeepsReminders).WaitAsync(cancellationToken));
         await TellAsync(subscriber, feed, state.Copy, TimeSpan.Zero, cancellationToken);
         return state;
     }
@@ -85,6 +85,10 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
         return now - state.TriedAt >= interval * state.Spread || (state.TriedAt < feed.Reading?.At && (state.Copy is null || IsBehind(state, feed)));
     }
 
+    // An empty copy is shown only to a subscriber whose feed has never had events.
+    private static FeedState For(Feed feed, FeedState state) =>
+        state.Copy is { IsEmpty: true } && feed.Reading is not null ? state with { Copy = null, Trouble = state.Trouble ?? FeedTrouble.Empty } : state;
+
     // It counts as a failed attempt, so that calendars which do not fit together are not fetched at each request.
     private FeedState Dropped() => new(null, FeedTrouble.NoRoom, time.GetUtcNow());
 
@@ -98,7 +102,7 @@ internal sealed class OutsideCalendars(FeedFetcher fetcher, FeedMemory memory, T
     // What has not changed is told once in a day, so that "last read" outlives the gateway.
     private static async Task TellAsync(SubscriberClient subscriber, Feed feed, FeedCopy? copy, TimeSpan pause, CancellationToken cancellationToken)
     {
-        if (copy is null || (feed.Reading is { } known && copy.ReadAt - known.At <= (copy.Calendar.Tag == known.Tag ? Longest : pause)))
+        if (copy is not { IsEmpty: false } || (feed.Reading is { } known && copy.ReadAt - known.At <= (copy.Calendar.Tag == known.Tag ? Longest : pause)))
             return;
         var put = new PutFeed { Id = feed.Id, Reading = new FeedReading(copy.Calendar.Tag, copy.ReadAt) };
         await subscriber.Feeds.ChangeAsync(DeviceId.Administration, put, cancellationToken);

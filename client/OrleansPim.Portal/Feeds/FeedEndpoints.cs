@@ -27,13 +27,19 @@ internal sealed class FeedEndpoints(FeedsView view, FeedFetcher fetcher, Outside
     private async Task<IResult> AddAsync(Visit visit)
     {
         var kept = visit.Info.Collections.FirstOrDefault(one => KeptAddress.Is(one) && one.Id.Name == visit.Field("kept"));
-        if (fetcher.Understand(kept is null ? visit.Field("url") : KeptAddress.In(kept.Properties[KeptAddress.Source.Expanded])) is not { } address)
-            return await RefuseAsync(visit, visit.Words["feeds.add.wrong"]);
+        var typed = kept is null ? visit.Field("url") : KeptAddress.In(kept.Properties[KeptAddress.Source.Expanded]);
+        if (fetcher.Understand(typed, visit.Field("site-user").Trim(), visit.Field("site-password")) is not { } address)
+            return await RefuseAsync(visit, visit.Words["feeds.add.wrong"], asksForPassword: FeedFetcher.MayHidePassword(typed));
         if (!limit.TryTake(visit.Subscriber.Id.Value))
             return await RefuseAsync(visit, visit.Words["feeds.too-often"]);
         var state = await outside.FetchAsync(visit.Subscriber.Id, address, keepsReminders: false).WaitAsync(visit.Cancellation);
-        if (state is not { Trouble: null, Copy: { } copy })
-            return await RefuseAsync(visit, visit.Words[$"feeds.trouble.{state.Trouble}"]);
+
+        // A calendar that has become empty is added with the events that this gateway still has of it.
+        if (state is not { Trouble: null or FeedTrouble.Empty, Copy: { } copy })
+        {
+            var asks = state.Trouble is FeedTrouble.NoPassword or FeedTrouble.WrongPassword or FeedTrouble.Forbidden || FeedFetcher.MayHidePassword(typed);
+            return await RefuseAsync(visit, visit.Words[$"feeds.trouble.{state.Trouble}"], asks);
+        }
 
         var name = kept is null ? copy.Name ?? address.Host : visit.NameOf(kept.Id);
         var colour = kept?.Properties.GetValueOrDefault(FeedSource.Colour) ?? Colours[FeedsView.Of(visit).Calendars.Count % Colours.Length];
@@ -95,7 +101,8 @@ internal sealed class FeedEndpoints(FeedsView view, FeedFetcher fetcher, Outside
         _ => visit.NotFound(),
     };
 
-    private Task<IResult> RefuseAsync(Visit visit, string why) => view.ShowAsync(visit, ("url", why));
+    private Task<IResult> RefuseAsync(Visit visit, string why, bool asksForPassword = false) =>
+        view.ShowAsync(visit, ("url", asksForPassword ? visit.Words["feeds.add.ask", why] : why));
 
     private static Task<RefusalReason?> ChangeAsync(Visit visit, FeedChange change) => visit.Subscriber.Feeds.ChangeAsync(visit.Request, visit.Author, change, visit.Cancellation);
 

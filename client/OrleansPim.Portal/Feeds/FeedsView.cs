@@ -46,7 +46,7 @@ internal sealed class FeedsView(OutsideCalendars outside, IOptions<MailOptions> 
     private async Task<FeedRow> ReadAsync(Visit visit, Feed feed)
     {
         var state = feed.IsOn ? await outside.ReadAsync(visit.Subscriber, feed, OutsideCalendars.ShortPatience, visit.Cancellation) : null;
-        return new FeedRow(feed, state?.Copy?.ReadAt ?? feed.Reading?.At, state?.Trouble);
+        return new FeedRow(feed, state?.Copy?.ReadAt ?? feed.Reading?.At, state?.Trouble, state?.Copy is { IsEmpty: true });
     }
 }
 
@@ -54,5 +54,5 @@ internal sealed class FeedsView(OutsideCalendars outside, IOptions<MailOptions> 
 internal sealed record FeedsModel(
     IReadOnlyList<FeedRow> Outside, Feed? Birthdays, IReadOnlyList<CalendarLink> Links, Uri? NewLink, IReadOnlyDictionary<string, string> Errors);
 
-/// <summary>An outside calendar, when it was read well last, and what went wrong since.</summary>
-internal sealed record FeedRow(Feed Feed, DateTimeOffset? ReadAt, FeedTrouble? Trouble);
+/// <summary>An outside calendar, when it was read well last, what went wrong since, and whether it has no events yet.</summary>
+internal sealed record FeedRow(Feed Feed, DateTimeOffset? ReadAt, FeedTrouble? Trouble, bool IsEmpty);

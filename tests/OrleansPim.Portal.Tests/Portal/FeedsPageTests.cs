@@ -24,9 +24,15 @@ public sealed class FeedsPageTests(GatewayHost host, SharedChromium chromium) : 
         await using var site = await CalendarSite.StartAsync();
         var phone = await host.NewPhoneAsync();
         var person = await host.SignInAsync(phone, chromium);
+        var calendar = site.Answer;
+        site.Answer = http => (http.Request.Headers.Authorization.Count > 0 ? calendar : CalendarSite.Text("Sign in", 401))(http);
 
         await person.FollowAsync("Links");
         await person.TypeAsync("Address of a calendar", site.Address.AbsoluteUri);
+        await person.FollowAsync("Add");
+        await person.InspectAsync("feeds-password");
+        await person.TypeAsync("User name at their site", "mia@club.example");
+        await person.TypeAsync("Password at their site", "Tulip/7x");
         await person.FollowAsync("Add");
         await person.FollowAsync("Turn on");
         await person.TypeAsync("For whom", "Kitchen screen");

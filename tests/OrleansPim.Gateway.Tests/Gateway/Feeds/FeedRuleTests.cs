@@ -16,6 +16,10 @@ public sealed class FeedRuleTests
     [InlineData(" webcal://school.example/a.ics ", "https://school.example/a.ics"), InlineData("WEBCALS://school.example/a.ics", "https://school.example/a.ics")]
     [InlineData("http://school.example/a.ics", "https://school.example/a.ics"), InlineData("school.example/a.ics", "https://school.example/a.ics")]
     [InlineData("file:///calendar.ics", null), InlineData("webcal://10.0.0.1/a.ics", null), InlineData("two words", null), InlineData("", null)]
+    [InlineData("https://mia@club.example:p@ss w%rd@school.example/a.ics", "https://mia%40club.example:p%40ss%20w%25rd@school.example/a.ics")]
+    [InlineData("webcal://SCHOOL\\mia:a%40b:c@school.example", "https://SCHOOL%5Cmia:a%40b%3Ac@school.example/")]
+    [InlineData("https://school.example:8443/owa/mia@club.example/a.ics\u200B", "https://school.example:8443/owa/mia@club.example/a.ics")]
+    [InlineData("https://mia@school.example:secret@10.0.0.1/a.ics", null), InlineData("https://mia:se/cret@school.example/a.ics", null)]
     public void Typed_address_means_https_on_the_public_internet(string typed, string? meant)
     {
         using var fetcher = new FeedFetcher(new OutboundGuard(Options.Create(new OutboundOptions())), TimeProvider.System);
