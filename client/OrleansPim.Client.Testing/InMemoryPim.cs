@@ -13,7 +13,7 @@ namespace OrleansPim.Client.Testing;
 /// </remarks>
 public sealed class InMemoryPim : IAsyncDisposable
 {
-    private readonly ConcurrentQueue<NextAnswer> _answers = new();
+    private readonly InjectedFailures _failures = new();
     private readonly ConcurrentDictionary<string, MemorySubscriber> _subscribers = new(StringComparer.Ordinal);
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly MemoryRegions _regions;
@@ -26,7 +26,7 @@ public sealed class InMemoryPim : IAsyncDisposable
     public InMemoryPim(TimeProvider? time = null, Action<PimClientOptions>? configure = null)
     {
         time ??= TimeProvider.System;
-        var options = new PimClientOptions { MaximumAttempts = 1 };
+        var options = new PimClientOptions { MaximumAttempts = 1, PositionKey = "the key of the in-memory service" };
         configure?.Invoke(options);
         var meters = _services.GetRequiredService<IMeterFactory>();
         _regions = new MemoryRegions(time, meters);
@@ -39,8 +39,36 @@ public sealed class InMemoryPim : IAsyncDisposable
     /// <summary>Gets the client to pass to the code under test. It cannot list admin actions.</summary>
     public PimClient Client { get; }
 
-    /// <summary>Makes the next change, provisioning or device operation fail. Several injected failures apply in order. Reads never fail.</summary>
-    public void Answer(NextAnswer next) => _answers.Enqueue(next);
+    /// <summary>Makes the next change, provisioning or device operation fail. Several injected failures apply in order. Reads are not affected.</summary>
+    public void Answer(NextAnswer next) => _failures.Answers.Enqueue(next);
+
+    /// <summary>Makes every call, including reads and the health check, throw <see cref="UnavailableException"/> until <see cref="Recover"/>.</summary>
+    public void StartOutage() => _failures.Outage = () => new UnavailableException("Injected failure: no region responded.");
+
+    /// <summary>Like <see cref="StartOutage"/>, but the exceptions carry <see cref="UnavailableException.RetryAfter"/>.</summary>
+    public void StartOverload(TimeSpan retryAfter)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(retryAfter, TimeSpan.Zero);
+        _failures.Outage = () => new UnavailableException("Injected failure: the silo is overloaded.") { RetryAfter = retryAfter };
+    }
+
+    /// <summary>Ends an outage or overload.</summary>
+    public void Recover() => _failures.Outage = null;
+
+    /// <summary>
+    /// Puts a subscriber on hold, as when a device reveals a data loss. Its calls throw <see cref="UnavailableException"/> until <see cref="LiftHoldAsync"/>.
+    /// </summary>
+    /// <exception cref="InvalidException">The subscriber does not exist.</exception>
+    public Task HoldAsync(SubscriberId subscriber, CancellationToken cancellationToken) => Find(subscriber.Value).HoldAsync(cancellationToken);
+
+    /// <summary>Lifts a hold, as an operator would. Items and sync positions remain valid.</summary>
+    /// <exception cref="InvalidException">The subscriber is not on hold.</exception>
+    public Task LiftHoldAsync(SubscriberId subscriber, CancellationToken cancellationToken) => Find(subscriber.Value).LiftHoldAsync(cancellationToken);
+
+    /// <summary>Expires all sync positions issued so far for a subscriber's collections, as when the service discards old deletions.</summary>
+    /// <exception cref="InvalidException">The subscriber does not exist.</exception>
+    public Task ExpirePositionsAsync(SubscriberId subscriber, CancellationToken cancellationToken) =>
+        Find(subscriber.Value).ExpirePositionsAsync(cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -50,5 +78,22 @@ public sealed class InMemoryPim : IAsyncDisposable
         await _services.DisposeAsync().ConfigureAwait(false);
     }
 
-    private MemorySubscriber Find(string id) => _subscribers.GetOrAdd(id, static (key, pim) => new MemorySubscriber(pim._regions.NewGrain(SubscriberId.Parse(key)), pim._answers), this);
+    internal MemorySubscriber Find(string id) =>
+        _subscribers.GetOrAdd(id, static (key, pim) => new MemorySubscriber(pim._regions.NewGrain(SubscriberId.Parse(key)), pim._failures), this);
+}
+
+/// <summary>The failures that a test has injected, shared by all subscribers. Thread-safe.</summary>
+internal sealed class InjectedFailures
+{
+    private volatile Func<UnavailableException>? _outage;
+
+    /// <summary>The failures of the next changes.</summary>
+    public ConcurrentQueue<NextAnswer> Answers { get; } = new();
+
+    /// <summary>Creates the failure of every call, or is <see langword="null"/> while the service is available.</summary>
+    public Func<UnavailableException>? Outage
+    {
+        get => _outage;
+        set => _outage = value;
+    }
 }

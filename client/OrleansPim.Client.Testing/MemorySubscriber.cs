@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Orleans.Concurrency;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.History;
@@ -10,8 +9,8 @@ namespace OrleansPim.Client.Testing;
 
 /// <summary>One subscriber's grain without Orleans around it: its calls take turns, and fail when a test wants them to.</summary>
 /// <param name="grain">The grain.</param>
-/// <param name="answers">What becomes of the next changes.</param>
-internal sealed class MemorySubscriber(SubscriberGrain grain, ConcurrentQueue<NextAnswer> answers) : ISubscriberGrain, IAsyncDisposable
+/// <param name="failures">The injected failures.</param>
+internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFailures failures) : ISubscriberGrain, IAsyncDisposable
 {
     // What a call awaits goes on here as well: one step at a time, as on a grain's own scheduler.
     private readonly TaskFactory _turns = new(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
@@ -120,7 +119,13 @@ internal sealed class MemorySubscriber(SubscriberGrain grain, ConcurrentQueue<Ne
         CommitAsync(grain => grain.ShareAsync(requestId, device, change, cancellationToken));
 
     public Task<SharedAnswer> ReadSharedAsync(SharedRead read, CancellationToken cancellationToken) =>
-        RunAsync(grain => grain.ReadSharedAsync(read, cancellationToken));
+        RunAsync(async grain =>
+        {
+            if (read.Sync is not { } sync)
+                return await grain.ReadSharedAsync(read, cancellationToken);
+            var answer = await grain.ReadSharedAsync(read with { Sync = WithoutWaitIfExpired(sync) }, cancellationToken);
+            return answer with { Sync = ApplyExpiry(sync, answer.Sync) };
+        });
 
     public Task<ChangeResult> ChangeSharedAsync(SharePass pass, ChangeRequest request, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.ChangeSharedAsync(pass, request, cancellationToken));
@@ -137,7 +142,8 @@ internal sealed class MemorySubscriber(SubscriberGrain grain, ConcurrentQueue<Ne
 
     public Task<IReadOnlyList<Item?>> GetItemsAsync(CollectionId collection, IReadOnlyList<ItemName> names, CancellationToken cancellationToken) => RunAsync(grain => grain.GetItemsAsync(collection, names, cancellationToken));
 
-    public Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken) => RunAsync(grain => grain.SyncAsync(request, cancellationToken));
+    public Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken) =>
+        RunAsync(async grain => ApplyExpiry(request, await grain.SyncAsync(WithoutWaitIfExpired(request), cancellationToken)));
 
     public Task<PushResult> RegisterPushAsync(PushRegistration registration, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.RegisterPushAsync(registration, cancellationToken));
@@ -156,7 +162,7 @@ internal sealed class MemorySubscriber(SubscriberGrain grain, ConcurrentQueue<Ne
 
     private async Task<T> CommitAsync<T>(Func<SubscriberGrain, Task<T>> call)
     {
-        if (!answers.TryDequeue(out var answer))
+        if (failures.Outage is not null || !failures.Answers.TryDequeue(out var answer))
             return await RunAsync(call);
         if (answer == NextAnswer.UnknownButDone)
             await RunAsync(call);
@@ -168,7 +174,9 @@ internal sealed class MemorySubscriber(SubscriberGrain grain, ConcurrentQueue<Ne
         };
     }
 
-    private async Task<T> RunAsync<T>(Func<SubscriberGrain, Task<T>> call)
+    private Task<T> RunAsync<T>(Func<SubscriberGrain, Task<T>> call) => failures.Outage is { } outage ? Task.FromException<T>(outage()) : TakeTurnAsync(call);
+
+    private async Task<T> TakeTurnAsync<T>(Func<SubscriberGrain, Task<T>> call)
     {
         try
         {

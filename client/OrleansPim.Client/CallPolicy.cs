@@ -19,6 +19,12 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     /// <summary>The clock of all waits.</summary>
     internal TimeProvider Time => time;
 
+    /// <summary>The library's options.</summary>
+    internal PimClientOptions Options => _options;
+
+    /// <summary>The connection that starts in the background, or <see langword="null"/> if the host connects before it serves.</summary>
+    internal SiloConnection? Connection { get; init; }
+
     private readonly PimClientOptions _options = options.Value;
     private readonly AttemptRace _race = new(options.Value.AnswerPatience, options.Value.RetryDelay, losses, time);
 
@@ -64,6 +70,7 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
     internal async Task<TResult> ExecuteWaitingAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, TimeSpan wait, CancellationToken cancellationToken)
     {
+        await RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, losses.Next);
         Task<TResult>? answer = null;
         try
@@ -100,9 +107,22 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
         }
     }
 
+    /// <summary>Executes a call exactly once, but not before the first connection exists.</summary>
+    internal async Task<TResult> ExecuteOnceConnectedAsync<TState, TResult>(
+        TState state, Func<TState, CancellationToken, Task<TResult>> call, CancellationToken cancellationToken)
+    {
+        await RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
+        return await ExecuteOnceAsync(state, call, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Refuses a call before the first connection. Nothing was sent, so even a change has a known outcome.</summary>
+    internal Task RequireConnectionAsync(CancellationToken cancellationToken) =>
+        Connection is { IsConnected: false } connection ? connection.RequireAsync(cancellationToken) : Task.CompletedTask;
+
     private async Task<TResult> ExecuteAsync<TState, TResult>(
         TState state, Func<TState, CancellationToken, Task<TResult>> call, bool isChange, bool isAlone, CancellationToken cancellationToken)
     {
+        await RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
         var start = time.GetTimestamp();
         var heard = start;
         var delay = _options.RetryDelay;

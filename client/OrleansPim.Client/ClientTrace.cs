@@ -50,7 +50,8 @@ internal readonly struct TracedCalls(CallPolicy policy, string method)
 
     /// <summary>Makes one call once.</summary>
     public Task<TResult> ExecuteOnceAsync<TState, TResult>(TState state, Func<TState, CancellationToken, Task<TResult>> call, CancellationToken cancellationToken) =>
-        ClientTrace.RunAsync(method, (state, call, cancellationToken), static one => CallPolicy.ExecuteOnceAsync(one.state, one.call, one.cancellationToken));
+        ClientTrace.RunAsync(
+            method, (policy, state, call, cancellationToken), static one => one.policy.ExecuteOnceConnectedAsync(one.state, one.call, one.cancellationToken));
 
     /// <summary>Makes one call that may answer late.</summary>
     public Task<TResult> ExecuteWaitingAsync<TState, TResult>(TState state, Func<TState, CancellationToken, Task<TResult>> call, TimeSpan wait, CancellationToken cancellationToken) =>

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace OrleansPim.Client;
 
 /// <summary>The operations that a front end needs on one subscriber, as an interface that tests can substitute.</summary>
@@ -9,6 +11,63 @@ public interface ISubscriberClient
 {
     /// <summary>Gets the subscriber id.</summary>
     SubscriberId Id { get; }
+
+    /// <inheritdoc cref="SubscriberClient.History"/>
+    SubscriberHistory History => throw Unsupported();
+
+    /// <inheritdoc cref="SubscriberClient.Access"/>
+    SubscriberAccess Access => throw Unsupported();
+
+    /// <inheritdoc cref="SubscriberClient.Push"/>
+    SubscriberPush Push => throw Unsupported();
+
+    /// <inheritdoc cref="SubscriberClient.Feeds"/>
+    SubscriberFeeds Feeds => throw Unsupported();
+
+    /// <summary>Validates and stores a contact, event, task, photo or video of any allowed size, or stores no item at all.</summary>
+    /// <param name="write">The item's place and the conditions.</param>
+    /// <param name="body">The bytes, which are stored unchanged. A stream is read to its end and is not disposed; a photo is never buffered whole.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The new ETag in <see cref="ChangeResult.Outcomes"/>, or a <see cref="ChangeResult.Refusal"/>, for example for a stale ETag.</returns>
+    /// <exception cref="InvalidException">
+    /// <see cref="InvalidReason.Format"/>, <see cref="InvalidReason.TooLarge"/> or <see cref="InvalidReason.UploadInterrupted"/>, among others.
+    /// </exception>
+    /// <exception cref="UnknownOutcomeException">The item may have been stored. Retry with <see cref="ItemWrite.RequestId"/>.</exception>
+    Task<ChangeResult> WriteItemAsync(ItemWrite write, Stream body, CancellationToken cancellationToken) => throw Unsupported();
+
+    /// <inheritdoc cref="WriteItemAsync(ItemWrite, Stream, CancellationToken)"/>
+    Task<ChangeResult> WriteItemAsync(ItemWrite write, byte[] body, CancellationToken cancellationToken) => throw Unsupported();
+
+    /// <summary>Reads an item of any size into memory.</summary>
+    /// <returns>The item, always with its <see cref="Item.Body"/>, or <see langword="null"/> if it does not exist.</returns>
+    Task<Item?> ReadItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) => throw Unsupported();
+
+    /// <summary>Opens an item of any size as a stream, which downloads the body as it is read.</summary>
+    /// <returns>The stream, or <see langword="null"/> if the item does not exist.</returns>
+    Task<ItemStream?> OpenItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) => throw Unsupported();
+
+    /// <summary>Yields the changes since a position, and ends. There is always at least one page, even if nothing changed.</summary>
+    /// <param name="collection">The collection to sync.</param>
+    /// <param name="position">The <see cref="ChangePage.Position"/> of the last applied page, or <see langword="null"/> to get all current items.</param>
+    /// <param name="device">The device that syncs. If its position reveals a data loss, it is reported to operators.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
+    /// <exception cref="InvalidException">
+    /// <see cref="InvalidReason.PositionExpired"/>, <see cref="InvalidReason.Position"/> or <see cref="InvalidReason.CollectionMissing"/>.
+    /// </exception>
+    /// <exception cref="InvalidOperationException"><see cref="PimClientOptions.PositionKey"/> is not set.</exception>
+    IAsyncEnumerable<ChangePage> CatchUpAsync(CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken) =>
+        throw Unsupported();
+
+    /// <summary>
+    /// Yields the changes since a position, and then further changes as they happen. It waits out outages and holds, and ends only by cancellation or an
+    /// exception.
+    /// </summary>
+    /// <inheritdoc cref="CatchUpAsync"/>
+    IAsyncEnumerable<ChangePage> FollowAsync(CollectionId collection, string? position, DeviceId device, CancellationToken cancellationToken) =>
+        throw Unsupported();
+
+    /// <summary>Gets the subscriber's devices, collections, shares, mass deletions and storage use.</summary>
+    Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken) => throw Unsupported();
 
     /// <inheritdoc cref="SubscriberClient.ProvisionAsync(RequestId, DeviceId, CancellationToken)"/>
     Task<ProvisionResult> ProvisionAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken);
@@ -48,7 +107,8 @@ public interface ISubscriberClient
     /// <exception cref="InvalidException">
     /// <see cref="InvalidReason.CollectionMissing"/>: the collection does not exist. A missing collection is never reported as empty.
     /// </exception>
-    IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken) => ItemListing.ReadAsync(this, request, cancellationToken);
+    IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken) =>
+        CollectionListing.ReadAsync(this, request, cancellationToken);
 
     /// <inheritdoc cref="SubscriberClient.GetItemAsync"/>
     async Task<Item?> GetItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) =>
@@ -82,4 +142,6 @@ public interface ISubscriberClient
 
     /// <inheritdoc cref="SubscriberClient.ReadContentAsync"/>
     IAsyncEnumerable<ReadOnlyMemory<byte>> ReadContentAsync(ContentReference content, CancellationToken cancellationToken);
+
+    private static NotSupportedException Unsupported([CallerMemberName] string member = "") => new($"This substitute does not implement {member}.");
 }

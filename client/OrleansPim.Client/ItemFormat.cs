@@ -9,7 +9,7 @@ public static class ItemFormat
     /// <param name="name">The item's name in the collection, such as <c>bob.vcf</c>.</param>
     /// <param name="body">
     /// One vCard of version 3.0 or 4.0, or one calendar object, of at most <see cref="PutItem.MaximumInlineLength"/> bytes. It is stored byte for byte. For a
-    /// longer body, send <see cref="PutItem.Content"/> instead of the body.
+    /// longer body, use <c>WriteItemAsync</c>.
     /// </param>
     /// <exception cref="InvalidException"><see cref="InvalidReason.Format"/>: the body is not valid. The message describes the problem.</exception>
     public static PutItem ToPut(CollectionId collection, ItemName name, byte[] body)
@@ -34,16 +34,24 @@ public static class ItemFormat
         }
     }
 
-    private static (string Uid, string Component, string ContentType) Read(CollectionKind kind, byte[] body)
+    /// <summary>Validates a contact or calendar object, and returns the values that the ledger indexes.</summary>
+    /// <exception cref="ContentFormatException">The body is malformed.</exception>
+    internal static (string Uid, string Component, string ContentType) Identify(CollectionKind kind, ReadOnlyMemory<byte> body)
+    {
+        if (kind == CollectionKind.AddressBook)
+            return (VCard.Read(body).Uid, VCard.ComponentName, $"{VCard.MediaType}; charset=utf-8");
+        var read = CalendarObject.Read(body);
+        return (read.Uid, read.ComponentName, $"{CalendarObject.MediaType}; charset=utf-8");
+    }
+
+    /// <summary>Like <see cref="Identify"/>, but reports a malformed body as <see cref="InvalidReason.Format"/>.</summary>
+    internal static (string Uid, string Component, string ContentType) Read(CollectionKind kind, ReadOnlyMemory<byte> body)
     {
         try
         {
-            if (kind == CollectionKind.AddressBook)
-                return (VCard.Read(body).Uid, VCard.ComponentName, $"{VCard.MediaType}; charset=utf-8");
-            if (kind == CollectionKind.Photos)
-                throw new InvalidException(InvalidReason.Format, "A photo has no UID. Create its PutItem directly.");
-            var read = CalendarObject.Read(body);
-            return (read.Uid, read.ComponentName, $"{CalendarObject.MediaType}; charset=utf-8");
+            return kind == CollectionKind.Photos
+                ? throw new InvalidException(InvalidReason.Format, "A photo has no UID. Create its PutItem directly.")
+                : Identify(kind, body);
         }
         catch (ContentFormatException exception)
         {

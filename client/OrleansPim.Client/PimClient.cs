@@ -12,7 +12,7 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
 
     /// <summary>Returns a client for one subscriber, which need not exist yet. Makes no remote call.</summary>
     public SubscriberClient Subscriber(SubscriberId id) =>
-        new(id, grains.GetGrain<ISubscriberGrain>(id.Value), policy, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems);
+        new(id, GrainOf(id), policy, requestIds, instruments, options.Value.SubscriberQuota, options.Value.ChecksItems);
 
     /// <summary>Returns a client for the collections shared by and with a subscriber. Makes no remote call.</summary>
     public SubscriberShares Shares(SubscriberId id) => new(this, Subscriber(id), requestIds, policy.Time);
@@ -21,8 +21,9 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
 
     /// <summary>Gets the admin actions performed on a subscriber's account, oldest first.</summary>
     /// <exception cref="PimException">The actions cannot be read now.</exception>
-    public Task<IReadOnlyList<AccountOrder>> GetOrdersAsync(SubscriberId id, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<AccountOrder>> GetOrdersAsync(SubscriberId id, CancellationToken cancellationToken)
     {
+        await policy.RequireConnectionAsync(cancellationToken).ConfigureAwait(false);
         IAccountOrdersGrain grain;
         try
         {
@@ -33,6 +34,9 @@ public sealed class PimClient(IGrainFactory grains, CallPolicy policy, RequestId
             throw new UnavailableException("The silos' version does not keep an audit log of admin actions.", exception);
         }
 
-        return policy.ExecuteAsync(grain, static (one, token) => one.GetAsync(token), isChange: false, cancellationToken);
+        return await policy.ExecuteAsync(grain, static (one, token) => one.GetAsync(token), isChange: false, cancellationToken).ConfigureAwait(false);
     }
+
+    private ISubscriberGrain GrainOf(SubscriberId id) =>
+        policy.Connection is { IsConnected: false } ? PendingSubscriber.Of(grains, id) : grains.GetGrain<ISubscriberGrain>(id.Value);
 }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 
 namespace OrleansPim.Client;
 
-/// <summary>Retry, quota and validation options for the client library.</summary>
+/// <summary>Retry, quota, validation and sync options for the client library.</summary>
 public sealed class PimClientOptions
 {
     /// <summary>The maximum value of <see cref="AnswerPatience"/>.</summary>
@@ -48,6 +48,20 @@ public sealed class PimClientOptions
     /// <see langword="true"/>. Disable it only if you validate bodies yourself: an unvalidated body is stored as is, and phones may reject it.
     /// </summary>
     public bool ChecksItems { get; set; } = true;
+
+    /// <summary>
+    /// Gets or sets the maximum size of a contact, event or task that <c>WriteItemAsync</c> accepts, in bytes, from 16 KiB to 64 MiB. The default is 10 MiB, as
+    /// in the gateway.
+    /// </summary>
+    [Range(16 * 1024, 64 * 1024 * 1024)]
+    public int MaximumItemLength { get; set; } = 10 * 1024 * 1024;
+
+    /// <summary>
+    /// Gets or sets the secret that signs sync positions: at least 32 characters. Only <see cref="ISubscriberClient.CatchUpAsync"/> and
+    /// <see cref="ISubscriberClient.FollowAsync"/> need it. It must be the same on all instances and across restarts: a new key invalidates every position.
+    /// </summary>
+    [MinLength(32)]
+    public string? PositionKey { get; set; }
 }
 
 /// <summary>Checks <see cref="PimClientOptions"/> at start.</summary>

@@ -10,7 +10,7 @@ public static class PimClientServiceCollectionExtensions
 {
     /// <summary>
     /// Registers <see cref="PimClient"/>, also as <see cref="IPimClient"/>. It uses the <see cref="IGrainFactory"/> of the Orleans client or silo in the same
-    /// container.
+    /// container. An application without either calls <c>AddOrleansPim</c> instead.
     /// </summary>
     /// <param name="services">The service collection.</param>
     /// <param name="configure">Configures the options, which are validated at startup.</param>

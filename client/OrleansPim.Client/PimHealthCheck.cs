@@ -19,7 +19,7 @@ public sealed class PimHealthCheck(PimClient client) : IHealthCheck
         }
         catch (PimException exception)
         {
-            return new HealthCheckResult(context.Registration.FailureStatus, exception.Message, exception);
+            return new HealthCheckResult(context.Registration?.FailureStatus ?? HealthStatus.Unhealthy, exception.Message, exception);
         }
     }
 }

@@ -40,16 +40,9 @@ public sealed partial class SubscriberClient
         return (await ReadSharedAsync(read, cancellationToken).ConfigureAwait(false)).TrialRefusal;
     }
 
-    /// <summary>The whole body of a contact, event or task.</summary>
-    internal async Task<byte[]> ReadBodyAsync(byte[]? inline, ContentReference? content, CancellationToken cancellationToken)
-    {
-        if (inline is not null)
-            return inline;
-        using var whole = new MemoryStream((int)(content ?? throw new CorruptException("An item has neither body nor content.")).Length);
-        await foreach (var chunk in ReadContentAsync(content, cancellationToken).ConfigureAwait(false))
-            whole.Write(chunk.Span);
-        return whole.Length == whole.Capacity ? whole.GetBuffer() : whole.ToArray();
-    }
+    /// <summary>The whole body of an item.</summary>
+    internal ValueTask<byte[]> ReadBodyAsync(byte[]? inline, ContentReference? content, CancellationToken cancellationToken) =>
+        ContentReader.ReadAllAsync(this, inline, content, cancellationToken);
 
     private ICollectionSource? SourceOf(CollectionId collection) => Source is { } source && source.Id == collection ? source : null;
 

@@ -215,9 +215,10 @@ public sealed partial class SubscriberClient : ISubscriberClient
         (_grain, request), static (call, token) => call._grain.ListAsync(call.request, token), isChange: false, cancellationToken);
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken) => ItemListing.ReadAsync(this, request, cancellationToken);
+    public IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken) =>
+        CollectionListing.ReadAsync(this, request, cancellationToken);
 
-    /// <summary>Gets one item by name.</summary>
+    /// <summary>Gets one item by name, with its body only if that is inline. <see cref="ReadItemAsync"/> returns a body of any size.</summary>
     /// <returns>The item, or <see langword="null"/> if it does not exist.</returns>
     public async Task<Item?> GetItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken)
     {

@@ -41,6 +41,23 @@ public sealed partial class LibraryPageTests
     public void Sample_that_does_not_compile_is_found(string line) =>
         Assert.NotEmpty(Errors(Programs($"```csharp\nusing System.Text;\nvar text = \"\";\n```\nThen:\n```csharp\n{line}\n```\n").Last()));
 
+    [Fact]
+    public void Quotes_are_from_the_sample_front_end_which_has_fewer_than_200_lines()
+    {
+        var sources = SourcesOf("client/OrleansPim.Sample/");
+        var quotes = Quote().Matches(Repository.Read("docs/library.md")).Select(match => Unindent(match.Groups[1].Value)).ToList();
+        var quotable = Unindent(sources + SourcesOf("tests/OrleansPim.Sample.Tests/"));
+
+        Assert.InRange(sources.Count(character => character == '\n'), 1, 199);
+        Assert.NotEmpty(quotes);
+        Assert.All(quotes, quote => Assert.Contains(quote, quotable, StringComparison.Ordinal));
+    }
+
+    private static string SourcesOf(string folder) =>
+        string.Concat(Repository.Sources.Where(file => file.Path.StartsWith(folder, StringComparison.Ordinal)).Select(file => file.Text));
+
+    private static string Unindent(string code) => string.Join('\n', code.Split('\n').Select(line => line.TrimStart()));
+
     private static IEnumerable<string> Programs(string page)
     {
         var program = "";
@@ -59,4 +76,8 @@ public sealed partial class LibraryPageTests
 
     [GeneratedRegex("^```csharp\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Sample();
+
+    // A block marked "cs" is not compiled here, because it is a quote from a project that is.
+    [GeneratedRegex("^```cs\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex Quote();
 }

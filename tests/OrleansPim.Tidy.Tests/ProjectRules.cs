@@ -20,6 +20,7 @@ public sealed class ProjectRules
         ["Formats"] = [],
         ["Client"] = ["Contracts", "Formats"],
         ["Client.Testing"] = ["Client", "Grains", "Replication"],
+        ["Sample"] = ["Client"],
         ["Pages"] = [],
         ["Outbound"] = ["Client"],
         ["Gateway"] = ["Client", "Formats", "Outbound"],

@@ -89,6 +89,22 @@ public sealed class SubscriberShares
             && await TellAsync(link, new SwitchReminders(link.PassOf(_own.Id), isOn), cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Lists the shares that the subscriber has received, including invitations.</summary>
+    public async Task<IReadOnlyList<ReceivedShare>> ListAsync(CancellationToken cancellationToken)
+    {
+        var info = await _own.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        return await ListAsync(Of(info).Links, info.Profile?.Language, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns a client that reads, writes and syncs a received share. Use it for one request, and only for that collection.</summary>
+    /// <param name="address">The share's <see cref="ShareLink.Address"/>. The collection exists only if the share was accepted.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<ISubscriberClient> OpenAsync(CollectionId address, CancellationToken cancellationToken)
+    {
+        var info = await _own.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
+        return _own.With(info, Open(info, address));
+    }
+
     /// <summary>
     /// Resolves mounts by querying their owners in parallel. A share whose owner cannot be read now is included; a mount whose grant was revoked is removed.
     /// </summary>

@@ -1,5 +1,3 @@
-using OrleansPim.Gateway.Requests;
-
 namespace OrleansPim.Gateway.Photos;
 
 /// <summary>A photo that was read from a stream, ready to be stored: short ones inline, longer ones uploaded already.</summary>

@@ -14,13 +14,11 @@ internal static class ItemBody
             await output.WriteAsync(body.AsMemory((int)start, (int)length), cancellationToken);
             return;
         }
-        var content = item.Info.Content ?? throw new CorruptException("An item has neither body nor content.");
-        for (var index = (int)(start / ContentReference.ChunkLength); length > 0; index++)
+        while (length > 0)
         {
-            var chunk = await ReadChunkAsync(subscriber, content, index, cancellationToken);
-            var offset = (int)(start - ((long)index * ContentReference.ChunkLength));
-            var part = (int)Math.Min(chunk.Length - offset, length);
-            await output.WriteAsync(chunk.AsMemory(offset, part), cancellationToken);
+            var rest = await ContentReader.ReadFromAsync(subscriber, item, start, cancellationToken);
+            var part = (int)Math.Min(rest.Length, length);
+            await output.WriteAsync(rest[..part], cancellationToken);
             start += part;
             length -= part;
         }
@@ -41,26 +39,6 @@ internal static class ItemBody
     }
 
     /// <summary>The whole body; for contacts and calendar objects, whose length is limited.</summary>
-    public static async ValueTask<ReadOnlyMemory<byte>> ReadAsync(SubscriberClient subscriber, Item item, CancellationToken cancellationToken)
-    {
-        if (item.Body is { } body)
-            return body;
-        var content = item.Info.Content ?? throw new CorruptException("An item has neither body nor content.");
-        if (content.Chunks.Count == 1)
-            return await ReadChunkAsync(subscriber, content, 0, cancellationToken);
-        var whole = new byte[content.Length];
-        var length = 0;
-        for (var index = 0; index < content.Chunks.Count; index++)
-        {
-            var chunk = await ReadChunkAsync(subscriber, content, index, cancellationToken);
-            chunk.CopyTo(whole, length);
-            length += chunk.Length;
-        }
-        return whole;
-    }
-
-    private static async Task<byte[]> ReadChunkAsync(
-        SubscriberClient subscriber, ContentReference content, int index, CancellationToken cancellationToken) =>
-        await subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken)
-            ?? throw new CorruptException($"Content {content.Sha256} is missing chunk {content.Chunks[index]}.");
+    public static async ValueTask<ReadOnlyMemory<byte>> ReadAsync(SubscriberClient subscriber, Item item, CancellationToken cancellationToken) =>
+        await ContentReader.ReadAllAsync(subscriber, item.Body, item.Info.Content, cancellationToken);
 }

@@ -77,4 +77,15 @@ public enum InvalidReason
 
     /// <summary>The caller has written to another subscriber's ledger too often. Unlike the other reasons, this one is transient: retry later.</summary>
     RateLimited = 55,
+
+    /// <summary>The sync position is truncated, altered, or was issued for another subscriber or collection. The client library reports this.</summary>
+    Position = 70,
+
+    /// <summary>
+    /// The changes since the sync position are no longer known. Sync again without a position, and replace the local copy. The client library reports this.
+    /// </summary>
+    PositionExpired = 71,
+
+    /// <summary>The stream of an item's body failed or ended early. No item was stored. The client library reports this.</summary>
+    UploadInterrupted = 72,
 }

@@ -1,10 +1,13 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace OrleansPim.Contracts.Identity;
 
 /// <summary>Identifies a device of a subscriber. It is the label under which the device's app password is listed and revoked.</summary>
 /// <param name="Value">1 to 64 characters from <c>a-z 0-9 . _ -</c>.</param>
 [GenerateSerializer, Immutable, Alias("pim.DeviceId")]
+[JsonConverter(typeof(IdJsonConverter))]
 public readonly record struct DeviceId([property: Id(0)] string Value)
 {
     /// <summary>The maximum length of an id, in characters.</summary>
@@ -38,6 +41,19 @@ public readonly record struct DeviceId([property: Id(0)] string Value)
     /// <summary>Determines whether <paramref name="text"/> is a valid device id.</summary>
     public static bool IsValid(string? text) => text is { Length: > 0 and <= MaximumLength }
         && text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '.' or '_' or '-');
+
+    /// <summary>Parses a device id.</summary>
+    /// <exception cref="InvalidException">The text is malformed.</exception>
+    public static DeviceId Parse(string text) => TryParse(text, out var id)
+        ? id
+        : throw new InvalidException(InvalidReason.DeviceId, $"A device id must have 1 to {MaximumLength} characters from a-z 0-9 . _ -.");
+
+    /// <summary>Tries to parse a device id.</summary>
+    public static bool TryParse([NotNullWhen(true)] string? text, out DeviceId id)
+    {
+        id = IsValid(text) ? new DeviceId(text!) : default;
+        return id != default;
+    }
 
     /// <inheritdoc/>
     public override string ToString() => Value;

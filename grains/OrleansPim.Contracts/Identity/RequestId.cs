@@ -1,3 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
+
 namespace OrleansPim.Contracts.Identity;
 
 /// <summary>An idempotency key. A retry with the same id takes effect only once and returns the first result.</summary>
@@ -7,10 +10,24 @@ namespace OrleansPim.Contracts.Identity;
 /// refused with <see cref="InvalidReason.RequestId"/>. Names are not compared.
 /// </remarks>
 [GenerateSerializer, Immutable, Alias("pim.RequestId")]
+[JsonConverter(typeof(IdJsonConverter))]
 public readonly record struct RequestId([property: Id(0)] Guid Value)
 {
     /// <summary>The number of request ids that are remembered per subscriber.</summary>
     public const int Remembered = 1_024;
+
+    /// <summary>Parses a request id.</summary>
+    /// <exception cref="InvalidException">The text is malformed.</exception>
+    public static RequestId Parse(string text) => TryParse(text, out var id)
+        ? id
+        : throw new InvalidException(InvalidReason.RequestId, "A request id must be a GUID that is not all zeros.");
+
+    /// <summary>Tries to parse a request id, which is a GUID in any format.</summary>
+    public static bool TryParse([NotNullWhen(true)] string? text, out RequestId id)
+    {
+        id = Guid.TryParse(text, out var value) ? new RequestId(value) : default;
+        return id != default;
+    }
 
     /// <inheritdoc/>
     public override string ToString() => Value.ToString("N");

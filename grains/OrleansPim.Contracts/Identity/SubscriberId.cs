@@ -1,10 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
 
 namespace OrleansPim.Contracts.Identity;
 
 /// <summary>Permanently identifies a subscriber. It is the key of the grain and of the ledger, and a segment of every URL.</summary>
 /// <remarks>1 to <see cref="MaximumLength"/> characters from <c>a-z 0-9 . _ - + @</c>, beginning with a letter or digit.</remarks>
 [GenerateSerializer, Immutable, Alias("pim.SubscriberId")]
+[JsonConverter(typeof(IdJsonConverter))]
 public readonly record struct SubscriberId
 {
     /// <summary>The maximum length of an id, in characters.</summary>

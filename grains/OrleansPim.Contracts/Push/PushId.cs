@@ -1,11 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Serialization;
 
 namespace OrleansPim.Contracts.Push;
 
 /// <summary>Identifies a push registration of a subscriber.</summary>
 /// <param name="Value">A hash of the push address and the collection, so that a renewal has the same id.</param>
 [GenerateSerializer, Immutable, Alias("pim.PushId")]
+[JsonConverter(typeof(IdJsonConverter))]
 public readonly record struct PushId([property: Id(0)] Guid Value)
 {
     /// <summary>Returns the id for a push address and a collection.</summary>

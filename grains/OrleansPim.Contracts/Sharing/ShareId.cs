@@ -1,8 +1,11 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansPim.Contracts.Sharing;
 
 /// <summary>Identifies a share: the grant in the owner's ledger and the share mount in the recipient's.</summary>
 /// <param name="Value">128 random bits. The value is not a secret, because a grant is valid for only one recipient.</param>
 [GenerateSerializer, Immutable, Alias("pim.ShareId")]
+[JsonConverter(typeof(IdJsonConverter))]
 public readonly record struct ShareId([property: Id(0)] Guid Value)
 {
     private const string Prefix = "shared-";

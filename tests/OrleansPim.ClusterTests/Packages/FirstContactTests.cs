@@ -27,10 +27,9 @@ public sealed class FirstContactTests(PackedFolder packed)
         var project = folder.Make("FirstContact");
         await RunAsync(project, "new", "console");
         await RunAsync(project, "add", "package", "OrleansPim.Client");
-        await File.WriteAllTextAsync(
-            Path.Combine(project, "Program.cs"), sample.Replace("30000", $"{node.SiloGateway.Port}", StringComparison.Ordinal), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(project, "Program.cs"), sample, TestContext.Current.CancellationToken);
 
-        var run = await RunAsync(project, "run");
+        var run = await RunAsync(project, "run", "--", $"--OrleansPim:Silos={node.SiloGateway}");
 
         Assert.Contains("On a quorum of regions: entry ", run.Output, StringComparison.Ordinal);
     }

@@ -10,7 +10,7 @@ namespace OrleansPim.Gateway.Dav.Resources;
 /// <summary>Reads the body of a PUT and refuses what its collection does not take, before anything is stored.</summary>
 internal sealed class UploadReader(IOptions<GatewayOptions> options)
 {
-    private const string DefaultPhotoType = "application/octet-stream";
+    private const string DefaultPhotoType = ItemUpload.UnknownType;
 
     private static readonly FileExtensionContentTypeProvider Extensions = NewExtensions();
 
@@ -36,7 +36,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
             await CheckRoomAsync(call, length.Value);
         var body = await BodyReader.ReadAsync(call.Http, _options.MaximumItemLength, Preconditions.MaximumSize(kind));
         var (uid, component, contentType) = Identify(body, kind);
-        if (body.Length <= PutItem.MaximumInlineLength || call.Subscriber.Source is not null)
+        if (ItemUpload.IsSentWhole(call.Subscriber, body.Length))
             return new Upload(contentType, BodyReader.ToArray(body), null, uid, component);
 
         // A length that was told was judged above.
@@ -82,13 +82,8 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
 
     /// <summary>The same for whoever tells its owner what is malformed, with the text itself.</summary>
     /// <exception cref="ContentFormatException">It is malformed.</exception>
-    public static (string Uid, string Component, string ContentType) IdentifyOwn(ReadOnlyMemory<byte> body, CollectionKind kind)
-    {
-        if (kind == CollectionKind.AddressBook)
-            return (VCard.Read(body).Uid, VCard.ComponentName, "text/vcard; charset=utf-8");
-        var read = CalendarObject.Read(body);
-        return (read.Uid, read.ComponentName, "text/calendar; charset=utf-8");
-    }
+    public static (string Uid, string Component, string ContentType) IdentifyOwn(ReadOnlyMemory<byte> body, CollectionKind kind) =>
+        ItemFormat.Identify(kind, body);
 
     /// <summary>The client's media type if it is well formed and short, since it goes back into a header; otherwise the one that the name stands for.</summary>
     /// <remarks>File managers often send none, and would show the photo as an unknown file afterwards.</remarks>
@@ -108,11 +103,7 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
     {
         // What phones and cameras make, and web servers seldom serve.
         var extensions = new FileExtensionContentTypeProvider();
-        foreach (var (extension, type) in new[]
-        {
-            (".heic", "image/heic"), (".heif", "image/heif"), (".avif", "image/avif"), (".jxl", "image/jxl"), (".dng", "image/x-adobe-dng"), (".cr2", "image/x-canon-cr2"),
-            (".cr3", "image/x-canon-cr3"), (".nef", "image/x-nikon-nef"), (".arw", "image/x-sony-arw"), (".orf", "image/x-olympus-orf"), (".rw2", "image/x-panasonic-rw2"), (".raf", "image/x-fuji-raf"),
-        })
+        foreach (var (extension, type) in ItemUpload.CameraTypes)
             extensions.Mappings[extension] = type;
         return extensions;
     }

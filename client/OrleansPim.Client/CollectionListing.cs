@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace OrleansPim.Client;
 
 /// <summary>Reads a whole collection page by page.</summary>
-internal static class ItemListing
+internal static class CollectionListing
 {
     /// <inheritdoc cref="ISubscriberClient.ListItemsAsync"/>
     public static async IAsyncEnumerable<Item> ReadAsync(ISubscriberClient subscriber, ListRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Requests;
+namespace OrleansPim.Client;
 
 /// <summary>Reads what was read already, then the rest.</summary>
 internal sealed class PrefixedStream(ReadOnlyMemory<byte> prefix, Stream rest) : ForwardStream

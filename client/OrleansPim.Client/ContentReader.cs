@@ -1,0 +1,45 @@
+namespace OrleansPim.Client;
+
+/// <summary>Reads an item's body, which is inline or in chunks, for the library and the gateway. A missing or short chunk is always an error.</summary>
+internal static class ContentReader
+{
+    /// <summary>Returns the bytes from a position within the body to the end of the chunk that contains it.</summary>
+    public static async ValueTask<ReadOnlyMemory<byte>> ReadFromAsync(
+        SubscriberClient subscriber, Item item, long position, CancellationToken cancellationToken)
+    {
+        if (item.Body is { } body)
+            return body.AsMemory((int)position);
+        var content = item.Info.Content ?? throw NoBody();
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(position, content.Length);
+        var chunk = await ReadChunkAsync(subscriber, content, (int)(position / ContentReference.ChunkLength), cancellationToken).ConfigureAwait(false);
+        return chunk.AsMemory((int)(position % ContentReference.ChunkLength));
+    }
+
+    /// <summary>Returns the whole body.</summary>
+    public static async ValueTask<byte[]> ReadAllAsync(
+        SubscriberClient subscriber, byte[]? inline, ContentReference? content, CancellationToken cancellationToken)
+    {
+        if (inline is not null)
+            return inline;
+        if ((content ?? throw NoBody()).Length <= ContentReference.ChunkLength)
+            return await ReadChunkAsync(subscriber, content, 0, cancellationToken).ConfigureAwait(false);
+        var whole = new byte[content.Length];
+        for (var start = 0; start < whole.Length; start += ContentReference.ChunkLength)
+            (await ReadChunkAsync(subscriber, content, start / ContentReference.ChunkLength, cancellationToken).ConfigureAwait(false)).CopyTo(whole, start);
+        return whole;
+    }
+
+    private static async Task<byte[]> ReadChunkAsync(SubscriberClient subscriber, ContentReference content, int index, CancellationToken cancellationToken)
+    {
+        if (index >= content.Chunks.Count)
+            throw new CorruptException($"Content {content.Sha256} has too few chunks for its {content.Length} bytes.");
+        var chunk = await subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken).ConfigureAwait(false)
+            ?? throw new CorruptException($"Content {content.Sha256} is missing chunk {content.Chunks[index]}.");
+        var expected = Math.Min(ContentReference.ChunkLength, content.Length - ((long)index * ContentReference.ChunkLength));
+        return chunk.Length == expected
+            ? chunk
+            : throw new CorruptException($"Chunk {content.Chunks[index]} of content {content.Sha256} has {chunk.Length} bytes instead of {expected}.");
+    }
+
+    private static CorruptException NoBody() => new("An item has neither body nor content.");
+}

@@ -1,0 +1,117 @@
+using System.Net.Http.Headers;
+
+namespace OrleansPim.Client;
+
+/// <summary>Reads and validates an item's body, and uploads it if it is too long to go inline. No item exists until the caller commits the change.</summary>
+/// <remarks>The library and the gateway both store items this way.</remarks>
+internal static class ItemUpload
+{
+    /// <summary>The media type of a file of unknown format.</summary>
+    public const string UnknownType = "application/octet-stream";
+
+    /// <summary>The maximum length of a media type, in characters.</summary>
+    public const int MaximumTypeLength = 128;
+
+    /// <summary>Gets the media types of the files that phones and cameras create, by extension.</summary>
+    public static IReadOnlyDictionary<string, string> CameraTypes { get; } = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase)
+    {
+        [".jpg"] = "image/jpeg",
+        [".jpeg"] = "image/jpeg",
+        [".png"] = "image/png",
+        [".gif"] = "image/gif",
+        [".webp"] = "image/webp",
+        [".heic"] = "image/heic",
+        [".heif"] = "image/heif",
+        [".avif"] = "image/avif",
+        [".jxl"] = "image/jxl",
+        [".dng"] = "image/x-adobe-dng",
+        [".cr2"] = "image/x-canon-cr2",
+        [".cr3"] = "image/x-canon-cr3",
+        [".nef"] = "image/x-nikon-nef",
+        [".arw"] = "image/x-sony-arw",
+        [".orf"] = "image/x-olympus-orf",
+        [".rw2"] = "image/x-panasonic-rw2",
+        [".raf"] = "image/x-fuji-raf",
+        [".mp4"] = "video/mp4",
+        [".mov"] = "video/quicktime",
+    };
+
+    /// <summary>Returns the change that stores a body, without its conditions.</summary>
+    /// <exception cref="InvalidException">The body is malformed, too long or incomplete.</exception>
+    public static async Task<PutItem> PrepareAsync(
+        SubscriberClient subscriber, ItemWrite write, Stream source, int maximumItemLength, CancellationToken cancellationToken)
+    {
+        var isPhoto = write.Collection.Kind == CollectionKind.Photos;
+        using var body = UploadStream.Open(source, write.Length, isPhoto ? ContentReference.MaximumLength : maximumItemLength);
+        var put = new PutItem { Collection = write.Collection, Name = write.Name, ContentType = isPhoto ? PhotoType(write) : UnknownType };
+        if (isPhoto)
+            return await ReadPhotoAsync(subscriber, put, body, cancellationToken).ConfigureAwait(false);
+
+        using var buffer = new MemoryStream();
+        await body.CopyToAsync(buffer, cancellationToken).ConfigureAwait(false);
+        var (uid, component, type) = ItemFormat.Read(write.Collection.Kind, buffer.GetBuffer().AsMemory(0, (int)buffer.Length));
+        put = put with { ContentType = type, Uid = uid, Component = component };
+        buffer.Position = 0;
+        return IsSentWhole(subscriber, buffer.Length)
+            ? put with { Body = buffer.ToArray() }
+            : put with { Content = await subscriber.WriteContentAsync(buffer, cancellationToken).ConfigureAwait(false) };
+    }
+
+    /// <summary>Whether a contact or calendar object travels in its change. A source such as a share uploads long bodies itself.</summary>
+    public static bool IsSentWhole(SubscriberClient subscriber, long length) => length <= PutItem.MaximumInlineLength || subscriber.Source is not null;
+
+    private static async Task<PutItem> ReadPhotoAsync(SubscriberClient subscriber, PutItem put, Stream photo, CancellationToken cancellationToken)
+    {
+        var start = new byte[PutItem.MaximumInlineLength + 1];
+        var length = await photo.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
+        if (length <= PutItem.MaximumInlineLength)
+            return put with { Body = start[..length] };
+        using var whole = new PrefixedStream(start, photo);
+        return put with { Content = await subscriber.WriteContentAsync(whole, cancellationToken).ConfigureAwait(false) };
+    }
+
+    // A malformed type is not stored, because it goes back into a header.
+    private static string PhotoType(ItemWrite write) =>
+        MediaTypeHeaderValue.TryParse(write.ContentType, out var given) && given.MediaType is { Length: <= MaximumTypeLength } type
+        && !type.Equals(UnknownType, StringComparison.OrdinalIgnoreCase)
+            ? type
+            : CameraTypes.GetValueOrDefault(Path.GetExtension(write.Name.Value ?? ""), UnknownType);
+}
+
+/// <summary>Reads a caller's body, and throws instead of ending if the body is too long or incomplete.</summary>
+internal sealed class UploadStream : ForwardStream
+{
+    private readonly Stream _source;
+    private readonly long? _announced;
+    private readonly long _limit;
+    private long _read;
+
+    private UploadStream(Stream source, long? announced, long limit) => (_source, _announced, _limit) = (source, announced, limit);
+
+    /// <exception cref="InvalidException">The announced length is over the limit.</exception>
+    public static UploadStream Open(Stream source, long? announced, long limit) => announced > limit ? throw TooLarge(limit) : new(source, announced, limit);
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        int read;
+        try
+        {
+            read = await _source.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is IOException or InvalidDataException)
+        {
+            throw new InvalidException(InvalidReason.UploadInterrupted, $"The body failed after {_read} bytes, so no item was stored: {exception.Message}");
+        }
+
+        _read += read;
+        if (_read > _limit)
+            throw TooLarge(_limit);
+        if (_read > _announced)
+            throw new InvalidException(InvalidReason.Argument, $"The body is longer than the announced {_announced} bytes, so no item was stored.");
+        return read == 0 && !buffer.IsEmpty && _read < _announced
+            ? throw new InvalidException(InvalidReason.UploadInterrupted, $"The body ended after {_read} of {_announced} bytes, so no item was stored.")
+            : read;
+    }
+
+    private static InvalidException TooLarge(long limit) => new(InvalidReason.TooLarge, $"An item in this collection is limited to {limit} bytes.");
+}

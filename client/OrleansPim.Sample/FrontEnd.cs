@@ -1,0 +1,96 @@
+using System.Globalization;
+using System.Net.ServerSentEvents;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.Net.Http.Headers;
+using OrleansPim.Client;
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+
+namespace OrleansPim.Sample;
+
+/// <summary>A small HTTP front end for phones. Every route takes a collection, such as <c>?collection=addressBook/contacts</c>.</summary>
+public static class FrontEnd
+{
+    /// <summary>Maps the routes, which need an <see cref="IPimClient"/> among the services.</summary>
+    public static void MapFrontEnd(this WebApplication app)
+    {
+        app.Use(ReportFailuresAsync);
+        app.MapPut("/items/{name}", PutAsync).WithMetadata(new DisableRequestSizeLimitAttribute());
+        app.MapGet("/items/{name}", GetAsync);
+        app.MapDelete("/items/{name}", DeleteAsync);
+        app.MapGet("/changes", CatchUpAsync);
+        app.MapGet("/events", FollowAsync);
+    }
+
+    private static async Task<IResult> PutAsync(Caller caller, CollectionId collection, ItemName name, HttpRequest request, CancellationToken stop)
+    {
+        var write = new ItemWrite(collection, name, caller.Device)
+        {
+            IfMatch = IfMatchOf(request),
+            MustNotExist = request.Headers.IfNoneMatch == "*",
+            Length = request.ContentLength,
+            ContentType = request.ContentType,
+        };
+        return Answer(await caller.Subscriber.WriteItemAsync(write, request.Body, stop));
+    }
+
+    private static async Task<IResult> GetAsync(Caller caller, CollectionId collection, ItemName name, CancellationToken stop)
+    {
+        if (await caller.Subscriber.OpenItemAsync(collection, name, stop) is not { } item)
+            return Results.NotFound();
+        var tag = new EntityTagHeaderValue($"\"{item.Info.ETag}\"");
+        return Results.Stream(item, item.Info.ContentType, name.Value, entityTag: tag, enableRangeProcessing: true);
+    }
+
+    private static async Task<IResult> DeleteAsync(Caller caller, CollectionId collection, ItemName name, HttpRequest request, CancellationToken stop)
+    {
+        var delete = new DeleteItem { Collection = collection, Name = name, IfMatch = IfMatchOf(request) };
+        return Answer(await caller.Subscriber.ChangeAsync(caller.Device, [delete], stop));
+    }
+
+    // One page per request. The phone asks again with the page's position while it has more.
+    private static async Task<ChangePage> CatchUpAsync(Caller caller, CollectionId collection, string? position, CancellationToken stop) =>
+        await caller.Subscriber.CatchUpAsync(collection, position, caller.Device, stop).FirstAsync(stop);
+
+    private static async Task FollowAsync(Caller caller, CollectionId collection, string? position, HttpContext http, IHostApplicationLifetime host)
+    {
+        using var stopping = host.ApplicationStopping.Register(http.Abort);
+        var pages = caller.Subscriber.FollowAsync(collection, position, caller.Device, http.RequestAborted);
+        await TypedResults.ServerSentEvents(pages.Select(page => new SseItem<ChangePage>(page))).ExecuteAsync(http);
+    }
+
+    private static ETag? IfMatchOf(HttpRequest request) => request.Headers.IfMatch.Count > 0 ? ETag.Parse(request.Headers.IfMatch.ToString()) : null;
+
+    private static IResult Answer(ChangeResult result) => result.Refusal?.Reason switch
+    {
+        null => Results.Ok(result.Outcomes[0]),
+        RefusalReason.PreconditionFailed => Results.Problem("The item has changed. Read it again.", statusCode: 412),
+        var reason => Results.Problem($"The change was refused: {reason}.", statusCode: 409),
+    };
+
+    private static async Task ReportFailuresAsync(HttpContext http, RequestDelegate next)
+    {
+        try
+        {
+            await next(http);
+        }
+        catch (Exception failure) when (failure is PimException or UnauthorizedAccessException && !http.Response.HasStarted)
+        {
+            var status = failure switch
+            {
+                UnauthorizedAccessException => 401,
+                InvalidException { Reason: InvalidReason.PositionExpired } => 410,
+                InvalidException { Reason: InvalidReason.TooLarge } => 413,
+                InvalidException => 400,
+                _ => 503,   // never an empty list: the phone keeps its copy and retries
+            };
+            http.Response.Clear();
+            if (status == 401)
+                http.Response.Headers.WWWAuthenticate = "Basic realm=\"OrleansPim\"";
+            if (CallPolicy.RetryAfterOf(failure) is { } wait)
+                http.Response.Headers.RetryAfter = Math.Ceiling(wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+            await Results.Problem(status == 503 ? "Retry later." : failure.Message, statusCode: status).ExecuteAsync(http);
+        }
+    }
+}

@@ -1,0 +1,204 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using System.Net.ServerSentEvents;
+using System.Text;
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+using OrleansPim.Client;
+using OrleansPim.Client.Testing;
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Identity;
+
+namespace OrleansPim.Sample.Tests;
+
+/// <summary>Goal: the sample front end serves phones, also when the service fails. Method: HTTP requests, on the in-memory service.</summary>
+public sealed class FrontEndTests : IAsyncLifetime
+{
+    private const string Contacts = "collection=addressBook/contacts";
+
+    private static readonly SubscriberId Ann = SubscriberId.Parse("ann");
+    private static readonly DeviceId Phone = new("phone");
+
+    private readonly InMemoryPim _pim = new();
+    private readonly HttpClient _phone = new();
+    private WebApplication _app = null!;
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        var builder = WebApplication.CreateSlimBuilder(["--hostBuilder:reloadConfigOnChange=false"]);
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Services.AddSingleton<IPimClient>(_pim.Client);
+        _app = builder.Build();
+        _app.MapFrontEnd();
+        await _app.StartAsync(Stop);
+        _phone.BaseAddress = new Uri(_app.Urls.Single());
+        SignIn((await _pim.Client.Subscriber(Ann).ProvisionAsync(Phone, Stop)).Credential!.Password);
+    }
+
+    [Fact]
+    public async Task Outage_is_503_and_never_an_empty_list()
+    {
+        await PutAsync("a");
+        _pim.StartOutage();
+
+        var response = await _phone.GetAsync($"/changes?{Contacts}", Stop);
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+        _pim.Recover();
+        Assert.Equal(["a.vcf"], Names(await CatchUpAsync(null)));
+    }
+
+    [Fact]
+    public async Task Read_can_fail_on_demand()
+    {
+        await _pim.HoldAsync(Ann, Stop);
+        var held = await _phone.GetAsync($"/items/a.vcf?{Contacts}", Stop);
+        await _pim.LiftHoldAsync(Ann, Stop);
+        _pim.StartOverload(TimeSpan.FromSeconds(7));
+        var overloaded = await _phone.GetAsync($"/items/a.vcf?{Contacts}", Stop);
+        _pim.Recover();
+
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, null), (held.StatusCode, held.Headers.RetryAfter));
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, TimeSpan.FromSeconds(7)), (overloaded.StatusCode, overloaded.Headers.RetryAfter?.Delta));
+        Assert.Equal(HttpStatusCode.NotFound, (await _phone.GetAsync($"/items/a.vcf?{Contacts}", Stop)).StatusCode);
+    }
+
+    [Fact]
+    public async Task Health_check_can_be_tested()
+    {
+        var check = new PimHealthCheck(_pim.Client);
+
+        Assert.Equal(HealthStatus.Healthy, (await check.CheckHealthAsync(new(), Stop)).Status);
+        _pim.StartOutage();
+        Assert.Equal(HealthStatus.Unhealthy, (await check.CheckHealthAsync(new(), Stop)).Status);
+    }
+
+    [Theory, InlineData(NextAnswer.UnknownButDone), InlineData(NextAnswer.UnknownAndNotDone)]
+    public async Task Lost_answer_is_503_and_the_retry_stores_once(NextAnswer answer)
+    {
+        _pim.Answer(answer);
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await PutAsync("a")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await PutAsync("a")).StatusCode);
+        Assert.Equal(["a.vcf"], Names(await CatchUpAsync(null)));
+    }
+
+    [Fact]
+    public async Task Contact_with_a_portrait_is_stored_and_read()
+    {
+        var card = Card("p", $"PHOTO;ENCODING=b;TYPE=JPEG:{new string('A', 20_000)}\r\n");
+
+        (await _phone.PutAsync($"/items/p.vcf?{Contacts}", new ByteArrayContent(card), Stop)).EnsureSuccessStatusCode();
+
+        Assert.Equal(card, await _phone.GetByteArrayAsync($"/items/p.vcf?{Contacts}", Stop));
+    }
+
+    [Fact]
+    public async Task Range_of_a_video_is_read_across_chunks()
+    {
+        var video = new byte[2_500_000];
+        new Random(1).NextBytes(video);
+        (await _phone.PutAsync("/items/v.mp4?collection=photos", new ByteArrayContent(video), Stop)).EnsureSuccessStatusCode();
+        _phone.DefaultRequestHeaders.Range = new RangeHeaderValue(1_000_000, 2_199_999);
+
+        var response = await _phone.GetAsync("/items/v.mp4?collection=photos", Stop);
+
+        Assert.Equal("video/mp4", response.Content.Headers.ContentType?.MediaType);
+        Assert.Equal(video[1_000_000..2_200_000], await response.Content.ReadAsByteArrayAsync(Stop));
+    }
+
+    [Fact]
+    public async Task ETag_of_a_read_guards_the_next_change()
+    {
+        await PutAsync("a");
+        _phone.DefaultRequestHeaders.IfMatch.Add((await _phone.GetAsync($"/items/a.vcf?{Contacts}", Stop)).Headers.ETag!);
+
+        Assert.Equal(HttpStatusCode.OK, (await PutAsync("a", "NOTE:first\r\n")).StatusCode);
+        Assert.Equal(HttpStatusCode.PreconditionFailed, (await PutAsync("a", "NOTE:second\r\n")).StatusCode);
+        Assert.Equal(HttpStatusCode.PreconditionFailed, (await _phone.DeleteAsync($"/items/a.vcf?{Contacts}", Stop)).StatusCode);
+    }
+
+    [Fact]
+    public async Task Catching_up_ends_when_nothing_is_new_and_reports_deletions()
+    {
+        await PutAsync("a");
+        var first = await CatchUpAsync(null);
+        var idle = await CatchUpAsync(first.Position);
+        await _phone.DeleteAsync($"/items/a.vcf?{Contacts}", Stop);
+
+        Assert.Equal((0, first.Position, false), (idle.Changes.Count, idle.Position, idle.HasMore));
+        Assert.Null(Assert.Single((await CatchUpAsync(idle.Position)).Changes).Info);
+    }
+
+    [Fact]
+    public async Task Phone_misses_nothing_after_its_position_expired()
+    {
+        const string Work = "collection=addressBook/work";
+        var (ann, book) = (_pim.Client.Subscriber(Ann), CollectionId.Parse("addressBook/work"));
+        await ann.ChangeAsync(Phone, [new CreateCollection { Collection = book }], Stop);
+        await PutAsync("a", collection: Work);
+        var kept = (await CatchUpAsync(null, Work)).Position;
+        await ann.ChangeAsync(Phone, [new DeleteCollection { Collection = book }], Stop);
+        await ann.ChangeAsync(Phone, [new CreateCollection { Collection = book }], Stop);
+        await PutAsync("b", collection: Work);
+
+        Assert.Equal(HttpStatusCode.Gone, (await _phone.GetAsync($"/changes?{Work}&position={kept}", Stop)).StatusCode);
+        Assert.Equal(HttpStatusCode.Gone, (await _phone.GetAsync($"/events?{Work}&position={kept}", Stop)).StatusCode);
+        var again = await CatchUpAsync(null, Work);
+        await PutAsync("c", collection: Work);
+        Assert.Equal(["b.vcf"], Names(again));
+        Assert.Equal(["c.vcf"], Names(await CatchUpAsync(again.Position, Work)));
+    }
+
+    [Fact]
+    public async Task Change_is_followed()
+    {
+        await PutAsync("a");
+        await using var stream = await _phone.GetStreamAsync($"/events?{Contacts}", Stop);
+        await using var events = SseParser.Create(stream).EnumerateAsync(Stop).GetAsyncEnumerator(Stop);
+
+        Assert.True(await events.MoveNextAsync());
+        await PutAsync("b");
+        Assert.True(await events.MoveNextAsync());
+        Assert.Equal(["b.vcf"], Names(JsonSerializer.Deserialize<ChangePage>(events.Current.Data, JsonSerializerOptions.Web)!));
+    }
+
+    [Fact]
+    public async Task Bad_input_is_400_and_a_wrong_password_401()
+    {
+        Assert.Equal(HttpStatusCode.BadRequest, (await _phone.PutAsync($"/items/a.vcf?{Contacts}", new StringContent("hello"), Stop)).StatusCode);
+        Assert.Equal(HttpStatusCode.BadRequest, (await _phone.GetAsync($"/changes?{Contacts}&position=", Stop)).StatusCode);
+        SignIn("wrong");
+        Assert.Equal(HttpStatusCode.Unauthorized, (await _phone.GetAsync($"/changes?{Contacts}", Stop)).StatusCode);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _phone.Dispose();
+        await _app.StopAsync(CancellationToken.None);
+        await _app.DisposeAsync();
+        await _pim.DisposeAsync();
+    }
+
+    private static byte[] Card(string uid, string more) =>
+        Encoding.UTF8.GetBytes($"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:{uid}\r\nFN:{uid}\r\n{more}END:VCARD\r\n");
+
+    private static IEnumerable<string> Names(ChangePage page) => page.Changes.Select(change => change.Name.Value);
+
+    private void SignIn(string password) =>
+        _phone.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"ann:{password}")));
+
+    private Task<HttpResponseMessage> PutAsync(string uid, string more = "", string collection = Contacts) =>
+        _phone.PutAsync($"/items/{uid}.vcf?{collection}", new ByteArrayContent(Card(uid, more)), Stop);
+
+    private async Task<ChangePage> CatchUpAsync(string? position, string collection = Contacts) =>
+        (await _phone.GetFromJsonAsync<ChangePage>($"/changes?{collection}{(position is null ? "" : $"&position={position}")}", Stop))!;
+}
