@@ -58,6 +58,7 @@ public static class PortalExtensions
         services.AddSingleton<IPortalArea, ContactEndpoints>();
         services.AddSingleton<IPortalArea, DoubleEndpoints>();
         services.AddSingleton<IPortalArea, AgendaEndpoints>();
+        services.AddSingleton<IPortalArea, SearchEndpoints>();
         services.AddSingleton<IPortalArea, EventEndpoints>();
         services.AddSingleton<IPortalArea, TaskEndpoints>();
         services.AddSingleton<IPortalArea, PhotoEndpoints>();

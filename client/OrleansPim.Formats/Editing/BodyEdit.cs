@@ -34,7 +34,7 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = nu
 
     public void Remove(ContentLine line) => _replaced[StartOf(line)] = (EndOf(line), []);
 
-    /// <summary>Removes a component of which nothing else is changed.</summary>
+    /// <summary>Removes a component, whatever else is changed in it.</summary>
     public void Remove(Component component) => _replaced[StartOf(component.Begin)] = (EndOf(component.End!), []);
 
     /// <summary>Adds a property behind the last one of its name, or else behind all: those of a component come before the components in it.</summary>
@@ -78,6 +78,9 @@ internal sealed class BodyEdit(ReadOnlyMemory<byte> body, int? maximumBytes = nu
         // The order is stable: what is added at one place stays in its order, and before the line that is replaced there.
         foreach (var change in changes.OrderBy(change => change.Start))
         {
+            // The change is inside a removed component.
+            if (change.Start < position)
+                continue;
             output.Write(body.Span[position..change.Start]);
             output.Write(change.Bytes);
             position = change.End;

@@ -10,6 +10,9 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
 {
     private readonly HashSet<string> _zones = [];
 
+    /// <summary>Moves the alarms that depend on the dates.</summary>
+    public AlarmMove Alarms { get; } = new(edit, series.Clocks);
+
     /// <summary>A date as it stands in a value.</summary>
     public static string TextOf(ICalendarDate date) =>
         date.Local.ToString(date.IsDate ? "yyyyMMdd" : date.IsUtc ? "yyyyMMdd'T'HHmmss'Z'" : "yyyyMMdd'T'HHmmss", CultureInfo.InvariantCulture);
@@ -37,6 +40,16 @@ internal sealed class DateLines(EventSeries series, BodyEdit edit)
     {
         component.Lines.FindAll(line => line.Name == "DURATION").ForEach(edit.Remove);
         Set(component, component.Name == "VTODO" ? "DUE" : "DTEND", end);
+    }
+
+    /// <summary>Gives a component the times of a later instance of it, with its absolute alarms.</summary>
+    public void Advance(Component component, Occurrence instance)
+    {
+        if (instance.Start is { } start)
+            Set(component, "DTSTART", start);
+        if (component.Find(component.Name == "VTODO" ? "DUE" : "DTEND") is not null)
+            Set(component, component.Name == "VTODO" ? "DUE" : "DTEND", instance.End!.Value);
+        Alarms.Shift(component.Components, series.InstanceOf(component).Anchor, instance.Anchor);
     }
 
     public void Add(Component component, string name, ICalendarDate date) => edit.Add(component, $"{WithForm(LineHeader.Of(name), date)}:{TextOf(date)}");

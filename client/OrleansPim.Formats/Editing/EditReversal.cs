@@ -1,3 +1,5 @@
+using OrleansPim.Formats.Rfc5545ICalendar;
+
 namespace OrleansPim.Formats.Editing;
 
 /// <summary>Reverses an earlier edit of a contact, event or task field by field, and keeps the edits made since. Pure.</summary>
@@ -35,7 +37,36 @@ internal static class EditReversal
                 Reset(edit, part, [.. was[field]], [.. became[field]], [.. isNow[field]], Lists.Contains(field));
         }
 
+        return roots[2].Name == "VCARD" ? edit.ToArray() : AlignAlarms(edit.ToArray(), old, present);
+    }
+
+    /// <summary>Times and alarms are reset independently, so each absolute alarm moves from the time of the version that it comes from.</summary>
+    private static byte[] AlignAlarms(byte[] body, Dictionary<string, Component> old, Dictionary<string, Component> present)
+    {
+        var (root, edit) = (ComponentReader.Read(body), new BodyEdit(body));
+        var alarms = new AlarmMove(edit, new ClockSet(root, DatabaseClock.Utc, new StepBudget(StepBudget.ForObject)));
+        foreach (var (key, part) in PartsOf(root))
+        {
+            if (part.Name == "VTIMEZONE" || !old.TryGetValue(key, out var was) || !present.TryGetValue(key, out var isNow))
+                continue;
+            var time = AlarmMove.TimeOf(part);
+            alarms.Shift(Without(part, isNow), AlarmMove.TimeOf(was), time);
+            alarms.Shift(Without(part, was), AlarmMove.TimeOf(isNow), time);
+            if (alarms.IsMove(AlarmMove.TimeOf(isNow), time))
+                alarms.Rearm(part);
+            if (isNow.Find("DUE") is not null && part.Find("DUE") is null && part.Find("DURATION") is null)
+                alarms.RemoveWithDue(part, AlarmMove.TimeOf(isNow), keepsStart: time is not null);
+        }
+
         return edit.ToArray();
+
+        static List<Component> Without(Component part, Component version)
+        {
+            var triggers = version.Components.Select(TriggerOf).ToHashSet();
+            return part.Components.FindAll(alarm => !triggers.Contains(TriggerOf(alarm)));
+        }
+
+        static string? TriggerOf(Component alarm) => alarm.Find("TRIGGER")?.Value;
     }
 
     private static void Reset(BodyEdit edit, Component part, List<Piece> before, List<Piece> after, List<Piece> now, bool isList)

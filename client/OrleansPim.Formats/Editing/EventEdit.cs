@@ -4,13 +4,14 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Editing;
 
-/// <summary>Changes the lines of the fields of an event that somebody edited, and no others: of one instance, or of all.</summary>
+/// <summary>Changes the edited fields of an event and the lines that depend on them: of one instance, or of all.</summary>
 /// <remarks>As in <see cref="ContactEdit"/>, the event may be newer than what was shown. Both have a start and an end, of one form.</remarks>
 internal sealed class EventEdit
 {
     private readonly EventSeries _series;
     private readonly BodyEdit _edit;
     private readonly DateLines _dates;
+    private readonly RuleEdit _rule;
     private readonly EventFields _shown;
     private readonly EventFields _wanted;
     private readonly HashSet<string> _removedGuests;
@@ -19,7 +20,7 @@ internal sealed class EventEdit
     private EventEdit(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted)
     {
         (_series, _edit, _shown, _wanted) = (new EventSeries(body, floating), new BodyEdit(body), shown, wanted);
-        _dates = new DateLines(_series, _edit);
+        (_dates, _rule) = (new DateLines(_series, _edit), new RuleEdit(shown, wanted));
         (_removedGuests, _addedGuests) = ([.. shown.Guests.Except(wanted.Guests)], [.. wanted.Guests.Except(shown.Guests)]);
     }
 
@@ -41,7 +42,7 @@ internal sealed class EventEdit
         $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//OrleansPim//EN\r\nBEGIN:{component}\r\nUID:{uid}\r\n"
         + $"DTSTAMP:{DateLines.TextOf(new ICalendarDate(now, IsDate: false, IsUtc: true, ZoneId: null))}\r\n{lines}END:{component}\r\nEND:VCALENDAR\r\n");
 
-    /// <summary>Changes one instance of a series; its repetition is left alone.</summary>
+    /// <summary>Changes one instance of a series; its repetition and its class are left alone.</summary>
     /// <returns><see langword="null"/> if the series has no such instance.</returns>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public static byte[]? ApplyToOne(ReadOnlyMemory<byte> body, ILocalClock floating, DateTime instance, EventFields shown, EventFields wanted)
@@ -69,7 +70,7 @@ internal sealed class EventEdit
         var edit = new EventEdit(body, floating, shown, wanted);
         var (series, main) = (edit._series, edit._series.Main);
         if (wanted.Repetition == Repetition.Never && shown.Repetition != Repetition.Never)
-            return edit.EndRepetition(instance);
+            return edit.SetClass(edit.EndRepetition(instance));
         if (!series.IsSeries)
             edit.SetSingle();
         else if (!edit.TrySetSeries(instance))
@@ -78,7 +79,24 @@ internal sealed class EventEdit
         var common = EventFields.Of(main);
         foreach (var other in series.Overrides)
             edit.SetTexts(other, series.NameOf(other) == instance ? null : common);
-        return edit._edit.ToArray();
+        return edit.SetClass(edit._rule.StartOnChosenDay(edit._edit.ToArray(), floating));
+    }
+
+    /// <summary>The strictest class counts for a whole series, so all its components change.</summary>
+    private byte[] SetClass(byte[] body)
+    {
+        if (_wanted.IsPrivate == _shown.IsPrivate)
+            return body;
+        var edit = new BodyEdit(body);
+        foreach (var component in CalendarObject.Read(body).Instances)
+        {
+            if (_wanted.IsPrivate)
+                edit.Set(component, "CLASS", "PRIVATE");
+            else
+                component.Lines.FindAll(EventFields.IsHiding).ForEach(edit.Remove);
+        }
+
+        return edit.ToArray();
     }
 
     /// <param name="component">Which to change.</param>
@@ -92,8 +110,8 @@ internal sealed class EventEdit
             SetWithCopy(component, "LOCATION", _wanted.Place, "X-APPLE-STRUCTURED-LOCATION");
         if (IsToSet(fields => fields.Note))
             SetWithCopy(component, "DESCRIPTION", _wanted.Note, "X-ALT-DESC");
-        if (IsToSet(fields => fields.Reminder))
-            SetReminder(component);
+        if (common is null || common.Reminders.SequenceEqual(now.Reminders))
+            ReminderEdit.Apply(_edit, component, _shown, _wanted);
         foreach (var line in component.Lines.Where(line => line.Name == "ATTENDEE" && _removedGuests.Contains(EventFields.GuestOf(line))))
             _edit.Remove(line);
         foreach (var guest in _addedGuests.Except(now.Guests))
@@ -110,18 +128,6 @@ internal sealed class EventEdit
         component.Lines.FindAll(line => line.Name == copy).ForEach(_edit.Remove);
     }
 
-    private void SetReminder(Component component)
-    {
-        var alarm = EventFields.FindReminder(component)?.Alarm;
-        var trigger = _wanted.Reminder is { } before ? $"{(before > TimeSpan.Zero ? "-" : string.Empty)}PT{(long)before.Duration().TotalMinutes}M" : null;
-        if (alarm is null)
-            _edit.AddBefore(component.End!, component, ["BEGIN:VALARM", "ACTION:DISPLAY", $"DESCRIPTION:{LineText.Escape(_wanted.Title)}", $"TRIGGER:{trigger}", "END:VALARM"]);
-        else if (trigger is null)
-            _edit.Remove(alarm);
-        else
-            _edit.Replace(alarm.Find("TRIGGER")!, trigger);
-    }
-
     private void SetTimes(Component component)
     {
         if (!IsTimeEdited)
@@ -132,10 +138,11 @@ internal sealed class EventEdit
 
     private void SetTimes(Component component, ICalendarDate start, ICalendarDate end)
     {
+        var now = _series.FieldsOf(component);
         _dates.Set(component, "DTSTART", start);
+        _dates.Alarms.Follow(component, now.Start, start);
 
         // What has no end of its own keeps its length by itself.
-        var now = _series.FieldsOf(component);
         if (component.Find("DTEND") is not null || now.Start!.Value.IsDate != start.IsDate || LengthOf(now.Start.Value, now.End!.Value) != LengthOf(start, end))
             _dates.SetEnd(component, end);
     }
@@ -152,15 +159,14 @@ internal sealed class EventEdit
 
         // A series goes by the clock of its zone, also where a single event was written in UTC.
         SetTimes(_series.Main, _wanted.Start!.Value, _wanted.End!.Value);
-        SetRule(_wanted.Start.Value, null);
+        _rule.Write(_series, _edit, _wanted.Start.Value, null);
     }
 
     /// <summary>What is left of a series is the instance that was shown, in the component that held for it.</summary>
     private byte[] EndRepetition(DateTime? instance)
     {
         var left = (instance is { } name ? _series.Find(name)?.Component : null) ?? _series.Main;
-        left.Lines.FindAll(line => line.Name is "RRULE" or "RDATE" or "EXDATE" or "EXRULE" or "RECURRENCE-ID").ForEach(_edit.Remove);
-        SeriesInstances.KeepOnly(_series, _edit, component => ReferenceEquals(component, left));
+        RuleEdit.End(_series, _edit, left);
         if (instance is not null && _series.NameOf(left) == instance)
             SetTimes(left);
         else
@@ -180,7 +186,7 @@ internal sealed class EventEdit
         var move = IsMoved ? new SeriesMove(_series, from, _dates.KeepForm(anchor, _shown.Start, _wanted.Start!.Value)) : null;
         if (IsTimeEdited && (_series.NameOf(_series.Main) is not null || (move is { IsPossible: false } && _wanted.Repetition == _shown.Repetition)))
             return false;
-        SetRule(move?.Move(anchor) ?? anchor, move);
+        _rule.Write(_series, _edit, move?.Move(anchor) ?? anchor, move);
         if (!IsTimeEdited)
             return true;
         move?.MoveExceptions(_dates);
@@ -198,31 +204,5 @@ internal sealed class EventEdit
         }
 
         return true;
-    }
-
-    private void SetRule(ICalendarDate start, SeriesMove? move)
-    {
-        var line = _series.Main.Find("RRULE");
-        var isNew = _wanted.Repetition != _shown.Repetition && _wanted.Repetition is not (Repetition.Never or Repetition.Other);
-        if (!isNew && string.IsNullOrWhiteSpace(line?.Value))
-            return;
-        var rule = isNew ? $"FREQ={_wanted.Repetition.ToString().ToUpperInvariant()}" : move?.MoveDays(line!.Value) ?? line!.Value;
-        if (isNew || _wanted.Until != _shown.Until)
-            rule = WithLastDay(rule, start, _wanted.Until);
-        else if (move is not null && _series.FieldsOf(_series.Main).Until is { } last)
-            rule = WithLastDay(rule, start, move.Move(last));
-        if (line is null)
-            _edit.Add(_series.Main, $"RRULE:{rule}");
-        else if (rule != line.Value)
-            _edit.Replace(line, rule);
-    }
-
-    /// <summary>Ends a rule on a day, in the form of its start.</summary>
-    private string WithLastDay(string rule, ICalendarDate start, DateOnly? day)
-    {
-        if (day is not { } last)
-            return RuleText.With(rule, "UNTIL", null);
-        var until = start with { Local = last.ToDateTime(start.IsDate ? TimeOnly.MinValue : new TimeOnly(23, 59, 59)) };
-        return RuleText.With(RuleText.With(rule, "COUNT", null), "UNTIL", DateLines.TextOf(DateLines.UntilOf(_series, until)));
     }
 }

@@ -1,11 +1,13 @@
 using System.Buffers;
+using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Editing;
 
 /// <summary>Keeps the alarms of an event or task when somebody other than its owner replaces it.</summary>
 /// <remarks>
 /// Calendar programs take alarms for private, and send the event back with their user's own, or with none. Alarms do not say whose they are, so all
-/// stored ones stay as they are written, and those of the new version are added where they ring at another time or in another way.
+/// stored ones stay as they are written, and those of the new version are added where they ring at another time or in another way. If the new
+/// version has another time, the stored alarms follow it first.
 /// </remarks>
 internal static class KeptAlarms
 {
@@ -18,7 +20,7 @@ internal static class KeptAlarms
     {
         if (CalendarObject.TryRead(stored) is not { } before || CalendarObject.TryRead(next) is not { } after)
             return next;
-        var alarms = before.Instances.ToDictionary(InstanceOf, AlarmsOf).ToDictionary(
+        var alarms = Follow(stored, before, after).Instances.ToDictionary(InstanceOf, AlarmsOf).ToDictionary(
             part => part.Key, part => new Stored([.. part.Value.Select(KeyOf)], part.Value.ConvertAll(SourceOf)));
         var (edit, isChanged) = (new BodyEdit(next, MaximumBytes), false);
         foreach (var part in after.Instances)
@@ -35,6 +37,20 @@ internal static class KeptAlarms
         }
 
         return isChanged ? edit.ToArray() : next;
+    }
+
+    private static CalendarObject Follow(byte[] stored, CalendarObject before, CalendarObject after)
+    {
+        var (edit, versions) = (new BodyEdit(stored), after.Instances.ToDictionary(InstanceOf));
+        var alarms = new AlarmMove(edit, new ClockSet(after.Root, DatabaseClock.Utc, new StepBudget(StepBudget.ForObject)));
+        foreach (var part in before.Instances)
+        {
+            if (versions.TryGetValue(InstanceOf(part), out var version))
+                alarms.Follow(part, version);
+        }
+
+        var moved = edit.ToArray();
+        return moved.AsSpan().SequenceEqual(stored) ? before : CalendarObject.Read(moved);
     }
 
     private static string InstanceOf(Component part) => part.Find("RECURRENCE-ID") is { } id ? $"{id.Parameter("TZID")}:{id.Value.Trim()}" : string.Empty;

@@ -18,10 +18,10 @@ internal static class SeriesInstances
             return body.ToArray();
         var copy = new BodyEdit(body);
         var dates = new DateLines(series, copy);
-        component.Lines.FindAll(line => line.Name is "RRULE" or "RDATE" or "EXDATE" or "EXRULE" or "RECURRENCE-ID").ForEach(copy.Remove);
+        component.Lines.FindAll(RuleEdit.IsOfSeries).ForEach(copy.Remove);
         dates.Add(component, "RECURRENCE-ID", series.Anchor!.Value with { Local = name });
-        dates.Set(component, "DTSTART", instance.Start!.Value);
-        if (component.Find("DTEND") is not null || instance.HasOwnEnd)
+        dates.Advance(component, instance);
+        if (component.Find("DTEND") is null && instance.HasOwnEnd)
             dates.SetEnd(component, instance.End!.Value);
         var edit = new BodyEdit(body);
         edit.AddBefore(series.Calendar.Root.End!, copy.ToArray(component));

@@ -63,16 +63,13 @@ internal sealed class SeriesSplit
     public byte[] WriteFollowing(string uid)
     {
         var (edit, main) = (new BodyEdit(_body), _series.Main);
-        var dates = new DateLines(_series, edit);
         var first = new ComponentTiming(main, _series.Clocks).At(_next ?? _at);
-        dates.Set(main, "DTSTART", first.Start!.Value);
-        if (main.Find("DTEND") is not null)
-            dates.Set(main, "DTEND", first.End!.Value);
+        new DateLines(_series, edit).Advance(main, first);
         if (_next is null && RuleLine is { } ended)
             edit.Remove(ended);
         else if (_rule?.Count is { } count)
             edit.Replace(RuleLine!, WithCount(count - _passed));
-        foreach (var line in KeepInstances(edit, name => name >= _at, first.Start.Value, hasRule: _next is not null).SelectMany(kept => kept.Lines))
+        foreach (var line in KeepInstances(edit, name => name >= _at, first.Start!.Value, hasRule: _next is not null).SelectMany(kept => kept.Lines))
         {
             if (line.Name == "UID")
                 edit.Replace(line, uid);

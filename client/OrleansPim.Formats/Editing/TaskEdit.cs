@@ -4,7 +4,7 @@ using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Editing;
 
-/// <summary>Changes the lines of the fields of a task that somebody edited, and no others.</summary>
+/// <summary>Changes the edited fields of a task and the lines that depend on them.</summary>
 /// <remarks>As in <see cref="ContactEdit"/>, the task may be newer than what was shown.</remarks>
 internal static class TaskEdit
 {
@@ -15,22 +15,43 @@ internal static class TaskEdit
     public static byte[] Create(string uid, DateTime now, EventFields wanted) =>
         Apply(EventEdit.NewObject("VTODO", uid, now, "STATUS:NEEDS-ACTION\r\n"), DatabaseClock.Utc, new EventFields(), wanted);
 
-    /// <summary>Changes its title, its note and when it is due.</summary>
+    /// <summary>Changes its title, note, priority, reminders, due time and repetition.</summary>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public static byte[] Apply(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted)
     {
-        var (series, edit) = (new EventSeries(body, floating), new BodyEdit(body));
-        if (wanted.Title != shown.Title)
-            edit.Set(series.Main, "SUMMARY", wanted.Title);
-        if (wanted.Note != shown.Note)
-            edit.Set(series.Main, "DESCRIPTION", wanted.Note);
-        if (wanted.End == shown.End)
+        // Each step reads the result of the one before: alarms and the rule depend on the due time.
+        var rule = new RuleEdit(shown, wanted);
+        var edited = Edit(body, (series, edit) => SetTexts(series.Main, edit, shown, wanted));
+
+        // A new series goes by the reader's clock, even if the due time was written in UTC.
+        var startsSeries = shown.Repetition == Repetition.Never && wanted.Repetition != Repetition.Never;
+        if (wanted.End is { } due && (due != shown.End || startsSeries))
+            edited = Edit(edited, (series, edit) => SetDue(series, new DateLines(series, edit), startsSeries ? null : shown.End, due));
+        else if (wanted.End != shown.End)
+            edited = Edit(edited, RemoveDue);
+        return rule.IsEdited ? rule.StartOnChosenDay(Edit(edited, SetRule), floating) : edited;
+
+        byte[] Edit(ReadOnlyMemory<byte> present, Action<EventSeries, BodyEdit> change)
+        {
+            var edit = new BodyEdit(present);
+            change(new EventSeries(present, floating), edit);
             return edit.ToArray();
-        if (wanted.End is { } due)
-            SetDue(series, new DateLines(series, edit), shown.End, due);
-        else
-            series.Main.Lines.FindAll(line => line.Name is "DUE" or "DURATION").ForEach(edit.Remove);
-        return edit.ToArray();
+        }
+
+        void SetRule(EventSeries series, BodyEdit edit)
+        {
+            if (wanted.Repetition == Repetition.Never)
+            {
+                RuleEdit.End(series, edit, series.Main);
+            }
+            else if (series.Anchor is { } anchor)
+            {
+                // A rule needs a start (RFC 5545 section 3.8.2.4).
+                if (series.Main.Find("DTSTART") is null)
+                    new DateLines(series, edit).Add(series.Main, "DTSTART", anchor);
+                rule.Write(series, edit, anchor, null);
+            }
+        }
     }
 
     /// <summary>Ticks a task, or opens it again. One that is repeated stays open and is due the next time, as phones do it.</summary>
@@ -48,11 +69,34 @@ internal static class TaskEdit
         return edit.ToArray();
     }
 
+    private static void SetTexts(Component task, BodyEdit edit, EventFields shown, EventFields wanted)
+    {
+        if (wanted.Title != shown.Title)
+            edit.Set(task, "SUMMARY", wanted.Title);
+        if (wanted.Note != shown.Note)
+            edit.Set(task, "DESCRIPTION", wanted.Note);
+        if (wanted.Priority != shown.Priority)
+            edit.Set(task, "PRIORITY", wanted.Priority == Priority.None ? string.Empty : ((int)wanted.Priority).ToString(CultureInfo.InvariantCulture));
+        ReminderEdit.Apply(edit, task, shown, wanted);
+    }
+
+    /// <summary>Removes the due time with all that needs it. A start that only repeats it goes too, and a rule goes with the last date.</summary>
+    private static void RemoveDue(EventSeries series, BodyEdit edit)
+    {
+        var (task, now) = (series.Main, series.InstanceOf(series.Main));
+        var keepsStart = now.Start is not null && now.StartUtc != now.EndUtc;
+        task.Lines.FindAll(line => line.Name is "DUE" or "DURATION" || (line.Name == "DTSTART" && !keepsStart)).ForEach(edit.Remove);
+        new AlarmMove(edit, series.Clocks).RemoveWithDue(task, now.End, keepsStart);
+        if (!keepsStart)
+            RuleEdit.End(series, edit, task);
+    }
+
     private static void SetDue(EventSeries series, DateLines dates, ICalendarDate? shown, ICalendarDate wanted)
     {
         var now = series.FieldsOf(series.Main);
         var due = dates.KeepForm(now.End, shown, wanted);
         dates.SetEnd(series.Main, due);
+        dates.Alarms.Follow(series.Main, now.End, due);
 
         // Phones refuse a task that begins after it is due, or on a day where it is due at a time.
         if (now.Start is not { } start)
@@ -76,10 +120,8 @@ internal static class TaskEdit
         if (series.Between(from, from.AddYears(MaximumYears)).FirstOrDefault(instance => ReferenceEquals(instance.Component, task) && instance.AnchorUtc > from) is not { } next)
             return false;
         var dates = new DateLines(series, edit);
-        if (next.Start is { } start)
-            dates.Set(task, "DTSTART", start);
-        if (task.Find("DUE") is not null)
-            dates.Set(task, "DUE", next.End!.Value);
+        dates.Advance(task, next);
+        dates.Alarms.Rearm(task);
         if (rule.Count is { } count)
             edit.Replace(line, RuleText.With(line.Value, "COUNT", (count - 1).ToString(CultureInfo.InvariantCulture)));
         return true;

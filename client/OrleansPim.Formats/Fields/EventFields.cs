@@ -15,10 +15,23 @@ internal enum Repetition
     Other,
 }
 
+/// <summary>The three levels that phones offer, with the numbers that they write (RFC 5545 section 3.8.1.9).</summary>
+internal enum Priority
+{
+    None = 0,
+    High = 1,
+    Medium = 5,
+    Low = 9,
+}
+
 /// <summary>What people see of an event or a task. A text that it does not have is empty.</summary>
 internal sealed record EventFields
 {
+    /// <summary>The largest interval or count of a rule that can be edited.</summary>
+    public const int MaximumRuleNumber = 999;
+
     private const int MaximumGuests = 200;
+    private const int MaximumReminders = 20;
     private const string MailScheme = "mailto:";
 
     public bool IsTask { get; init; }
@@ -26,6 +39,11 @@ internal sealed record EventFields
     public bool IsDone { get; init; }
 
     public bool IsCancelled { get; init; }
+
+    /// <summary>Whether its class, or that of any part of its series, hides it from read-only shares.</summary>
+    public bool IsPrivate { get; init; }
+
+    public Priority Priority { get; init; }
 
     public string Title { get; init; } = string.Empty;
 
@@ -43,11 +61,19 @@ internal sealed record EventFields
 
     public Repetition Repetition { get; init; }
 
+    /// <summary>Every how many days, weeks, months or years it repeats.</summary>
+    public int Interval { get; init; } = 1;
+
+    /// <summary>The days of a weekly repetition; empty stands for the day of the start.</summary>
+    public Weekdays Weekdays { get; init; }
+
+    /// <summary>How many instances its rule has.</summary>
+    public int? Count { get; init; }
+
     /// <summary>The last day on which it may be repeated.</summary>
     public DateOnly? Until { get; init; }
 
-    /// <summary>How long before it the first reminder comes.</summary>
-    public TimeSpan? Reminder { get; init; }
+    public IReadOnlyList<Reminder> Reminders { get; init; } = [];
 
     /// <summary>Their e-mail addresses.</summary>
     public IReadOnlyList<string> Guests { get; init; } = [];
@@ -72,7 +98,14 @@ internal sealed record EventFields
             Title = LineText.Of(component.Find("SUMMARY")),
             Place = LineText.Of(component.Find("LOCATION")),
             Note = LineText.Of(component.Find("DESCRIPTION")),
-            Reminder = FindReminder(component)?.Before,
+            Priority = LineText.Of(component.Find("PRIORITY")) switch
+            {
+                "1" or "2" or "3" or "4" => Priority.High,
+                "5" => Priority.Medium,
+                "6" or "7" or "8" or "9" => Priority.Low,
+                _ => Priority.None,
+            },
+            Reminders = [.. Reminder.AllOf(component).Take(MaximumReminders)],
             Guests = [.. component.Lines.Where(line => line.Name == "ATTENDEE").Take(MaximumGuests).Select(GuestOf)],
         };
     }
@@ -80,18 +113,6 @@ internal sealed record EventFields
     public static string GuestOf(ContentLine attendee) =>
         attendee.Value.Trim() is var address && address.StartsWith(MailScheme, StringComparison.OrdinalIgnoreCase) ? address[MailScheme.Length..] : address;
 
-    /// <summary>The first alarm that goes by the start of an event, or by either end of a task.</summary>
-    public static (Component Alarm, TimeSpan Before)? FindReminder(Component component)
-    {
-        foreach (var alarm in component.Components.Where(inner => inner.Name == "VALARM"))
-        {
-            if (alarm.Find("TRIGGER") is { } trigger && ICalendarDuration.TryParse(trigger.Value, out var after)
-                && (component.Name == "VTODO" || !"END".Equals(trigger.Parameter("RELATED"), StringComparison.OrdinalIgnoreCase)))
-            {
-                return (alarm, -after);
-            }
-        }
-
-        return null;
-    }
+    /// <summary>Whether a line is a <c>CLASS</c> other than public.</summary>
+    public static bool IsHiding(ContentLine line) => line.Name == "CLASS" && ReadersView.StrictnessOf(line) > ReadersView.StrictnessOf(null);
 }

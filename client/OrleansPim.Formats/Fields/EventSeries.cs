@@ -8,6 +8,7 @@ internal sealed class EventSeries
 {
     private readonly CalendarTimeline _timeline;
     private (string Text, RecurrenceRule? Rule)? _rule;
+    private bool? _isPrivate;
 
     /// <param name="body">The calendar object.</param>
     /// <param name="floating">The reader's clock, for days and for times without a zone.</param>
@@ -41,6 +42,9 @@ internal sealed class EventSeries
 
     /// <summary>Whether there may be more than one instance.</summary>
     public bool IsSeries => Overrides.Any() || Main.Lines.Exists(line => line.Name is "RRULE" or "RDATE" && !line.Bytes.IsEmpty);
+
+    /// <summary>Whether the class of any component hides the series from read-only shares.</summary>
+    public bool IsPrivate => _isPrivate ??= Calendar.Instances.Any(component => component.Lines.Exists(EventFields.IsHiding));
 
     /// <summary>Whether instances may be missing from what was found: the rule is of another calendar, or too much work.</summary>
     public bool IsIncomplete => _timeline.IsIncomplete;
@@ -89,12 +93,19 @@ internal sealed class EventSeries
     public EventFields FieldsOf(Occurrence instance)
     {
         var (text, rule) = _rule ??= ReadRule();
+        var repetition = rule is null ? IsSeries ? Repetition.Other : Repetition.Never : RepetitionOf(rule);
         return EventFields.Of(instance.Component) with
         {
+            IsPrivate = IsPrivate,
             Start = instance.Start,
             End = instance.End,
             Rule = text,
-            Repetition = rule is null ? IsSeries ? Repetition.Other : Repetition.Never : RepetitionOf(rule),
+            Repetition = repetition,
+            Interval = repetition is Repetition.Never or Repetition.Other ? 1 : rule!.Interval,
+            Weekdays = repetition == Repetition.Weekly
+                ? Weekdays.Of(rule!.Days.Select(day => day.Day).DefaultIfEmpty(Anchor?.Local.DayOfWeek ?? default))
+                : default,
+            Count = rule?.Count is { } count and <= EventFields.MaximumRuleNumber ? (int)count : null,
             Until = rule?.Until is { } until ? LastDayOf(until) : null,
         };
     }
@@ -116,9 +127,9 @@ internal sealed class EventSeries
     private Repetition RepetitionOf(RecurrenceRule rule)
     {
         var start = Anchor?.Local ?? default;
-        var isPlain = rule is { Interval: 1, Count: null, IsForeign: false }
+        var isPlain = rule is { Interval: <= EventFields.MaximumRuleNumber, Count: null or <= EventFields.MaximumRuleNumber, IsForeign: false }
             && rule.Seconds.Count + rule.Minutes.Count + rule.Hours.Count + rule.YearDays.Count + rule.Weeks.Count + rule.Positions.Count == 0
-            && rule.Days.All(day => rule.Frequency == RecurrenceFrequency.Weekly && day.Day == start.DayOfWeek)
+            && rule.Days.All(day => rule.Frequency == RecurrenceFrequency.Weekly && day.Ordinal == 0)
             && rule.MonthDays.All(day => rule.Frequency >= RecurrenceFrequency.Monthly && day == start.Day)
             && rule.Months.All(month => rule.Frequency == RecurrenceFrequency.Yearly && month == start.Month);
         return !isPlain ? Repetition.Other : rule.Frequency switch

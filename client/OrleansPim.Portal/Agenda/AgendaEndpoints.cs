@@ -11,19 +11,31 @@ namespace OrleansPim.Portal.Agenda;
 /// <param name="Incomplete">How many events may have instances that are missing.</param>
 internal sealed record AgendaDays(LocalDate First, IReadOnlyList<AgendaEntry> Entries, int Incomplete);
 
-/// <summary>A week as a list, beside its month.</summary>
-/// <param name="Days">One page of the week.</param>
-/// <param name="Skip">How many entries of the week come before it.</param>
-/// <param name="Count">How many the week has.</param>
-/// <param name="Month">All entries that touch the month.</param>
+/// <summary>The views of the calendar.</summary>
+internal enum AgendaSpan
+{
+    /// <summary>Seven days as a list, beside their month.</summary>
+    List,
+    Week,
+    Month,
+}
+
+/// <summary>One view of the calendar.</summary>
+/// <param name="Span">Which one.</param>
+/// <param name="Days">Its first day, and one page of the list.</param>
+/// <param name="Skip">How many entries of the list come before that page.</param>
+/// <param name="Count">How many the list has.</param>
+/// <param name="Month">All entries that touch the month, or the week of the week view.</param>
 /// <param name="IsShown">Which calendars were chosen, by their names.</param>
-internal sealed record AgendaView(AgendaDays Days, int Skip, int Count, IReadOnlyList<AgendaEntry> Month, Func<string, bool> IsShown)
+internal sealed record AgendaView(AgendaSpan Span, AgendaDays Days, int Skip, int Count, IReadOnlyList<AgendaEntry> Month, Func<string, bool> IsShown)
 {
     public const int Length = 7;
     public const int PageSize = 100;
 
     /// <summary>Stands for the birthdays among the names of calendars, of which none has a slash.</summary>
     public const string Birthdays = "/";
+
+    public static LocalDate MondayOf(LocalDate day) => day.With(DateAdjusters.PreviousOrSame(IsoDayOfWeek.Monday));
 }
 
 /// <summary>Lists events and birthdays.</summary>
@@ -37,22 +49,33 @@ internal sealed class AgendaEndpoints(DigestCache digests) : IPortalArea
     /// <summary>The list from a day on.</summary>
     public static string AddressOf(LocalDate day) => $"/agenda?from={TextOf(day)}";
 
+    /// <summary>A view of a day, with the calendars that are chosen on this page.</summary>
+    public static string AddressOf(Visit visit, AgendaSpan span, LocalDate day) =>
+        $"/agenda?{(span == AgendaSpan.List ? string.Empty : $"view={span.ToString().ToLowerInvariant()}&")}from={TextOf(day)}"
+        + string.Concat(visit.Http.Request.Query["c"].Select(calendar => $"&c={Uri.EscapeDataString(calendar ?? string.Empty)}"));
+
     /// <summary>A day as addresses and programs name it.</summary>
     public static string TextOf(LocalDate day) => NodaTime.Text.LocalDatePattern.Iso.Format(day);
 
     private async Task<IResult> ListAsync(Visit visit)
     {
         var chosen = visit.Http.Request.Query["c"].ToHashSet(StringComparer.Ordinal);
-        var (first, last) = (DayOf(visit), DayOf(visit).PlusDays(AgendaView.Length - 1));
-        var month = first.ToYearMonth().ToDateInterval();
+        var (span, first) = visit.Query("view") switch
+        {
+            "week" => (AgendaSpan.Week, AgendaView.MondayOf(DayOf(visit))),
+            "month" => (AgendaSpan.Month, DayOf(visit).With(DateAdjusters.StartOfMonth)),
+            _ => (AgendaSpan.List, DayOf(visit)),
+        };
+        var (last, month) = (first.PlusDays(AgendaView.Length - 1), first.ToYearMonth().ToDateInterval());
+        var (from, to) = span == AgendaSpan.Week ? (first, last) : (month.Start, LocalDate.Max(month.End, last));
         var reader = new AgendaReader(await digests.ReadAsync<CalendarList>(visit), visit.Words.Zone, calendar => IsShown(calendar.Name));
-        var entries = reader.Between(month.Start, LocalDate.Max(month.End, last));
+        var entries = reader.Between(from, to);
         if (IsShown(AgendaView.Birthdays))
-            entries.AddRange(AgendaReader.Birthdays(await digests.ReadAsync<ContactList>(visit), month.Start, LocalDate.Max(month.End, last)));
-        var week = AgendaReader.ByDay(entries, first, last);
-        var skip = visit.Skip(week.Count, AgendaView.PageSize);
-        var days = new AgendaDays(first, [.. week.Skip(skip).Take(AgendaView.PageSize)], reader.Incomplete);
-        return visit.Show<AgendaPage>(new AgendaView(days, skip, week.Count, entries, IsShown));
+            entries.AddRange(AgendaReader.Birthdays(await digests.ReadAsync<ContactList>(visit), from, to));
+        var list = span == AgendaSpan.List ? AgendaReader.ByDay(entries, first, last) : [];
+        var skip = visit.Skip(list.Count, AgendaView.PageSize);
+        var days = new AgendaDays(first, [.. list.Skip(skip).Take(AgendaView.PageSize)], reader.Incomplete);
+        return visit.Show<AgendaPage>(new AgendaView(span, days, skip, list.Count, entries, IsShown));
 
         bool IsShown(string calendar) => chosen.Count == 0 || chosen.Contains(calendar);
     }

@@ -17,6 +17,8 @@ internal sealed record AgendaEntry(ItemDigest Item, EventInstance? Instance, Loc
 
     public bool IsWholeDay => Instance?.Start.IsDay ?? true;
 
+    public bool IsPrivate => Instance?.IsPrivate ?? false;
+
     /// <summary>What ends at midnight does not touch the next day.</summary>
     public LocalDate LastDay => End <= Start ? Start.Date : End.PlusTicks(-1).Date;
 

@@ -15,6 +15,9 @@ namespace OrleansPim.Portal.Agenda;
 /// <param name="IsCancelled">Whether it was called off.</param>
 internal sealed record EventInstance(string Title, string Place, EventTime Start, EventTime End, ICalendarDate Written, DateTime? Name, bool IsCancelled)
 {
+    /// <summary>Whether read-only shares hide it, or its details.</summary>
+    public bool IsPrivate { get; private init; }
+
     public static EventInstance Of(EventSeries series, Occurrence instance)
     {
         var (component, start) = (instance.Component, instance.Start!.Value);
@@ -25,14 +28,17 @@ internal sealed record EventInstance(string Title, string Place, EventTime Start
             EventTime.Of(series, instance.End ?? start),
             start,
             series.NameOf(instance),
-            LineText.Of(component.Find("STATUS")).Equals("CANCELLED", StringComparison.OrdinalIgnoreCase));
+            LineText.Of(component.Find("STATUS")).Equals("CANCELLED", StringComparison.OrdinalIgnoreCase))
+        {
+            IsPrivate = series.IsPrivate,
+        };
     }
 }
 
 /// <summary>An event that happens once.</summary>
-internal sealed record EventDigest(CollectionId Collection, ItemName Name, EventInstance Instance) : ItemDigest(Collection, Name)
+internal sealed record EventDigest(CollectionId Collection, ItemName Name, EventInstance Instance, SearchText Text) : ItemDigest(Collection, Name)
 {
-    public override int Size => Overhead + (sizeof(char) * (Instance.Title.Length + Instance.Place.Length));
+    public override int Size => Overhead + Text.Size + (sizeof(char) * (Instance.Title.Length + Instance.Place.Length));
 }
 
 /// <summary>A task.</summary>
@@ -44,9 +50,31 @@ internal sealed record EventDigest(CollectionId Collection, ItemName Name, Event
 /// <param name="DoneAt">When it was last changed if it is done or called off; <see langword="null"/> while it is open.</param>
 internal sealed record TaskDigest(CollectionId Collection, ItemName Name, ETag Version, string Title, EventTime? Due, DateTimeOffset? DoneAt) : ItemDigest(Collection, Name)
 {
-    public override int Size => Overhead + (sizeof(char) * Title.Length);
+    public required SearchText Text { get; init; }
+
+    public Priority Priority { get; init; }
+
+    public bool Repeats { get; init; }
+
+    public bool HasReminder { get; init; }
+
+    public string? Uid { get; init; }
+
+    /// <summary>The UID of the task of which it is a subtask.</summary>
+    public string? Parent { get; init; }
+
+    /// <summary>How far it is indented. Only the copies in the list of all tasks have a depth and a <see cref="ParentTitle"/>.</summary>
+    public int Depth { get; init; }
+
+    public string? ParentTitle { get; init; }
+
+    public override int Size => Overhead + Text.Size + (sizeof(char) * (Title.Length + (Uid?.Length ?? 0) + (Parent?.Length ?? 0)));
 
     public string Address => ItemAddress.Of(Collection, Name, "VTODO");
+
+    /// <summary>Whether it is open after its due time, or after the end of its due day.</summary>
+    public bool IsLate(LocalDateTime now, DateTimeZone zone) =>
+        DoneAt is null && Due is { } due && (due.IsDay ? due.In(zone).Date < now.Date : due.In(zone) < now);
 }
 
 /// <summary>What is in a calendar and on no page: a note of a day, or something that is malformed or damaged.</summary>
@@ -80,7 +108,8 @@ internal sealed class CalendarList : IDigestList<CalendarList>
             {
                 "VTODO" => TaskOf(item, series),
                 "VEVENT" when series.IsSeries => SeriesDigest.Of(item, body, series),
-                "VEVENT" => new EventDigest(item.Collection, item.Name, EventInstance.Of(series, series.InstanceOf(series.Main))),
+                "VEVENT" => new EventDigest(
+                    item.Collection, item.Name, EventInstance.Of(series, series.InstanceOf(series.Main)), new SearchText(SearchText.TextOf(series.Main))),
                 _ => new UnlistedDigest(item.Collection, item.Name, item.Component),
             };
         }
@@ -90,14 +119,28 @@ internal sealed class CalendarList : IDigestList<CalendarList>
         }
     }
 
-    /// <summary>The tasks that are open, those first that are due first.</summary>
+    /// <summary>The open tasks by due time, then by priority.</summary>
     public IEnumerable<TaskDigest> OpenTasks(DateTimeZone zone) => Tasks.Where(task => task.DoneAt is null)
-        .OrderBy(task => task.Due?.In(zone) ?? LocalDateTime.MaxIsoValue).ThenBy(task => task.Title, StringComparer.OrdinalIgnoreCase).ThenBy(task => task.Name);
+        .OrderBy(task => task.Due?.In(zone) ?? LocalDateTime.MaxIsoValue).ThenBy(task => task.Priority == Priority.None ? int.MaxValue : (int)task.Priority)
+        .ThenBy(task => task.Title, StringComparer.OrdinalIgnoreCase).ThenBy(task => task.Name);
+
+    /// <summary>The tasks that are done, the newest first.</summary>
+    public IEnumerable<TaskDigest> DoneTasks() => Tasks.Where(task => task.DoneAt is not null).OrderByDescending(task => task.DoneAt).ThenBy(task => task.Name);
 
     private static TaskDigest TaskOf(ItemInfo item, EventSeries series)
     {
         var task = series.FieldsOf(series.Main);
-        return new(
-            item.Collection, item.Name, item.ETag, ItemTitle.Shorten(task.Title), task.End is { } due ? EventTime.Of(series, due) : null, task.IsDone || task.IsCancelled ? item.ModifiedAt : null);
+        var due = task.End is { } end ? EventTime.Of(series, end) : (EventTime?)null;
+        var parent = series.Main.Lines.Find(
+            line => line.Name == "RELATED-TO" && (line.Parameter("RELTYPE") ?? "PARENT").Equals("PARENT", StringComparison.OrdinalIgnoreCase));
+        return new(item.Collection, item.Name, item.ETag, ItemTitle.Shorten(task.Title), due, task.IsDone || task.IsCancelled ? item.ModifiedAt : null)
+        {
+            Text = new SearchText(SearchText.TextOf(series.Main)),
+            Priority = task.Priority,
+            Repeats = task.Rule.Length > 0,
+            HasReminder = task.Reminders.Count > 0,
+            Uid = series.Calendar.Uid,
+            Parent = parent?.Value.Trim() is { Length: <= CalendarObject.MaximumUidLength } uid ? uid : null,
+        };
     }
 }

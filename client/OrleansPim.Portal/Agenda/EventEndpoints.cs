@@ -18,6 +18,10 @@ internal sealed record EventView(ItemInfo Item, EventSeries Series, EventFields 
     /// <summary>Whether "this and the following" is a choice.</summary>
     public bool CanSplit { get; init; }
 
+    /// <summary>Whether read-only shares show it as "Busy".</summary>
+    public bool IsConfidential =>
+        LineText.Of(ReadersView.FindStrictestClass(Series.Calendar.Instances)).Equals("CONFIDENTIAL", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>The address of its page, or of one below it.</summary>
     public string AddressOf(string below = "") => $"{ItemAddress.Of(Item)}{below}{ItemAddress.OfInstance(Instance)}";
 
@@ -84,14 +88,14 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
 
     private async Task<IResult> CreateAsync(Visit visit)
     {
-        var form = ItemForm.Read(visit);
+        var form = EventForm.Read(visit);
         EventForm.Check(form, visit.Words);
         if (visit.Chosen(form, Kind, Component) is not { } calendar || form.Errors.Count > 0)
             return ShowForm(visit, form, null);
         var zone = await AdoptZoneAsync(visit, form);
         if (form.Typed["zone"].Length == 0)
             form.Typed["zone"] = zone.Id;
-        var wanted = EventForm.Read(form.Typed);
+        var wanted = EventForm.ReadWanted(form);
         var item = await writer.CreateAsync(visit, calendar, uid => EventEdit.Create(uid, visit.Words.Now.UtcDateTime, wanted));
         return visit.Saved(ListOf(new EventSeries(item.Body, new DatabaseClock(zone)), wanted, zone), wanted.Title, Undo.Of(visit, item.Info.Sequence));
     }
@@ -109,8 +113,8 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
 
     private async Task<IResult> SaveAsync(Visit visit)
     {
-        var form = ItemForm.Read(visit);
-        var (shown, wanted) = (EventForm.Read(form.Shown), EventForm.Read(form.Typed));
+        var form = EventForm.Read(visit);
+        var (shown, wanted) = (EventForm.Read(form.Shown), EventForm.ReadWanted(form));
         var stored = await FindAsync(visit);
         var destination = form.Typed["collection"] == form.Shown["collection"] ? null : visit.Chosen(form, Kind, Component);
         EventForm.Check(form, visit.Words);

@@ -1,8 +1,10 @@
 using System.Globalization;
 using NodaTime;
 using NodaTime.TimeZones;
+using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Pages;
+using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Agenda;
@@ -18,8 +20,10 @@ internal static class EventForm
 
     private const string TimeFormat = "yyyy-MM-dd'T'HH:mm";
 
-    // What whole days get, should they become a time.
-    private static readonly TimeSpan Morning = TimeSpan.FromHours(9), Usual = TimeSpan.FromHours(1);
+    /// <summary>When a whole day begins if it gets a time, and when its reminders fire.</summary>
+    public static readonly TimeSpan Morning = TimeSpan.FromHours(9);
+
+    private static readonly TimeSpan Usual = TimeSpan.FromHours(1);
 
     /// <summary>The zones that can be chosen, by their towns.</summary>
     public static IReadOnlyList<string> Zones { get; } =
@@ -43,21 +47,37 @@ internal static class EventForm
         return Write(fields, series.InFormOf(start, At(start.Local, zone)).Local, series.InFormOf(end, At(start.Local, zone)).Local, zone);
     }
 
+    /// <summary>Reads the posted form. If only its start was changed, its end moves as far; the page's script does that itself, and says so.</summary>
+    public static ItemForm Read(Visit visit)
+    {
+        var form = ItemForm.Read(visit);
+        var typed = form.Typed;
+        if (typed["to"] == typed["to-was"] && (FindTime(typed["from-was"]), FindTime(typed["to"]), FindTime(typed["from"])) is ({ } old, { } end, { } start)
+            && start != old && end >= old && end - old < DateTime.MaxValue - start)
+        {
+            typed["to"] = (start + (end - old)).ToString(TimeFormat, CultureInfo.InvariantCulture);
+        }
+
+        return form;
+    }
+
+    /// <summary>The event as it was typed.</summary>
+    public static EventFields ReadWanted(ItemForm form) => Read(form.Typed) with { Reminders = ReminderForm.Read(form, form.Typed["day"].Length > 0) };
+
     /// <summary>The event; without a start or an end where the field holds no time.</summary>
     public static EventFields Read(FormFields fields)
     {
         var (start, end, zone) = (FindTime(fields["from"]), FindTime(fields["to"]), fields.Line("zone"));
         var isWholeDay = fields["day"].Length > 0;
-        return new EventFields
+        return RepetitionForm.Read(fields) with
         {
             Title = fields.Line("title"),
             Place = fields["place"],
             Note = fields["note"],
             Start = start is not { } from ? null : isWholeDay ? On(from) : At(from, zone),
             End = end is not { } to ? null : isWholeDay ? On(to.AddDays(1)) : At(to, zone),
-            Repetition = fields.Choice<Repetition>("repeat"),
-            Until = FindTime(fields["until"]) is { } last ? DateOnly.FromDateTime(last) : null,
-            Reminder = fields.Number("remind") is { } minutes ? TimeSpan.FromMinutes(minutes) : null,
+            IsPrivate = fields["private"].Length > 0,
+            Reminders = ReminderForm.Read(fields),
             Guests = fields["guests"].Split(['\n', ',', ';'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
         };
     }
@@ -75,11 +95,10 @@ internal static class EventForm
         var needsZone = typed["zone"] != form.Shown["zone"] || (form.IsNew && wanted is { Start.IsDate: false, Repetition: not Repetition.Never });
         if (needsZone && DateTimeZoneProviders.Tzdb.GetZoneOrNull(typed["zone"]) is null)
             form.Errors["zone"] = words["event.no-zone"];
-        if (typed["until"] != form.Shown["until"] && typed["until"].Length > 0 && !(wanted.Until?.ToDateTime(TimeOnly.MaxValue) >= wanted.Start?.Local))
-            form.Errors["until"] = words["event.until-early"];
-        else if (wanted.Until != shown.Until && wanted.Until is not null && wanted.Repetition == Repetition.Never)
-            form.Errors["repeat"] = words["event.until-alone"];
-        if (typed["which"] == "one" && (wanted.Repetition != shown.Repetition || wanted.Until != shown.Until || typed["collection"] != form.Shown["collection"]))
+        RepetitionForm.Check(form, words, wanted.Start);
+        ReminderForm.Check(form, words);
+        var isForAll = new RuleEdit(shown, wanted).IsEdited || wanted.IsPrivate != shown.IsPrivate || typed["collection"] != form.Shown["collection"];
+        if (typed["which"] == "one" && isForAll)
             form.Errors["which"] = words["event.for-all"];
         if (wanted.Guests.Except(shown.Guests).FirstOrDefault(guest => !FormFields.IsMailAddress(guest)) is { } odd)
             form.Errors["guests"] = words["event.no-guest", ItemTitle.Shorten(odd)];
@@ -106,12 +125,12 @@ internal static class EventForm
             ["day"] = fields.Start is { IsDate: true } ? "on" : string.Empty,
             ["zone"] = zone,
             ["place"] = fields.Place,
-            ["remind"] = fields.Reminder is { } before ? ((int)before.TotalMinutes).ToString(CultureInfo.InvariantCulture) : string.Empty,
-            ["repeat"] = $"{fields.Repetition}",
-            ["until"] = fields.Until?.ToString(DayFormat, CultureInfo.InvariantCulture) ?? string.Empty,
+            ["private"] = fields.IsPrivate ? "on" : string.Empty,
             ["guests"] = string.Join('\n', fields.Guests),
         };
         form.SetNote(fields.Note);
+        RepetitionForm.Write(form, fields);
+        ReminderForm.Write(form, fields);
         return form;
     }
 }

@@ -32,21 +32,44 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
 
     private const int RememberedMonths = 3;
 
+    /// <summary>How many days ahead and back a search looks for an instance, until it finds one. An event on 29 February may pause for eight years.</summary>
+    private static readonly int[] SearchedDays = [10, 70, 400, 3_000];
+
     private volatile SeriesMonth[] _months = [];
+    private volatile NearestInstance? _nearest;
+
+    /// <summary>The main component first, then the exceptions that have a text of their own.</summary>
+    private (SearchText Text, EventInstance Instance)[] Variants { get; init; } = [];
 
     /// <summary>Its months are reckoned as those of a weekly series.</summary>
-    public override int Size => Body.Length + (Overhead * 5 * RememberedMonths);
+    public override int Size => Body.Length + (Overhead * 5 * RememberedMonths) + Variants.Sum(variant => Overhead + variant.Text.Size);
 
     public static SeriesDigest Of(ItemInfo item, ReadOnlyMemory<byte> body, EventSeries series)
     {
         var own = series.Calendar.Instances.Select(component => EventInstance.Of(series, series.InstanceOf(component))).ToList();
         var isPlain = series.Calendar.Instances.All(component => component.Find("RDATE") is null && component.Find("RECURRENCE-ID")?.Parameter("RANGE") is null);
+        var common = SearchText.TextOf(series.Main);
+        (SearchText, EventInstance)[] variants =
+        [
+            .. from part in series.Calendar.Instances.Zip(own)
+               let isMain = ReferenceEquals(part.First, series.Main)
+               let text = isMain ? common : SearchText.TextOf(part.First)
+               where isMain || text != common
+               orderby !isMain
+               select (new SearchText(text), part.Second),
+        ];
         if (!isPlain)
-            return new(item.Collection, item.Name, body, DateTime.MinValue, DateTime.MaxValue);
+            return new(item.Collection, item.Name, body, DateTime.MinValue, DateTime.MaxValue) { Variants = variants };
         var (first, last) = (own.Min(instance => instance.Start.Value), own.Max(instance => instance.End.Value));
         var end = FindEnd(series, first, own.Max(instance => instance.End.Value - instance.Start.Value)) ?? DateTime.MaxValue;
-        return new(item.Collection, item.Name, body, first, end > last ? end : last);
+        return new(item.Collection, item.Name, body, first, end > last ? end : last) { Variants = variants };
     }
+
+    /// <summary>The next instance that matches a query, or else the last one.</summary>
+    /// <returns><see langword="null"/> if none matches.</returns>
+    public EventInstance? Search(SearchQuery query, DateTimeZone zone, DayStart today, StepBudget budget) => Variants
+        .Select((variant, index) => !variant.Text.Matches(query) ? null : index == 0 ? FindNearest(zone, today, budget) : variant.Instance)
+        .OfType<EventInstance>().MinBy(today.RankOf);
 
     /// <summary>Its instances around a month.</summary>
     /// <param name="zone">The reader's.</param>
@@ -76,6 +99,36 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
         return found;
     }
 
+    /// <summary>The next or last instance with the text of the series; the first one if the rule cannot be followed that far.</summary>
+    private EventInstance FindNearest(DateTimeZone zone, DayStart today, StepBudget budget)
+    {
+        if (_nearest is { } known && known.Today == today && known.Zone == zone.Id)
+            return known.Instance;
+        EventInstance? found;
+        try
+        {
+            var series = new EventSeries(CalendarObject.Read(Body), new DatabaseClock(zone), budget.NewForObject());
+            var others = Variants.Skip(1).Select(variant => variant.Instance.Name).ToHashSet();
+            var (from, to) = (First > today.Utc ? First - ClockSpread : today.Utc, Last < today.Utc ? Last + ClockSpread : today.Utc);
+            var ahead = Last < today.Utc - ClockSpread ? [] : SearchedDays.Select(days => Best(from, from.AddDays(days)));
+            found = ahead.FirstOrDefault(instance => instance is not null && today.Precedes(instance))
+                ?? SearchedDays.Select(days => Best(to.AddDays(-days), to)).FirstOrDefault(instance => instance is not null);
+
+            EventInstance? Best(DateTime earliest, DateTime latest) => series.Between(earliest, latest)
+                .Where(instance => instance.StartUtc <= latest && instance.EndUtc >= earliest).Take(SearchedDays[^1])
+                .Select(instance => EventInstance.Of(series, instance)).Where(instance => !others.Contains(instance.Name)).MinBy(today.RankOf);
+        }
+        catch (Exception malformed) when (IsMalformed(malformed))
+        {
+            found = null;
+        }
+
+        found ??= Variants[0].Instance;
+        if (!budget.IsExhausted)
+            _nearest = new NearestInstance(zone.Id, today, found);
+        return found;
+    }
+
     /// <returns><see langword="null"/> if it has none, or a late one.</returns>
     private static DateTime? FindEnd(EventSeries series, DateTime first, TimeSpan length)
     {
@@ -87,4 +140,6 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
         var ends = rule.Count <= MaximumCounted ? series.Between(first, DateTime.MaxValue).Select(instance => instance.EndUtc).ToList() : [];
         return series.IsIncomplete ? null : ends.Max();
     }
+
+    private sealed record NearestInstance(string Zone, DayStart Today, EventInstance Instance);
 }

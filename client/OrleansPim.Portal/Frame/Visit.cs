@@ -56,6 +56,9 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     /// <summary>Whether this form merges duplicates, which the history then says instead of "was deleted".</summary>
     public bool IsMerging { get; set; }
 
+    /// <summary>The id of the element that has the focus on the page after this form, if it is not the notice.</summary>
+    public string? NextFocus { get; set; }
+
     /// <summary>What the form before this page did.</summary>
     public Notice? Notice => Supplies.Envelope.Open<Notice>(NoticePurpose, Query(Notice.Parameter));
 
@@ -112,8 +115,8 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     }
 
     /// <summary>The same for any message.</summary>
-    public IResult Tell(string address, Notice notice) =>
-        new SeeOther($"{QueryHelpers.AddQueryString(address, Notice.Parameter, Supplies.Envelope.Close(NoticePurpose, notice.Shortened()))}#{notice.Kind}");
+    public IResult Tell(string address, Notice notice) => new SeeOther(
+        $"{QueryHelpers.AddQueryString(address, Notice.Parameter, Supplies.Envelope.Close(NoticePurpose, notice.Shortened()))}#{NextFocus ?? notice.Kind}");
 
     /// <summary>What the person calls an address book, calendar or folder.</summary>
     public string NameOf(CollectionId id) => NameOf(id, AllCollections.FirstOrDefault(collection => collection.Id == id)?.Properties);

@@ -57,8 +57,10 @@ internal sealed class FieldUndo(ItemWriter writer)
     {
         if (body.AsSpan().SequenceEqual(now.Body))
             return await writer.FindEntryAsync(visit, now.Info.Collection, now, []);
-        var put = await writer.NewPutAsync(visit, now.Info.Collection, now.Info.Name, body) with { IfMatch = now.Info.ETag };
-        var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [put]);
-        return result.IsCommitted ? result.Sequence : null;
+        if (await writer.CommitEditAsync(visit, [await writer.NewEditAsync(visit, now.Info.Collection, now, body)]) is { } result)
+            return result.IsCommitted ? result.Sequence : null;
+        return await WholeItem.FindAsync(visit, now.Info.Collection, now.Info.Name) is { } stored
+            ? await writer.FindEntryAsync(visit, stored.Info.Collection, stored, [])
+            : null;
     }
 }

@@ -17,9 +17,10 @@ internal readonly record struct EventTime(DateTime Value, bool IsMoment, bool Is
     public static EventTime Of(EventSeries series, ICalendarDate date)
     {
         var isMoment = date.IsUtc || (date.ZoneId is { } zone && series.Clocks.Knows(zone));
-        var value = isMoment ? series.Clocks.ToUtc(date) : date.Local;
-        return new(value < First ? First : value > Last ? Last : value, isMoment, date.IsDate);
+        return Of(isMoment ? series.Clocks.ToUtc(date) : date.Local, isMoment, date.IsDate);
     }
+
+    public static EventTime Of(DateTime value, bool isMoment, bool isDay) => new(value < First ? First : value > Last ? Last : value, isMoment, isDay);
 
     /// <summary>What the clocks of a zone show then.</summary>
     public LocalDateTime In(DateTimeZone zone) =>
@@ -40,7 +41,9 @@ internal static class EventFacts
         fields.IsTask ? new(words["fact.due"], TextOf(words, series, fields.End)) : new(words["fact.end"], TextOf(words, series, LastOf(fields))),
         new(words["fact.repetition"], RepetitionOf(words, fields)),
         new(words["fact.place"], fields.Place),
-        new(words["fact.reminder"], fields.Reminder is { } before ? ReminderOf(words, before) : string.Empty),
+        new(words["fact.reminder"], string.Join("; ", fields.Reminders.Select(one => ReminderOf(words, one, fields.IsTask, fields.End is { IsDate: true })))),
+        new(words["fact.priority"], fields.IsTask && fields.Priority != Priority.None ? words[$"fact.priority.{fields.Priority}"] : string.Empty),
+        new(words["fact.visibility"], fields.IsPrivate ? words["fact.private"] : string.Empty),
         new(words["fact.guests"], string.Join(", ", fields.Guests)),
         new(words["fact.note"], fields.Note),
     }.Where(fact => fact.Text.Length > 0);
@@ -70,12 +73,32 @@ internal static class EventFacts
     public static string ElsewhereOf(Words words, string? zone, DateTime written, LocalDateTime here) =>
         zone is null || here.ToDateTimeUnspecified() == written ? string.Empty : words["fact.elsewhere", words.Time(LocalDateTime.FromDateTime(written).TimeOfDay), TownOf(zone)];
 
-    public static string ReminderOf(Words words, TimeSpan before)
+    /// <summary>15 minutes before; for a day without a time, 1 day before at 09:00.</summary>
+    public static string ReminderOf(Words words, Reminder reminder, bool isTask, bool isWholeDay)
     {
         const int Hour = 60, Day = 24 * Hour;
-        var minutes = (long)before.Duration().TotalMinutes;
-        var length = minutes % Day == 0 ? words.Count("fact.days", minutes / Day) : minutes % Hour == 0 ? words.Count("fact.hours", minutes / Hour) : words.Count("fact.minutes", minutes);
-        return minutes == 0 ? words["fact.at-start"] : before > TimeSpan.Zero ? words["fact.before", length] : words["fact.after", length];
+        if (reminder.At is { } at)
+        {
+            var here = EventTime.Of(at.Local, at.IsUtc, at.IsDate).In(words.Zone);
+            return $"{Words.Capital(words.LongDate(here.Date))}, {words.Time(here.TimeOfDay)}";
+        }
+
+        var (before, isUsual) = ((long)reminder.Before.TotalMinutes, reminder.IsFromEnd == isTask);
+        if (isWholeDay && isUsual && before > -Day)
+        {
+            var days = (before + Day - 1) / Day;
+            var time = words.Time(LocalTime.Midnight.PlusMinutes((days * Day) - before));
+            return days == 0 ? words["fact.that-day", time] : words["fact.before-at", words.Count("fact.days", days), time];
+        }
+
+        var minutes = Math.Abs(before);
+        var length = minutes % Day == 0 ? words.Count("fact.days", minutes / Day)
+            : minutes % Hour == 0 ? words.Count("fact.hours", minutes / Hour)
+            : words.Count("fact.minutes", minutes);
+        var anchor = !reminder.IsFromEnd ? "start" : isTask ? "due" : "end";
+        return before == 0 ? words[$"fact.at-{anchor}"]
+            : before < 0 ? words[$"fact.after-{anchor}", length]
+            : isUsual ? words["fact.before", length] : words[$"fact.before-{anchor}", length];
     }
 
     /// <summary>Every week, until 15 June; empty if it is not repeated.</summary>

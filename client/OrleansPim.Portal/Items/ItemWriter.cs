@@ -83,6 +83,24 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
             : result;
     }
 
+    /// <summary>Commits the changes of an edit, whose stamps depend on the clock.</summary>
+    /// <returns><see langword="null"/> if a simultaneous click has committed the same edit with other stamps.</returns>
+    public async Task<ChangeResult?> CommitEditAsync(Visit visit, IReadOnlyList<Change> changes)
+    {
+        try
+        {
+            return await CommitAsync(visit, IntentionOf(visit), changes);
+        }
+        catch (InvalidException sent) when (sent.Reason == InvalidReason.RequestId)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The change that replaces an unchanged item by its edited body. An event or a task with a new time is marked as newer.</summary>
+    public async Task<PutItem> NewEditAsync(Visit visit, CollectionId collection, WholeItem item, byte[] body) =>
+        await NewPutAsync(visit, collection, item.Info.Name, Revision.Mark(item.Body, body, visit.Words.Now.UtcDateTime)) with { IfMatch = item.Info.ETag };
+
     /// <summary>The change that stores a body, which is checked as that of a phone is.</summary>
     /// <param name="visit">Who asks.</param>
     /// <param name="collection">Where to.</param>
@@ -136,10 +154,10 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
             if (edit.Destination is null && body.AsSpan().SequenceEqual(item.Body))
                 return edit.Done(item, null);
             var changes = await ChangesOfAsync(visit, source, item, edit, body);
-            var result = await CommitAsync(visit, IntentionOf(visit), changes);
-            if (result.IsCommitted)
+            var result = await CommitEditAsync(visit, changes);
+            if (result is { IsCommitted: true })
                 return edit.Done(new WholeItem(item.Info with { Collection = edit.Destination ?? source }, body), Undo.Of(visit, result.Sequence));
-            if (result.Refusal!.Index > 0)
+            if (result is { Refusal.Index: > 0 })
                 return visit.Trouble(StatusCodes.Status409Conflict, "item.not-moved");
             item = await WholeItem.FindAsync(visit, edit.Kind);
         }
@@ -216,10 +234,11 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     private async Task<Change[]> ChangesOfAsync(Visit visit, CollectionId source, WholeItem item, ItemEdit edit, byte[] body)
     {
         var kept = edit.Remainder?.Invoke(item.Body) ?? body;
-        var put = await NewPutAsync(visit, source, item.Info.Name, kept) with { IfMatch = item.Info.ETag };
+        var put = await NewEditAsync(visit, source, item, kept);
         if (edit.Remainder is null)
             return [put, .. MoveOf(source, item.Info.Name, edit)];
-        var added = await NewPutAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind), body);
+        var marked = Revision.Mark(item.Body, body, visit.Words.Now.UtcDateTime);
+        var added = await NewPutAsync(visit, edit.Destination ?? source, NewNameOf(visit, edit.Kind), marked);
         return [put, added with { MustNotExist = true }];
     }
 

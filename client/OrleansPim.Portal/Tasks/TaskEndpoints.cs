@@ -1,5 +1,3 @@
-using System.Globalization;
-using NodaTime;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
@@ -11,18 +9,22 @@ using OrleansPim.Portal.Items;
 namespace OrleansPim.Portal.Tasks;
 
 /// <summary>One page of the tasks.</summary>
-/// <param name="Tasks">All of them: the open ones as they are due, then those that are done, the newest first.</param>
+/// <param name="Tasks">All of them: the open ones as they are due, then those that are done; subtasks follow their parent.</param>
 /// <param name="Skip">How many come before this page.</param>
 /// <param name="Unreadable">How many cannot be shown.</param>
-internal sealed record TasksView(IReadOnlyList<TaskDigest> Tasks, int Skip, int Unreadable)
+internal sealed record TasksView(IReadOnlyList<TaskRow> Tasks, int Skip, int Unreadable)
 {
     public const int PageSize = 50;
+
+    /// <summary>The id of the field for a new task.</summary>
+    public const string NewField = "new-task";
 }
 
 /// <summary>The form of a task.</summary>
 /// <param name="Form">Its fields.</param>
 /// <param name="Item">Where it is stored; <see langword="null"/> for a new one.</param>
-internal sealed record TaskEditView(ItemForm Form, ItemInfo? Item);
+/// <param name="Stored">Its stored fields, likewise.</param>
+internal sealed record TaskEditView(ItemForm Form, ItemInfo? Item, EventFields? Stored);
 
 /// <summary>Lists, ticks, edits and deletes tasks. When they are due is told on the reader's clock.</summary>
 internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IPortalArea
@@ -45,9 +47,9 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
     private async Task<IResult> ListAsync(Visit visit)
     {
         var calendars = await digests.ReadAsync<CalendarList>(visit);
-        var done = calendars.Tasks.Where(task => task.DoneAt is not null).OrderByDescending(task => task.DoneAt).ThenBy(task => task.Name);
+        var rows = TaskTree.Arrange([.. calendars.OpenTasks(visit.Words.Zone), .. calendars.DoneTasks()]);
         var unreadable = calendars.Unlisted.Count(item => item.Component == Component);
-        return visit.Show<TasksPage>(new TasksView([.. calendars.OpenTasks(visit.Words.Zone), .. done], visit.Skip(calendars.Tasks.Count, TasksView.PageSize), unreadable));
+        return visit.Show<TasksPage>(new TasksView(rows, visit.Skip(rows.Count, TasksView.PageSize), unreadable));
     }
 
     private static async Task<IResult> OpenAsync(Visit visit)
@@ -55,41 +57,41 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
         if (await WholeItem.FindAsync(visit, Kind) is not { Info.Component: Component } item)
             return visit.NotFound();
         var series = new EventSeries(item.Body, new DatabaseClock(visit.Words.Zone));
-        var task = series.FieldsOf(series.Main);
-        var due = task.End is { } end ? EventTime.Of(series, end).In(visit.Words.Zone) : (LocalDateTime?)null;
-        var fields = new FormFields
-        {
-            ["title"] = task.Title,
-            ["due"] = due is { } day ? AgendaEndpoints.TextOf(day.Date) : string.Empty,
-            ["time"] = task.End is { IsDate: false } ? due!.Value.ToString("HH:mm", CultureInfo.InvariantCulture) : string.Empty,
-        };
-        fields.SetNote(task.Note);
-        return ShowForm(visit, ItemForm.Open(fields, item.Info), item.Info);
+        return ShowForm(visit, ItemForm.Open(TaskForm.Write(series, visit.Words.Zone), item.Info), item);
     }
 
     private async Task<IResult> CreateAsync(Visit visit)
     {
-        var form = Check(visit);
+        var form = TaskForm.Check(visit);
         if (visit.Chosen(form, Kind, Component) is not { } list || form.Errors.Count > 0)
             return ShowForm(visit, form, null);
-        var wanted = Read(visit, form.Typed);
+        var wanted = TaskForm.ReadWanted(form, visit.Words.Zone);
         var item = await writer.CreateAsync(visit, list, uid => TaskEdit.Create(uid, visit.Words.Now.UtcDateTime, wanted));
-        return visit.Saved(List, wanted.Title, Undo.Of(visit, item.Info.Sequence));
+
+        // The next task can be typed at once, into the same list.
+        visit.NextFocus = TasksView.NewField;
+        var address = list == CollectionId.Tasks ? List : $"{List}?list={Uri.EscapeDataString(list.Name)}";
+        return visit.Saved(address, wanted.Title, Undo.Of(visit, item.Info.Sequence));
     }
 
     private async Task<IResult> SaveAsync(Visit visit)
     {
-        var form = Check(visit);
+        var (form, zone) = (TaskForm.Check(visit), visit.Words.Zone);
         if (form.Errors.Count > 0)
-            return await WholeItem.FindAsync(visit, Kind) is { } stored ? ShowForm(visit, form, stored.Info) : ShowForm(visit, form.AsOrphan(), null);
-        var edit = new ItemEdit(
-            Kind,
-            body => TaskEdit.Apply(body, new DatabaseClock(visit.Words.Zone), Read(visit, form.Shown), Read(visit, form.Typed)),
-            (item, undo) => visit.Saved(List, ItemTitle.Of(item.Body), undo))
+            return await WholeItem.FindAsync(visit, Kind) is { } stored ? ShowForm(visit, form, stored) : ShowForm(visit, form.AsOrphan(), null);
+        var (shown, wanted) = (TaskForm.ReadShown(form, zone), TaskForm.ReadWanted(form, zone));
+        var edit = new ItemEdit(Kind, body => TaskEdit.Apply(body, new DatabaseClock(zone), shown, wanted), Saved)
         {
             Gone = () => ShowForm(visit, form.AsOrphan(), null),
         };
         return await writer.SaveAsync(visit, edit);
+
+        IResult Saved(WholeItem item, Undo? undo)
+        {
+            var task = EventFields.Read(item.Body);
+            var hasLost = task.End is null && (task.Reminders.Count < wanted.Reminders.Count || task.Repetition != wanted.Repetition);
+            return visit.Saved(List, task.Title, undo, hasLost ? visit.Words["task.lost-with-day"] : null);
+        }
     }
 
     private Task<IResult> TickAsync(Visit visit)
@@ -105,28 +107,6 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
         }));
     }
 
-    private static EventFields Read(Visit visit, FormFields fields) => new()
-    {
-        Title = fields.Line("title"),
-        Note = fields["note"],
-        End = fields["time"].Length == 0
-            ? EventForm.FindTime(fields["due"]) is { } day ? EventForm.On(day) : null
-            : EventForm.FindTime($"{fields["due"]}T{fields["time"]}") is { } time ? EventForm.At(time, visit.Words.Zone.Id) : null,
-    };
-
-    private static ItemForm Check(Visit visit)
-    {
-        var form = ItemForm.Read(visit);
-        var (shown, typed) = (form.Shown, form.Typed);
-        if (typed.Line("title").Length == 0 && (form.IsNew || shown["title"].Length > 0))
-            form.Errors["title"] = visit.Words["event.no-title"];
-
-        // Whoever takes the day away means its time as well.
-        var isEdited = typed["due"] != shown["due"] || typed["time"] != shown["time"];
-        if (isEdited && Read(visit, typed).End is null && (typed["due"].Length > 0 || (typed["time"].Length > 0 && typed["time"] != shown["time"])))
-            form.Errors["due"] = visit.Words["task.no-day"];
-        return form;
-    }
-
-    private static IResult ShowForm(Visit visit, ItemForm form, ItemInfo? item) => visit.Show<TaskEditPage>(new TaskEditView(form, item), form.Status);
+    private static IResult ShowForm(Visit visit, ItemForm form, WholeItem? item) =>
+        visit.Show<TaskEditPage>(new TaskEditView(form, item?.Info, item is null ? null : EventFields.Read(item.Body)), form.Status);
 }

@@ -24,8 +24,9 @@ public sealed class EventEditTests
         ["title"] = (fields => fields with { Title = "Mass, late" }, "sv:Choir", "sv:Mass\\, late"),
         ["place"] = (fields => fields with { Place = "Church" }, "BEGIN:VALARM", "LOCATION:Church\nBEGIN:VALARM"),
         ["end"] = (fields => fields with { End = Later(fields.End, 1) }, "T210000", "T220000"),
-        ["reminder"] = (fields => fields with { Reminder = TimeSpan.FromMinutes(15) }, "-PT1H", "-PT15M"),
-        ["no reminder"] = (fields => fields with { Reminder = null }, "BEGIN:VALARM\nACTION:AUDIO\nTRIGGER:-PT1H\nEND:VALARM\n", ""),
+        ["reminder"] = (fields => fields with { Reminders = [new(TimeSpan.FromMinutes(15))] }, "-PT1H", "-PT15M"),
+        ["no reminder"] = (fields => fields with { Reminders = [] }, "BEGIN:VALARM\nACTION:AUDIO\nTRIGGER:-PT1H\nEND:VALARM\n", ""),
+        ["private"] = (fields => fields with { IsPrivate = true }, "BEGIN:VALARM", "CLASS:PRIVATE\nBEGIN:VALARM"),
         ["guest"] = (fields => fields with { Guests = ["bo@example.org"] }, "BEGIN:VALARM", "ATTENDEE:mailto:bo@example.org\nBEGIN:VALARM"),
         ["whole day"] = (fields => fields with { Start = Day(1), End = Day(2) }, Times, "DTSTART;VALUE=DATE:20261201\nDTEND;VALUE=DATE:20261202\n"),
         ["repetition"] = (
@@ -145,12 +146,14 @@ public sealed class EventEditTests
     public void A_new_event_defines_its_zone_and_says_what_was_typed()
     {
         var start = new ICalendarDate(Third, false, false, Zone);
-        var wanted = new EventFields { Title = "Choir", Start = start, End = Later(start, 2), Repetition = Repetition.Weekly, Until = new(2026, 12, 22), Reminder = TimeSpan.Zero };
+        var wanted = new EventFields { Title = "Choir", Start = start, End = Later(start, 2), Repetition = Repetition.Weekly, Until = new(2026, 12, 22) };
+        wanted = wanted with { Reminders = [new(TimeSpan.Zero)], Weekdays = Weekdays.Of([DayOfWeek.Tuesday]) };
 
         var body = EventEdit.Create("u", Third, wanted);
 
         var read = EventFields.Read(body);
-        Assert.Equal(wanted with { Rule = read.Rule, Guests = read.Guests }, read);
+        Assert.Equal(wanted with { Rule = read.Rule, Guests = read.Guests, Reminders = read.Reminders }, read);
+        Assert.Equal(wanted.Reminders, read.Reminders);
         Assert.Equal(["15 19:00 Choir", "22 19:00 Choir"], December(Encoding.UTF8.GetString(body)));
         Assert.Contains($"BEGIN:VTIMEZONE\r\nTZID:{Zone}\r\n", Encoding.UTF8.GetString(body), StringComparison.Ordinal);
     }

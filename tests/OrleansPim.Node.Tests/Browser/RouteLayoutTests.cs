@@ -25,6 +25,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         new("/add/{token}"),
         new("/agenda"),
         new("/agenda/new"),
+        new("/agenda/search", "/agenda/search?q=dentist"),
         new("/agenda/{collection}/{item}", "/agenda/calendar/dentist.ics"),
         new("/agenda/{collection}/{item}/edit", "/agenda/calendar/dentist.ics/edit"),
         new("/contacts"),

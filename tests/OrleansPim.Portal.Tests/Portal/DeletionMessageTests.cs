@@ -78,7 +78,7 @@ public sealed class DeletionMessageTests(AccountHost host)
         await WipeAsync(phone, CollectionId.Contacts);
 
         var (entry, fields) = await WaitForAsync(phone, CollectionId.Calendar);
-        Assert.Equal(("«phone» ha eliminado 25 contactos", false, true), (fields.Title, fields.IsTask, fields.Reminder is not null));
+        Assert.Equal(("«phone» ha eliminado 25 contactos", false, true), (fields.Title, fields.IsTask, fields.Reminders.Count > 0));
         Assert.Contains(entry.Info.Name.Value, (await phone.SyncAsync(phone.Calendar, string.Empty)).Text, StringComparison.Ordinal);
         Assert.Equal(204, (await phone.PutEventAsync(phone.Calendar + entry.Info.Name, Encoding.UTF8.GetString(entry.Body!))).Code);
         var deletion = Assert.Single((await host.Of(phone).GetInfoAsync(ReadConsistency.Bounded, Stop)).MassDeletions);

@@ -1,0 +1,47 @@
+using OrleansPim.Formats.Fields;
+
+namespace OrleansPim.Formats.Editing;
+
+/// <summary>Adds, changes and removes the reminders that were edited. All other alarms stay.</summary>
+internal static class ReminderEdit
+{
+    public static void Apply(BodyEdit edit, Component part, EventFields shown, EventFields wanted)
+    {
+        if (wanted.Reminders.SequenceEqual(shown.Reminders))
+            return;
+        var present = Reminder.AllOf(part).ToList();
+        var added = new Queue<Reminder>(wanted.Reminders.Except(shown.Reminders).Except(present));
+        foreach (var (index, removed) in shown.Reminders.Index().Where(one => !wanted.Reminders.Contains(one.Item)))
+        {
+            // An absolute alarm may have moved with its event since it was shown.
+            var other = present.ElementAtOrDefault(index);
+            var old = removed.At is not null && other.At is not null && !present.Contains(removed) && !shown.Reminders.Contains(other) ? other : removed;
+            var alarms = part.Components.FindAll(alarm => Reminder.Of(alarm) == old);
+            if (alarms.Count > 0 && added.TryDequeue(out var replacement))
+                alarms.ForEach(alarm => Change(edit, alarm, old, replacement));
+            else
+                alarms.ForEach(edit.Remove);
+        }
+
+        foreach (var reminder in added)
+        {
+            var trigger = $"{WithKind(LineHeader.Of("TRIGGER"), reminder)}:{TextOf(reminder)}";
+            edit.AddBefore(part.End!, part, ["BEGIN:VALARM", "ACTION:DISPLAY", $"DESCRIPTION:{LineText.Escape(wanted.Title)}", trigger, "END:VALARM"]);
+        }
+    }
+
+    private static void Change(BodyEdit edit, Component alarm, Reminder old, Reminder reminder)
+    {
+        var line = alarm.Find("TRIGGER")!;
+        var isSameKind = old.At is null && reminder.At is null && old.IsFromEnd == reminder.IsFromEnd;
+        edit.Replace(line, TextOf(reminder), isSameKind ? null : WithKind(LineHeader.Of(line).Without("VALUE", "TZID", "RELATED"), reminder));
+        AlarmMove.RemoveAcknowledgement(edit, alarm);
+    }
+
+    private static LineHeader WithKind(LineHeader header, Reminder reminder) =>
+        reminder.At is not null ? header.With("VALUE=DATE-TIME") : reminder.IsFromEnd ? header.With("RELATED=END") : header;
+
+    private static string TextOf(Reminder reminder) => reminder.At is { } at
+        ? DateLines.TextOf(at with { IsDate = false, IsUtc = true })
+        : $"{(reminder.Before > TimeSpan.Zero ? "-" : string.Empty)}PT{(long)reminder.Before.Duration().TotalMinutes}M";
+}

@@ -1,0 +1,86 @@
+using NodaTime;
+using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
+
+namespace OrleansPim.Portal.Agenda;
+
+/// <summary>The groups of search results, in their order.</summary>
+internal enum SearchGroup
+{
+    Open,
+    Upcoming,
+    Past,
+    Done,
+}
+
+/// <summary>A task or an event that was found.</summary>
+/// <param name="Group">Where it is listed.</param>
+/// <param name="Item">The task, the event or the series.</param>
+/// <param name="Instance">The next instance of an event, or else its last; <see langword="null"/> for a task.</param>
+internal readonly record struct SearchHit(SearchGroup Group, ItemDigest Item, EventInstance? Instance);
+
+/// <summary>One page of search results.</summary>
+/// <param name="Hits">Those of the page.</param>
+/// <param name="Skip">How many come before it.</param>
+/// <param name="Count">How many there are.</param>
+/// <param name="Unreadable">How many events and tasks could not be searched.</param>
+internal sealed record SearchView(IReadOnlyList<SearchHit> Hits, int Skip, int Count, int Unreadable)
+{
+    public const int PageSize = 50;
+}
+
+/// <summary>The beginning of the reader's day, which divides upcoming events from past ones.</summary>
+internal readonly record struct DayStart(DateTime Utc, DateTime Local)
+{
+    public static DayStart Of(LocalDate day, DateTimeZone zone) => new(day.AtStartOfDayInZone(zone).ToDateTimeUtc(), day.ToDateTimeUnspecified());
+
+    /// <summary>Whether an instance touches this day or a later one.</summary>
+    public bool Precedes(EventInstance instance) =>
+        instance.End.Value > (instance.End.IsMoment ? Utc : Local) || instance.Start.Value >= (instance.Start.IsMoment ? Utc : Local);
+
+    /// <summary>Sorts the next instance first, and the latest past one after all upcoming ones.</summary>
+    public long RankOf(EventInstance instance)
+    {
+        var ticks = instance.Start.Value.Ticks + (instance.Start.IsMoment ? 0 : (Utc - Local).Ticks);
+        return Precedes(instance) ? ticks : (2 * DateTime.MaxValue.Ticks) - ticks;
+    }
+}
+
+/// <summary>Searches events and tasks. The digests of a read-only share hold only what its recipient may read, so no private events.</summary>
+internal sealed class SearchEndpoints(DigestCache digests) : IPortalArea
+{
+    public void Map(PortalRoutes routes) => routes.Get("/agenda/search", SearchAsync);
+
+    private static List<SearchHit> Find(CalendarList calendars, SearchQuery query, LocalDate day, DateTimeZone zone)
+    {
+        var (today, budget) = (DayStart.Of(day, zone), new StepBudget(StepBudget.ForRequest));
+        var events = new List<SearchHit>();
+        foreach (var single in calendars.Events.Where(single => single.Text.Matches(query)))
+            Add(single, single.Instance);
+        foreach (var series in calendars.Series)
+        {
+            if (series.Search(query, zone, today, budget) is { } instance)
+                Add(series, instance);
+        }
+
+        return
+        [
+            .. calendars.OpenTasks(zone).Where(task => task.Text.Matches(query)).Select(task => new SearchHit(SearchGroup.Open, task, null)),
+            .. events.OrderBy(hit => today.RankOf(hit.Instance!)).ThenBy(hit => hit.Item.Name),
+            .. calendars.DoneTasks().Where(task => task.Text.Matches(query)).Select(task => new SearchHit(SearchGroup.Done, task, null)),
+        ];
+
+        void Add(ItemDigest item, EventInstance instance) =>
+            events.Add(new SearchHit(today.Precedes(instance) ? SearchGroup.Upcoming : SearchGroup.Past, item, instance));
+    }
+
+    private async Task<IResult> SearchAsync(Visit visit)
+    {
+        var (calendars, query) = (await digests.ReadAsync<CalendarList>(visit), new SearchQuery(visit.Query("q")));
+        var hits = query.Words.Length == 0 ? [] : Find(calendars, query, visit.Words.Today, visit.Words.Zone);
+        var skip = visit.Skip(hits.Count, SearchView.PageSize);
+        var unreadable = calendars.Unlisted.Count(item => item.Component is "VEVENT" or "VTODO");
+        return visit.Show<SearchPage>(new SearchView([.. hits.Skip(skip).Take(SearchView.PageSize)], skip, hits.Count, unreadable));
+    }
+}

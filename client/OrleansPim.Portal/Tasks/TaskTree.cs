@@ -1,0 +1,42 @@
+using OrleansPim.Portal.Agenda;
+
+namespace OrleansPim.Portal.Tasks;
+
+/// <summary>A task in the list.</summary>
+/// <param name="Task">The task, with its depth and its parent's title.</param>
+/// <param name="Root">The task at the top of its branch, under whose heading it is listed.</param>
+internal readonly record struct TaskRow(TaskDigest Task, TaskDigest Root);
+
+/// <summary>Puts subtasks under their parents.</summary>
+internal static class TaskTree
+{
+    /// <summary>Lists every task once. Siblings keep their order; a subtask whose parent is missing, or done while it is open, is at the top level.</summary>
+    public static List<TaskRow> Arrange(IReadOnlyList<TaskDigest> tasks)
+    {
+        var byUid = tasks.Where(task => task.Uid is not null).DistinctBy(task => (task.Collection, task.Uid)).ToDictionary(task => (task.Collection, task.Uid));
+        var children = tasks.Where(IsNested).ToLookup(task => (task.Collection, task.Parent));
+        var (rows, seen) = (new List<TaskRow>(tasks.Count), new HashSet<TaskDigest>(ReferenceEqualityComparer.Instance));
+        var pending = new Stack<(TaskDigest Task, int Depth)>();
+
+        // Tasks that are each other's parents have no root, so they come last.
+        foreach (var root in tasks.OrderBy(task => task.DoneAt is not null).ThenBy(IsNested))
+        {
+            pending.Push((root, 0));
+            while (pending.TryPop(out var next))
+            {
+                if (!seen.Add(next.Task))
+                    continue;
+                var task = ParentOf(next.Task) is { } parent ? next.Task with { Depth = next.Depth, ParentTitle = parent.Title } : next.Task;
+                rows.Add(new TaskRow(task, root));
+                foreach (var child in children[(task.Collection, task.Uid)].Reverse())
+                    pending.Push((child, next.Depth + 1));
+            }
+        }
+
+        return rows;
+
+        TaskDigest? ParentOf(TaskDigest task) => task.Parent is null ? null : byUid.GetValueOrDefault((task.Collection, task.Parent));
+
+        bool IsNested(TaskDigest task) => ParentOf(task) is { } parent && parent.DoneAt.HasValue == task.DoneAt.HasValue;
+    }
+}
