@@ -4,7 +4,7 @@ using OrleansPim.Formats.Fields;
 
 namespace OrleansPim.Formats.Editing;
 
-/// <summary>Changes the lines of the fields of a contact that somebody edited, and no others.</summary>
+/// <summary>Changes the lines of the fields of a contact that were edited, and the lines that depend on them.</summary>
 /// <remarks>
 /// What was edited is the difference between what was shown and what is wanted. The card may be newer than what was shown: all that a phone changed in other fields stays.
 /// </remarks>
@@ -12,6 +12,11 @@ internal sealed class ContactEdit
 {
     private const int NameParts = 5;
     private const int AddressParts = 7;
+
+    // The parameters and grouped lines that programs derive from an address, by the smallest change that makes them wrong.
+    private static readonly string[] OfStreet = ["LABEL", "GEO", "X-APPLE-SUBLOCALITY"];
+    private static readonly string[] OfTown = ["TZ", "X-APPLE-SUBADMINISTRATIVEAREA"];
+    private static readonly string[] OfCountry = ["CC", "X-ABADR"];
 
     private readonly Component _card;
     private readonly BodyEdit _edit;
@@ -35,10 +40,29 @@ internal sealed class ContactEdit
         edit.SetValues("TEL", shown.Phones, wanted.Phones);
         edit.SetValues("EMAIL", shown.Mails, wanted.Mails);
         edit.SetAddresses(shown.Addresses, wanted.Addresses);
+        edit.SetLinks(shown.Links, wanted.Links);
+        if (wanted.Nickname != shown.Nickname)
+            edit._edit.Set(edit._card, "NICKNAME", wanted.Nickname);
         if (wanted.Birthday != shown.Birthday)
             edit.SetBirthday(wanted.Birthday);
         if (wanted.Note != shown.Note)
             edit._edit.Set(edit._card, "NOTE", wanted.Note);
+        return edit._edit.ToArray();
+    }
+
+    /// <summary>Replaces or removes the portrait, together with Apple's crop, hash and type of the old one.</summary>
+    /// <param name="body">The card.</param>
+    /// <param name="picture">The media type and bytes of the new portrait; <see langword="null"/> for none.</param>
+    public static byte[] SetPortrait(ReadOnlyMemory<byte> body, (string Type, byte[] Bytes)? picture)
+    {
+        var edit = new ContactEdit(body);
+        edit._card.Lines.FindAll(line => line.Name is "PHOTO" or "X-IMAGEHASH" or "X-IMAGETYPE").ForEach(edit._edit.Remove);
+        if (picture is var (type, bytes))
+        {
+            var start = edit.IsNewer ? $"PHOTO:data:{type};base64," : $"PHOTO;ENCODING=b;TYPE={type["image/".Length..].ToUpperInvariant()}:";
+            edit._edit.Add(edit._card, start + Convert.ToBase64String(bytes));
+        }
+
         return edit._edit.ToArray();
     }
 
@@ -55,11 +79,27 @@ internal sealed class ContactEdit
             SetParts(_card.Find("ORG"), "ORG", 1, 0, [next.Company]);
         var isRenamed = (next.Given, next.Family) != (now.Given, now.Family);
         if (isRenamed)
-            SetParts(_card.Find("N"), "N", NameParts, 0, [next.Family, next.Given]);
+            SetNameParts(now, next);
         var whole = LineText.Of(_card.Find("FN"));
         var isMadeOfOthers = whole == now.Company && (next.Company != now.Company || now.Name.Length == 0);
         if ((isRenamed || isMadeOfOthers) && (isRenamed ? Rename(whole, now, next) : next.ComposeName()) is { Length: > 0 } name)
             _edit.Set(_card, "FN", name);
+    }
+
+    /// <summary>Sets the parts of the name. Keys for sorting follow if they were made of the old name.</summary>
+    private void SetNameParts(ContactFields now, ContactFields next)
+    {
+        var line = _card.Find("N");
+        var header = line is not null && next.Family != now.Family ? LineHeader.Of(line).Without("SORT-AS") : null;
+        SetParts(line, "N", NameParts, 0, [next.Family, next.Given], header);
+        foreach (var name in (string[])["SORT-STRING", "X-EVOLUTION-FILE-AS"])
+        {
+            var key = LineText.Of(_card.Find(name));
+            if (key.Length > 0 && key == now.Family)
+                _edit.Set(_card, name, next.Family);
+            else if (key.Length > 0 && key.Contains(now.Given, StringComparison.Ordinal) && key.Contains(now.Family, StringComparison.Ordinal))
+                _edit.Set(_card, name, Rename(key, now, next));
+        }
     }
 
     /// <summary>The whole name keeps its titles and its order where the old parts are found in it.</summary>
@@ -78,6 +118,10 @@ internal sealed class ContactEdit
     private void SetParts(ContentLine? line, string name, int count, int first, string[] texts, LineHeader? header = null)
     {
         var parts = LineText.PartsOf(line);
+
+        // RFC 9554 repeats the street in further parts, which take precedence.
+        if (name == "ADR" && parts.Count > count && LineText.At(parts, first) != texts[0])
+            parts.RemoveRange(count, parts.Count - count);
         parts.AddRange(Enumerable.Repeat(string.Empty, Math.Max(0, count - parts.Count)));
         foreach (var (index, text) in texts.Index().Where(text => LineText.At(parts, first + text.Index) != text.Item))
             parts[first + index] = LineText.Escape(text);
@@ -108,6 +152,7 @@ internal sealed class ContactEdit
         }
     }
 
+    // WAID is the WhatsApp account of the old number.
     private void SetValue(ContentLine line, ContactValue old, ContactValue next)
     {
         if (next.Text.Length == 0)
@@ -115,13 +160,36 @@ internal sealed class ContactEdit
         else if (next.Text == old.Text)
             _edit.Replace(line, HeaderOf(line, old.Kind, next.Kind));
         else
-            _edit.Replace(line, ContactValue.ValueFor(line, next.Text), HeaderOf(line, old.Kind, next.Kind));
+            _edit.Replace(line, ContactValue.ValueFor(line, next.Text), HeaderOf(line, old.Kind, next.Kind).Without("WAID"));
+    }
+
+    private void SetLinks(IReadOnlyList<string> shown, IReadOnlyList<string> wanted)
+    {
+        var lines = ContactFields.Lines(_card, "URL").Select(line => (Line: line, Value: LineText.Of(line))).ToList();
+        var there = lines.Select(one => one.Value).ToHashSet(StringComparer.Ordinal);
+        foreach (var (index, next) in wanted.Index())
+        {
+            var old = shown.ElementAtOrDefault(index);
+            var line = Take(lines, link => link == old);
+            if (next == old)
+                continue;
+
+            // A URI is not text: its commas and semicolons are not escaped.
+            var value = next.Replace("\\", "%5C", StringComparison.Ordinal).ReplaceLineEndings(string.Empty);
+            if (line is not null && next.Length == 0)
+                Remove(line);
+            else if (line is not null)
+                _edit.Replace(line, value);
+            else if (next.Length > 0 && there.Add(next))
+                _edit.Add(_card, $"URL:{value}");
+        }
     }
 
     private void SetAddresses(IReadOnlyList<PostalAddress> shown, IReadOnlyList<PostalAddress> wanted)
     {
         var lines = ContactFields.Lines(_card, "ADR").Select(line => (Line: line, Value: PostalAddress.Of(line))).ToList();
         var there = lines.ConvertAll(one => one.Value.Parts);
+        var labels = AddressLabels.Pair(_card.Lines);
         foreach (var (index, next) in wanted.Index())
         {
             var old = shown.ElementAtOrDefault(index);
@@ -129,10 +197,34 @@ internal sealed class ContactEdit
             if (old is not null && next.Kind == old.Kind && next.Parts.SequenceEqual(old.Parts))
                 continue;
             if (line is not null)
-                SetParts(line, "ADR", AddressParts, PostalAddress.FirstPart, next.Parts, HeaderOf(line, old!.Kind, next.Kind).Without(next.Parts.SequenceEqual(old.Parts) ? [] : ["LABEL"]));
+                SetAddress(line, [.. labels.Where(pair => ReferenceEquals(pair.Address, line)).Select(pair => pair.Label)], old!, next);
             else if (!next.IsEmpty && !there.Exists(parts => parts.SequenceEqual(next.Parts)))
                 SetParts(null, "ADR", AddressParts, PostalAddress.FirstPart, next.Parts, WithKind(LineHeader.Of("ADR"), next.Kind));
         }
+    }
+
+    /// <summary>Changes or removes an address, and removes what programs derived from the old one: phones would show that instead.</summary>
+    private void SetAddress(ContentLine line, List<ContentLine> labels, PostalAddress old, PostalAddress next)
+    {
+        var header = HeaderOf(line, old.Kind, next.Kind);
+        if (next.Parts.SequenceEqual(old.Parts))
+        {
+            _edit.Replace(line, header);
+            labels.ForEach(label => _edit.Replace(label, Retyped(label, next.Kind)));
+            return;
+        }
+
+        var isElsewhere = next.IsEmpty || !next.Parts.Skip(1).SequenceEqual(old.Parts.Skip(1));
+        var isAbroad = next.IsEmpty || next.Country != old.Country;
+        string[] stale = [.. OfStreet, .. isElsewhere ? OfTown : [], .. isAbroad ? OfCountry : []];
+        labels.ForEach(_edit.Remove);
+        var beside = Beside(line);
+        if (!beside.Exists(other => other.Name == "ADR"))
+            beside.FindAll(other => stale.Contains(other.Name)).ForEach(_edit.Remove);
+        if (next.IsEmpty)
+            Remove(line);
+        else
+            SetParts(line, "ADR", AddressParts, PostalAddress.FirstPart, next.Parts, header.Without(stale));
     }
 
     private void SetBirthday(Birthday? wanted)
@@ -173,8 +265,11 @@ internal sealed class ContactEdit
         if (old == next)
             return LineHeader.Of(line);
         RemoveBeside(line, "X-ABLABEL");
-        return WithKind(LineHeader.Of(line).WithoutTypes("CELL", "IPHONE", "HOME", "WORK", "FAX", "OTHER"), next);
+        return Retyped(line, next);
     }
+
+    private LineHeader Retyped(ContentLine line, ContactValueKind kind) =>
+        WithKind(LineHeader.Of(line).WithoutTypes("CELL", "IPHONE", "HOME", "WORK", "FAX", "OTHER"), kind);
 
     private LineHeader WithKind(LineHeader header, ContactValueKind kind)
     {
@@ -191,8 +286,13 @@ internal sealed class ContactEdit
     /// <summary>Removes what a group says about a line, unless it is about others as well.</summary>
     private void RemoveBeside(ContentLine line, params string[] names)
     {
-        var others = line.Group.Length == 0 ? [] : _card.Lines.FindAll(other => other.Group == line.Group && !ReferenceEquals(other, line));
-        if (others.TrueForAll(other => other.Name is "X-ABLABEL" or "X-ABADR"))
+        var others = Beside(line);
+        if (others.TrueForAll(other => other.Name == "X-ABLABEL" || OfStreet.Concat(OfTown).Concat(OfCountry).Contains(other.Name)))
             others.FindAll(other => names.Contains(other.Name)).ForEach(_edit.Remove);
     }
+
+    /// <summary>The other lines in the group of a line.</summary>
+    private List<ContentLine> Beside(ContentLine line) => line.Group.Length == 0
+        ? []
+        : _card.Lines.FindAll(other => other.Group.Equals(line.Group, StringComparison.OrdinalIgnoreCase) && !ReferenceEquals(other, line));
 }

@@ -6,6 +6,9 @@ internal sealed record ContactFields
     /// <summary>The most numbers, addresses or other lines of one kind that are read: a card may have thousands.</summary>
     public const int MaximumValues = 50;
 
+    /// <summary>What a card writes before the UID of another one.</summary>
+    public const string UidPrefix = "urn:uuid:";
+
     // What is among the fields, and what is about the card and not about the person.
     private static readonly HashSet<string> Known =
     [
@@ -49,6 +52,9 @@ internal sealed record ContactFields
     /// <summary>The UIDs of the contacts in the group as they are written, usually after <c>urn:uuid:</c>.</summary>
     public IReadOnlyList<string> Members { get; init; } = [];
 
+    /// <summary>The groups that the contact names itself.</summary>
+    public IReadOnlyList<string> Categories { get; init; } = [];
+
     /// <summary>What else the card says.</summary>
     public IReadOnlyList<ContactDetail> Others { get; init; } = [];
 
@@ -83,13 +89,21 @@ internal sealed record ContactFields
             Birthday = birthday,
             Portrait = card.Find("PHOTO"),
             IsGroup = LineText.Of(card.Find("KIND") ?? card.Find("X-ADDRESSBOOKSERVER-KIND")).Equals("group", StringComparison.OrdinalIgnoreCase),
-            Members = [.. card.Lines.Where(line => line.Name is "MEMBER" or "X-ADDRESSBOOKSERVER-MEMBER").Select(line => line.Value.Trim())],
+            Members = [.. card.Lines.Where(IsMember).Select(line => line.Value.Trim())],
+            Categories = card.Find("CATEGORIES") is null ? [] : [.. card.Lines.Where(line => line.Name == "CATEGORIES").SelectMany(CategoriesOf)],
             Others = [.. card.Lines.Where(IsOther).Take(MaximumValues).Select(line => ContactDetail.Of(line, labels))],
         };
         return fields with { Name = whole.Length > 0 ? whole : fields.ComposeName() };
 
         bool IsOther(ContentLine line) => !Known.Contains(line.Name) && !ReferenceEquals(line, note) && (line.Name != "BDAY" || birthday is null) && !line.Bytes.IsEmpty;
     }
+
+    /// <summary>Whether a line names a member of a group.</summary>
+    public static bool IsMember(ContentLine line) => line.Name is "MEMBER" or "X-ADDRESSBOOKSERVER-MEMBER";
+
+    /// <summary>A UID without <see cref="UidPrefix"/>: a group names a member with it, and the member's own UID may have it or not.</summary>
+    public static string BareUid(string uid) =>
+        uid.Trim() is var text && text.StartsWith(UidPrefix, StringComparison.OrdinalIgnoreCase) ? text[UidPrefix.Length..] : text;
 
     /// <summary>The lines of a name that say something, in the order of their fields.</summary>
     public static IEnumerable<ContentLine> Lines(Component card, string name) =>
@@ -101,4 +115,7 @@ internal sealed record ContactFields
     /// <summary>What to call the contact by its fields; empty if none of them will do.</summary>
     public string ComposeName() =>
         new[] { $"{Given} {Family}".Trim(), Company }.Concat(Phones.Concat(Mails).Select(value => value.Text)).FirstOrDefault(text => text.Length > 0) ?? string.Empty;
+
+    private static IEnumerable<string> CategoriesOf(ContentLine line) =>
+        LineText.PartsOf(line, ',').Select(part => EscapedText.Resolve(part).Trim()).Where(name => name.Length > 0);
 }

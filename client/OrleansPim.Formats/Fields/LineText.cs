@@ -9,8 +9,8 @@ internal static class LineText
     /// <summary>Without escapes and the space around it; empty if there is no such line.</summary>
     public static string Of(ContentLine? line) => line is null ? string.Empty : EscapedText.Resolve(WrittenOf(line)).Trim();
 
-    /// <summary>The parts between semicolons, each as it is written.</summary>
-    public static List<string> PartsOf(ContentLine? line)
+    /// <summary>The parts between semicolons or other separators, each as it is written.</summary>
+    public static List<string> PartsOf(ContentLine? line, char separator = ';')
     {
         var value = line is null ? string.Empty : WrittenOf(line);
         var parts = new List<string>();
@@ -21,7 +21,7 @@ internal static class LineText
             {
                 position++;
             }
-            else if (value[position] == ';')
+            else if (value[position] == separator)
             {
                 parts.Add(value[start..position]);
                 start = position + 1;

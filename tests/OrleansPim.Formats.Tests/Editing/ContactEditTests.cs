@@ -41,6 +41,41 @@ public sealed class ContactEditTests
         Assert.Equal(Card.Replace(old, @new, StringComparison.Ordinal).ReplaceLineEndings(end), Apply(Card.ReplaceLineEndings(end), edit));
     }
 
+    // The first address is edited. "|" separates lines.
+    [Theory]
+    [InlineData("street", "ADR;TYPE=home:;;Old 4;Ax;;;|LABEL;TYPE=home:Old 4\\nAx", "ADR;TYPE=home:;;New 8;Ax;;;")]
+    [InlineData("street", "ADR;TYPE=home:;;Old 4;;;;|LABEL:No. 4 O.", "ADR;TYPE=home:;;New 8;;;;")]
+    [InlineData("street", "ADR;TYPE=home:;;Old 4;;;;|LABEL;TYPE=work:Office", "ADR;TYPE=home:;;New 8;;;;|LABEL;TYPE=work:Office")]
+    [InlineData("street", "ADR:;;Old 4;;;;|ADR:;;Old 41;;;;|LABEL:41 Old|LABEL:4 Old", "ADR:;;New 8;;;;|ADR:;;Old 41;;;;|LABEL:41 Old")]
+    [InlineData("street", "ADR:;;Old 4;;;;|ADR:;;Hut;;;;|LABEL:Hut", "ADR:;;New 8;;;;|ADR:;;Hut;;;;|LABEL:Hut")]
+    [InlineData("street", "ADR;HOME:;;A;;;;|ADR;WORK:;;A;;;;|LABEL;WORK:A|LABEL;HOME;POSTAL:A", "ADR;HOME:;;New 8;;;;|ADR;WORK:;;A;;;;|LABEL;WORK:A")]
+    [InlineData("street", "a.ADR:;;Old 4;;;;|b.LABEL:y|b.ADR:;;Hut;;;;|A.LABEL:x|a.TEL:1", "a.ADR:;;New 8;;;;|b.LABEL:y|b.ADR:;;Hut;;;;|a.TEL:1")]
+    [InlineData("street", "a.ADR:;;Old 4;;;;|a.X-ABADR:se|a.X-APPLE-SUBLOCALITY:x|a.X-ABLabel:Hut", "a.ADR:;;New 8;;;;|a.X-ABADR:se|a.X-ABLabel:Hut")]
+    [InlineData("street", "ADR;GEO=\"geo:1,2\";LABEL=x;CC=SE:;;Old 4;;;;;;;;4;Old|GEO:3;4", "ADR;CC=SE:;;New 8;;;;|GEO:3;4")]
+    [InlineData("country", "a.ADR;CC=SE:;;Old 4;;;;Sweden|a.X-ABADR:se|a.X-APPLE-SUBADMINISTRATIVEAREA:x", "a.ADR:;;Old 4;;;;Spain")]
+    [InlineData("kind", "ADR;TYPE=home:;;Old 4;;;;|LABEL;TYPE=home:Old 4", "ADR;TYPE=WORK:;;Old 4;;;;|LABEL;TYPE=WORK:Old 4")]
+    [InlineData("removal", "a.ADR:;Flat 2;Old 4;;;;|a.X-ABADR:se|a.X-APPLE-SUBLOCALITY:x|a.X-ABLabel:Hut|LABEL:Old 4|NOTE:n", "NOTE:n")]
+    [InlineData(
+        "name", "N;SORT-AS=Berg:Berg;Ann;;;|SORT-STRING:Berg|X-EVOLUTION-FILE-AS:Berg Ann", "N:Dahl;Ann;;;|SORT-STRING:Dahl|X-EVOLUTION-FILE-AS:Dahl Ann")]
+    [InlineData("number", "TEL;waid=461:+46 1", "TEL:+46 2")]
+    public void Lines_that_depend_on_an_edited_field_follow_it_and_others_stay(string field, string before, string after)
+    {
+        var edited = Apply(CardOf("Berg", before), contact => field switch
+        {
+            "street" => contact with { Addresses = [contact.Addresses[0] with { Street = "New 8" }] },
+            "country" => contact with { Addresses = [contact.Addresses[0] with { Country = "Spain" }] },
+            "kind" => contact with { Addresses = [contact.Addresses[0] with { Kind = ContactValueKind.Work }] },
+            "removal" => contact with { Addresses = [contact.Addresses[0] with { Street = "" }] },
+            "name" => contact with { Family = "Dahl" },
+            _ => contact with { Phones = [contact.Phones[0] with { Text = "+46 2" }] },
+        });
+
+        Assert.Equal(CardOf(field == "name" ? "Dahl" : "Berg", after), edited);
+
+        static string CardOf(string name, string lines) =>
+            $"BEGIN:VCARD|VERSION:3.0|UID:u|FN:Ann {name}|{lines}|END:VCARD|".Replace("|", "\r\n", StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_card_of_version_4_gets_lines_of_version_4()
     {

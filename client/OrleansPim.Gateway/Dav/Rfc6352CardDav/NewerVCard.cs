@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
 using OrleansPim.Formats.Editing;
+using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Dav.Rfc3253Reports;
 
 namespace OrleansPim.Gateway.Dav.Rfc6352CardDav;
@@ -70,13 +71,9 @@ internal sealed partial class NewerVCardLines
         _sortAs = lines.FirstOrDefault(line => line.Name == "SORT-STRING")?.Text;
         _anniversaries = [.. lines.Where(line => line.Name == "X-ABLABEL" && line.Group.Length > 0 && line.Value == Anniversary).Take(1).Select(line => line.Group)];
 
-        // A label goes to the first address of its kind that has none yet, wherever it stands.
-        var free = lines.Where(line => line.Name == "LABEL").GroupBy(KindOf).ToDictionary(labels => labels.Key, labels => new Queue<ContentLine>(labels));
-        foreach (var address in free.Count == 0 ? [] : lines.Where(line => line.Name == "ADR"))
-        {
-            if (free.GetValueOrDefault(KindOf(address)) is { Count: > 0 } labels)
-                _labels.Add(address, labels.Dequeue());
-        }
+        // A label of other types stays a line of its own, because a parameter could not keep them.
+        foreach (var (label, address) in AddressLabels.Pair(lines).Where(pair => AddressLabels.TypesOf(pair.Label) == AddressLabels.TypesOf(pair.Address)))
+            _labels.TryAdd(address, label);
 
         _placed = new HashSet<ContentLine>(_labels.Values, ReferenceEqualityComparer.Instance);
     }
@@ -137,9 +134,6 @@ internal sealed partial class NewerVCardLines
             text.Append(';').Append(parameter.Name).Append('=').AppendJoin(',', parameter.Values.Select(Quote));
         return text.ToString();
     }
-
-    /// <summary>Whose label it may be.</summary>
-    private static string KindOf(ContentLine line) => string.Join(',', VCardHeader.TypesOf(line).Select(type => type.ToUpperInvariant()).Where(type => type != "PREF").Order(StringComparer.Ordinal));
 
     /// <summary>A date in the one form that version 4.0 has; <see langword="null"/> if it is none.</summary>
     private static string? DateOf(ContentLine line)
