@@ -5,6 +5,7 @@ using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Agenda;
+using OrleansPim.Portal.Collections;
 using OrleansPim.Portal.Contacts;
 using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Feeds;
@@ -57,6 +58,10 @@ public static class PortalExtensions
         services.TryAddSingleton<RunningImports>();
         services.AddSingleton<IPortalArea, ContactEndpoints>();
         services.AddSingleton<IPortalArea, DoubleEndpoints>();
+        services.AddSingleton<IPortalArea, IdenticalEndpoints>();
+        services.AddSingleton<IPortalArea, GroupEndpoints>();
+        services.AddSingleton<IPortalArea, PortraitEndpoints>();
+        services.AddSingleton<IPortalArea, CollectionEndpoints>();
         services.AddSingleton<IPortalArea, AgendaEndpoints>();
         services.AddSingleton<IPortalArea, SearchEndpoints>();
         services.AddSingleton<IPortalArea, EventEndpoints>();

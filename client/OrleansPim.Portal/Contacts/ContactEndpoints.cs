@@ -10,13 +10,14 @@ namespace OrleansPim.Portal.Contacts;
 /// <param name="List">All contacts.</param>
 /// <param name="Found">Those that were asked for.</param>
 /// <param name="Skip">How many of them come before this page.</param>
-internal sealed record ContactsView(ContactList List, IReadOnlyList<ContactDigest> Found, int Skip)
+/// <param name="Group">The group to which the list is narrowed.</param>
+internal sealed record ContactsView(ContactList List, IReadOnlyList<ContactDigest> Found, int Skip, ContactGroup? Group)
 {
     public const int PageSize = 100;
 }
 
-/// <summary>One contact, and the first other one that seems to be the same person, with its place among all doubles.</summary>
-internal sealed record ContactView(ItemInfo Item, ContactFields Fields, bool HasPortrait, (int Index, ContactDigest Contact)? Double);
+/// <summary>One contact, the groups of its address book, and its first likely duplicate with its place among all duplicates.</summary>
+internal sealed record ContactView(ItemInfo Item, ContactFields Fields, IReadOnlyList<ContactGroup> Groups, (int Index, ContactDigest Contact)? Double);
 
 /// <summary>The form of a contact.</summary>
 /// <param name="Form">Its fields.</param>
@@ -33,10 +34,9 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
     public void Map(PortalRoutes routes)
     {
         routes.Get("/contacts", ListAsync);
-        routes.Get("/contacts/new", visit => Task.FromResult(ShowForm(visit, ItemForm.Open(ContactForm.Write(new ContactFields()), null), null)));
+        routes.Get("/contacts/new", visit => Task.FromResult(Open(visit, null)));
         routes.Post("/contacts/new", CreateAsync);
         routes.Get(One, ItemPages.Readable(ShowAsync));
-        routes.Get($"{One}/portrait", ItemPages.Readable(SendPortraitAsync));
         routes.Get($"{One}/edit", ItemPages.Readable(OpenAsync));
         routes.Post($"{One}/edit", ItemPages.Readable(SaveAsync));
         routes.Post($"{One}/delete", visit => writer.DeleteAsync(visit, Kind, "/contacts"));
@@ -46,8 +46,10 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
     {
         var list = await digests.ReadAsync<ContactList>(visit);
         var (text, book) = (visit.Query("q").Trim(), visit.Query("book"));
-        var found = (text.Length == 0 ? list.All : list.Find(text)).Where(contact => book.Length == 0 || contact.Collection.Name == book).ToList();
-        return visit.Show<ContactsPage>(new ContactsView(list, found, visit.Skip(found.Count, ContactsView.PageSize)));
+        var matches = (text.Length == 0 ? list.All : list.Find(text)).Where(contact => book.Length == 0 || contact.Collection.Name == book);
+        var group = list.FindGroup(visit.Query("group"));
+        var found = (group is null ? matches : matches.Intersect<ContactDigest>(group.Members, ReferenceEqualityComparer.Instance)).ToList();
+        return visit.Show<ContactsPage>(new ContactsView(list, found, visit.Skip(found.Count, ContactsView.PageSize), group));
     }
 
     private async Task<IResult> ShowAsync(Visit visit)
@@ -55,25 +57,28 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
         if (await WholeItem.FindAsync(visit, Kind) is not { Info: var item } whole)
             return visit.NotFound();
         var contact = ContactFields.Read(whole.Body);
+        if (contact.IsGroup)
+        {
+            var page = ContactGroup.AddressOf(item.Collection, ItemTitle.Shorten(contact.Name));
+            return visit.Notice is { } notice ? visit.Tell(page, notice) : new SeeOther(page);
+        }
+
         var list = await digests.ReadAsync<ContactList>(visit);
         var same = list.Doubles.Index().Where(pair => IsIt(pair.Item.First) || IsIt(pair.Item.Second))
             .Select(pair => ((int, ContactDigest)?)(pair.Index, IsIt(pair.Item.First) ? pair.Item.Second : pair.Item.First)).FirstOrDefault();
-        return visit.Show<ContactPage>(new ContactView(item, contact, Portrait.Find(contact.Portrait) is not null, same));
+        return visit.Show<ContactPage>(new ContactView(item, contact, [.. list.Groups.Where(group => group.Book == item.Collection)], same));
 
         bool IsIt(ContactDigest other) => other.Name == item.Name && other.Collection == item.Collection;
     }
 
-    private static async Task<IResult> SendPortraitAsync(Visit visit)
-    {
-        if (await WholeItem.FindAsync(visit, Kind) is not { } item || Portrait.Find(ContactFields.Read(item.Body).Portrait) is not { } portrait)
-            return visit.NotFound();
-        PageResult.Protect(visit.Http.Response);
-        return Results.Bytes(portrait.Bytes, portrait.ContentType);
-    }
+    private static async Task<IResult> OpenAsync(Visit visit) => await WholeItem.FindAsync(visit, Kind) is { } item ? Open(visit, item) : visit.NotFound();
 
-    private static async Task<IResult> OpenAsync(Visit visit) => await WholeItem.FindAsync(visit, Kind) is { } item
-        ? ShowForm(visit, ItemForm.Open(ContactForm.Write(ContactFields.Read(item.Body)), item.Info), item)
-        : visit.NotFound();
+    private static IResult Open(Visit visit, WholeItem? item)
+    {
+        var fields = ContactForm.Write(item is null ? new ContactFields() : ContactFields.Read(item.Body));
+        fields["collection"] = item?.Info.Collection.Name ?? visit.Query("book");
+        return ShowForm(visit, ItemForm.Open(fields, item?.Info), item);
+    }
 
     private async Task<IResult> CreateAsync(Visit visit)
     {
@@ -89,11 +94,14 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
     {
         var form = ItemForm.Read(visit);
         ContactForm.Check(form, visit.Words);
+        var isMoved = form.Typed.Has("collection") && visit.Field("collection") != visit.Route("collection");
+        var destination = isMoved ? visit.Chosen(form, Kind) : null;
         if (form.Errors.Count > 0)
             return await WholeItem.FindAsync(visit, Kind) is { } stored ? ShowForm(visit, form, stored) : ShowForm(visit, form.AsOrphan(), null);
         var edit = new ItemEdit(
             Kind, body => ContactEdit.Apply(body, ContactForm.Read(form.Shown), ContactForm.Read(form.Typed)), (item, undo) => visit.Saved(ItemAddress.Of(item.Info), ItemTitle.Of(item.Body), undo))
         {
+            Destination = destination,
             Gone = () => ShowForm(visit, form.AsOrphan(), null),
         };
         return await writer.SaveAsync(visit, edit);

@@ -13,6 +13,9 @@ internal static class ContactForm
     public static FormFields Write(ContactFields contact)
     {
         var fields = new FormFields { ["given"] = contact.Given, ["family"] = contact.Family, ["company"] = contact.Company };
+        fields["nickname"] = contact.Nickname;
+        foreach (var (index, link) in contact.Links.Append(string.Empty).Index())
+            fields[$"link{index}"] = link;
         Write(fields, "phone", [.. contact.Phones, new(contact.Phones.Count == 0 ? ContactValueKind.Mobile : ContactValueKind.Home, string.Empty)]);
         Write(fields, "mail", [.. contact.Mails, new(ContactValueKind.Home, string.Empty)]);
         foreach (var (index, address) in contact.Addresses.Append(new(ContactValueKind.Home, "", "", "", "", "")).Index())
@@ -33,6 +36,8 @@ internal static class ContactForm
         Given = fields.Line("given"),
         Family = fields.Line("family"),
         Company = fields.Line("company"),
+        Nickname = fields.Line("nickname"),
+        Links = [.. Rows(fields, "link").Select(index => fields.Line($"link{index}"))],
         Phones = Values(fields, "phone"),
         Mails = Values(fields, "mail"),
         Addresses =
@@ -63,6 +68,12 @@ internal static class ContactForm
         {
             if (!FormFields.IsMailAddress(mail.Text))
                 form.Errors[$"mail{index}"] = words["contact.no-mail"];
+        }
+
+        foreach (var (index, link) in wanted.Links.Index())
+        {
+            if (link != shown.Links.ElementAtOrDefault(index) && link.Any(char.IsWhiteSpace))
+                form.Errors[$"link{index}"] = words["contact.no-link"];
         }
 
         if (typed["year"].Length > 0 && typed["year"] != form.Shown["year"] && typed.Number("year") is not (>= FirstYear and <= 9999))

@@ -16,29 +16,42 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
 {
     private const int MaximumSearched = 2_000;
     private const int BytesOfString = 32;
-    private const string UidPrefix = "urn:uuid:";
 
     public bool IsGroup { get; init; }
+
+    /// <summary>The ledger entry that last changed it.</summary>
+    public long Sequence { get; init; }
+
+    /// <summary>Its <see cref="IdenticalContacts.HashOf"/>; <see langword="null"/> if it cannot be read.</summary>
+    public int? Hash { get; init; }
+
+    /// <summary>Identifies its portrait; <see langword="null"/> if it has none.</summary>
+    public string? PortraitVersion { get; init; }
+
+    public IReadOnlyList<string> Categories { get; init; } = [];
 
     /// <summary>Its UID, as a group names it.</summary>
     public string Uid { get; init; } = string.Empty;
 
-    /// <summary>The <see cref="Uid"/> of each contact in a group.</summary>
-    public IReadOnlyList<string> Members { get; init; } = [];
+    /// <summary>The <see cref="Uid"/> of each contact that it names: the members of a group, or a person's relatives.</summary>
+    public IReadOnlyList<string> References { get; init; } = [];
 
-    public override int Size => (2 * Overhead) + Members.Sum(member => BytesOfString + (sizeof(char) * member.Length))
+    public override int Size => (2 * Overhead) + SizeOf(PortraitVersion) + References.Sum(SizeOf) + Categories.Sum(SizeOf)
         + (sizeof(char) * (Title.Length + Detail.Length + Order.Length + Words.Length + Key.Others.Length + Uid.Length));
 
     public string Address => ItemAddress.Of(Collection, Name);
 
+    /// <summary>The URL of its portrait's thumbnail; <see langword="null"/> if it has none.</summary>
+    public string? Picture => Portrait.AddressOf(Address, PortraitVersion);
+
     /// <summary>Under which it is listed.</summary>
     public char Letter => Order.Length > 0 && char.IsLetter(Order[0]) ? Order[0] : '#';
 
-    public static ContactDigest Of(ItemInfo item, ContactFields contact)
+    public static ContactDigest Of(ItemInfo item, ContactFields contact, int? hash = null)
     {
         var reach = contact.Phones.Concat(contact.Mails).Select(value => value.Text).ToList();
         string[] names = [contact.Name, contact.Given, contact.Family, contact.Nickname, contact.Company];
-        var groups = contact.Others.Where(other => other.Name == "CATEGORIES").Select(other => other.Text);
+        string[] groups = [.. contact.Categories.Take(ContactFields.MaximumValues).Select(name => ItemTitle.Shorten(name))];
         var searched = string.Join(' ', [.. names, .. reach, .. groups, .. contact.Addresses.Select(ContactFacts.TextOf), contact.Note]);
         var index = SearchWords.IndexOf(ItemTitle.Cut(searched, MaximumSearched));
         var order = Plain(ItemTitle.Shorten(contact.Family.Length > 0 ? $"{contact.Family} {contact.Given}" : contact.Name));
@@ -52,8 +65,12 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
             ContactKey.Of(contact, DifferentPeople.Of(item)))
         {
             IsGroup = contact.IsGroup,
-            Uid = WithoutPrefix(item.Uid ?? string.Empty),
-            Members = [.. contact.Members.Select(WithoutPrefix)],
+            Sequence = item.Sequence,
+            Hash = hash,
+            PortraitVersion = Portrait.VersionOf(item, contact.Portrait),
+            Categories = groups,
+            Uid = ContactFields.BareUid(item.Uid ?? string.Empty),
+            References = (contact.IsGroup ? contact.Members : RelativesOf(contact)).Select(ContactFields.BareUid).ToArray(),
         };
     }
 
@@ -68,18 +85,27 @@ internal sealed record ContactDigest(CollectionId Collection, ItemName Name, str
         return string.Concat(firsts.Take(1).Concat(firsts.Skip(1).TakeLast(1))).ToUpperInvariant();
     }
 
-    // A group names a member by a URN, and the member's own UID may be written with or without the prefix.
-    private static string WithoutPrefix(string uid) => uid.StartsWith(UidPrefix, StringComparison.OrdinalIgnoreCase) ? uid[UidPrefix.Length..] : uid;
+    private static IEnumerable<string> RelativesOf(ContactFields contact) => contact.Others
+        .Where(other => other.Name == "RELATED" && other.Text.StartsWith(ContactFields.UidPrefix, StringComparison.OrdinalIgnoreCase))
+        .Select(other => other.Text);
+
+    // The second part pays for the references to the text, and for its place in a group.
+    private static int SizeOf(string? text) => text is null ? 0 : (sizeof(char) * text.Length) + (2 * BytesOfString);
 }
 
 /// <summary>All contacts of a subscriber, in the order of their names.</summary>
 internal sealed class ContactList : IDigestList<ContactList>
 {
     private readonly Lazy<List<(ContactDigest First, ContactDigest Second)>> _doubles;
+    private readonly Lazy<List<ContactGroup>> _groups;
+    private readonly Lazy<List<ContactDigest[]>> _identical;
 
-    private ContactList(List<ContactDigest> all)
+    private ContactList(List<ContactDigest> digests)
     {
-        All = all;
+        var all = digests.FindAll(contact => !contact.IsGroup);
+        (All, GroupCards) = (all, digests.FindAll(contact => contact.IsGroup));
+        _groups = new(() => ContactGroup.ListOf(All, GroupCards));
+        _identical = new(FindIdentical);
         _doubles = new(() =>
         [
             .. Duplicates.FindSimilar(all.ConvertAll(contact => contact.Key)).Select(pair => (First: all[pair.First], Second: all[pair.Second]))
@@ -89,7 +115,15 @@ internal sealed class ContactList : IDigestList<ContactList>
 
     public static CollectionKind Kind => CollectionKind.AddressBook;
 
+    /// <summary>The people, without group cards.</summary>
     public IReadOnlyList<ContactDigest> All { get; }
+
+    public IReadOnlyList<ContactDigest> GroupCards { get; }
+
+    public IReadOnlyList<ContactGroup> Groups => _groups.Value;
+
+    /// <summary>Sets of identical contacts in one of the subscriber's own address books. A merge keeps the first of each.</summary>
+    public IReadOnlyList<ContactDigest[]> Identical => _identical.Value;
 
     /// <summary>Those who seem to be one person, and of whom nobody has said that they are two.</summary>
     public IReadOnlyList<(ContactDigest First, ContactDigest Second)> Doubles => _doubles.Value;
@@ -98,7 +132,8 @@ internal sealed class ContactList : IDigestList<ContactList>
     {
         try
         {
-            return ContactDigest.Of(item, ContactFields.Read(body));
+            var card = ComponentReader.Read(body);
+            return ContactDigest.Of(item, ContactFields.Of(card), IdenticalContacts.HashOf(card));
         }
         catch (ContentFormatException)
         {
@@ -121,10 +156,32 @@ internal sealed class ContactList : IDigestList<ContactList>
             : All.Where(contact => contact.Title.Contains(text, StringComparison.Ordinal));
     }
 
+    /// <summary>Finds a group by its <see cref="ContactGroup.Key"/>.</summary>
+    public ContactGroup? FindGroup(string key) => key.Split('/', 2) is [var book, var name]
+        ? Groups.FirstOrDefault(group => group.Is(new CollectionId(Kind, book), name))
+        : null;
+
+    public ContactDigest? FindContact(CollectionId book, ItemName name) => All.FirstOrDefault(contact => contact.Name == name && contact.Collection == book);
+
+    // A copy that a relative names is not deleted, nor is one that was declared to be different from another contact.
+    private List<ContactDigest[]> FindIdentical()
+    {
+        var named = All.SelectMany(contact => contact.References).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var marked = All.SelectMany(contact => contact.Key.Others.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. All.Where(contact => contact.Hash is not null && contact.Key.Others.Length == 0 && !marked.Contains(contact.Key.Mark))
+                .GroupBy(contact => (contact.Collection, contact.Hash, contact.Title)).Where(set => set.Count() > 1 && ShareId.Of(set.Key.Collection) is null)
+                .Select(set => set.OrderBy(contact => !named.Contains(contact.Uid)).ThenBy(contact => contact.Sequence)
+                    .Where((contact, index) => index == 0 || !named.Contains(contact.Uid)).ToArray())
+                .Where(set => set.Length > 1),
+        ];
+    }
+
     private IEnumerable<ContactDigest> Narrow(IEnumerable<ContactDigest> contacts, SearchWord word)
     {
-        var members = All.Where(group => group.IsGroup && word.IsIn(group.Words))
-            .SelectMany(group => group.Members, (group, uid) => (group.Collection, uid)).ToHashSet();
+        var members = GroupCards.Where(group => word.IsIn(group.Words))
+            .SelectMany(group => group.References, (group, uid) => (group.Collection, uid)).ToHashSet();
         return contacts.Where(contact => word.IsIn(contact.Words) || members.Contains((contact.Collection, contact.Uid)));
     }
 }

@@ -17,6 +17,9 @@ internal sealed record DoubleView(int Index, int Count, IReadOnlyList<WholeItem>
 {
     /// <summary>The limit that the merged contact would exceed, as a sentence; <see langword="null"/> if the two can be merged.</summary>
     public string? Limit { get; init; }
+
+    /// <summary>The sets of identical contacts, which can be merged at once.</summary>
+    public IReadOnlyList<ContactDigest[]> Identical { get; init; } = [];
 }
 
 /// <summary>Puts doubles together, or notes down that they are two people.</summary>
@@ -59,7 +62,8 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
 
     private async Task<IResult> ShowAsync(Visit visit)
     {
-        var doubles = (await digests.ReadAsync<ContactList>(visit)).Doubles;
+        var list = await digests.ReadAsync<ContactList>(visit);
+        var doubles = list.Doubles;
         if (doubles.Count == 0)
             return visit.Show<DoublePage>(new DoubleView(0, 0, [], []));
         var index = visit.Skip(doubles.Count, 1);
@@ -71,7 +75,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
         }
 
         (one, other) = one.Body.Length >= other.Body.Length ? (one, other) : (other, one);
-        var view = new DoubleView(index, doubles.Count, [one, other], []);
+        var view = new DoubleView(index, doubles.Count, [one, other], []) { Identical = list.Identical };
         try
         {
             return visit.Show<DoublePage>(view with { Together = Merge(one.Body, other.Body, options.Value.MaximumItemLength) });
@@ -113,7 +117,7 @@ internal sealed class DoubleEndpoints(DigestCache digests, ItemWriter writer, IO
         references.Add(dropped.Uid!, kept.Uid!);
         var puts = new List<PutItem>();
         var list = await digests.ReadAsync<ContactList>(visit);
-        foreach (var group in list.All.Where(contact => contact.IsGroup && contact.Collection == kept.Collection && contact.Collection == dropped.Collection))
+        foreach (var group in list.GroupCards.Where(contact => contact.Collection == kept.Collection && contact.Collection == dropped.Collection))
         {
             if (await WholeItem.FindAsync(visit, group.Collection, group.Name) is { } item && references.Follow(item.Body) is var body && body != item.Body)
                 puts.Add(await writer.NewPutAsync(visit, group.Collection, group.Name, body, InlineGroupLength) with { IfMatch = item.Info.ETag });

@@ -158,7 +158,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
             if (result is { IsCommitted: true })
                 return edit.Done(new WholeItem(item.Info with { Collection = edit.Destination ?? source }, body), Undo.Of(visit, result.Sequence));
             if (result is { Refusal.Index: > 0 })
-                return visit.Trouble(StatusCodes.Status409Conflict, "item.not-moved");
+                return visit.Trouble(StatusCodes.Status409Conflict, edit.Kind == CollectionKind.AddressBook ? "contact.not-moved" : "item.not-moved");
             item = await WholeItem.FindAsync(visit, edit.Kind);
         }
 
@@ -208,18 +208,7 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
     /// <returns>The sequence of its entry; <see langword="null"/> if it has not.</returns>
     public async Task<long?> FindEntryAsync(Visit visit, CollectionId collection, WholeItem item, IEnumerable<Change> others)
     {
-        var info = item.Info;
-        var put = new PutItem
-        {
-            Collection = collection,
-            Name = info.Name,
-            Body = info.Content is null ? item.Body : null,
-            Content = info.Content,
-            ContentType = info.ContentType,
-            Uid = info.Uid,
-            Component = info.Component,
-            IfMatch = NoVersion,
-        };
+        var put = PutOf(item) with { Collection = collection, IfMatch = NoVersion };
         try
         {
             return await CommitAsync(visit, IntentionOf(visit), [put, .. others]) is { IsCommitted: true } first ? first.Sequence : null;
@@ -230,6 +219,18 @@ internal sealed class ItemWriter(LockGuard locks, IOptions<GatewayOptions> optio
             return null;
         }
     }
+
+    /// <summary>The change that stores an item again as it is, without uploading its body.</summary>
+    public static PutItem PutOf(WholeItem item) => new()
+    {
+        Collection = item.Info.Collection,
+        Name = item.Info.Name,
+        Body = item.Info.Content is null ? item.Body : null,
+        Content = item.Info.Content,
+        ContentType = item.Info.ContentType,
+        Uid = item.Info.Uid,
+        Component = item.Info.Component,
+    };
 
     private async Task<Change[]> ChangesOfAsync(Visit visit, CollectionId source, WholeItem item, ItemEdit edit, byte[] body)
     {

@@ -1,6 +1,7 @@
 using OrleansPim.Client.Sharing;
 using OrleansPim.Gateway.Dav.Sharing;
 using OrleansPim.Pages;
+using OrleansPim.Portal.Collections;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 using OrleansPim.Portal.SignIn;
@@ -15,11 +16,12 @@ internal sealed record SharesView(IReadOnlyList<ShareGrant> Given, IReadOnlyList
 }
 
 /// <summary>The page on which people share, and answer what others share.</summary>
-internal sealed class SharesEndpoints(PimClient client) : IPortalArea
+internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPortalArea
 {
     /// <summary>The form field that confirms a user name with an at sign.</summary>
     public const string ConfirmedField = "confirmed";
 
+    private const string CreatedField = "created";
     private const string Page = "/shares";
     private const string Give = "/shares/give";
     private const string End = "/shares/end";
@@ -37,6 +39,9 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
     /// <summary>How a form names a collection.</summary>
     public static string TextOf(CollectionId collection) => $"{collection.Kind}/{collection.Name}";
 
+    /// <summary>How a form names a collection that is to be created.</summary>
+    public static string TextOf(CollectionType type) => $"new/{type}";
+
     private static async Task<IResult> ShowAsync(Visit visit, Dictionary<string, string> errors, SubscriberId? questioned = null)
     {
         var grants = SubscriberShares.Of(visit.Info).Grants;
@@ -53,7 +58,10 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
             return await RefuseAsync(visit, "who", "shares.wrong.self");
         if (MayBeMailAddress(visit, person))
             return await ShowAsync(visit, new() { ["who"] = visit.Words["shares.wrong.mail"] }, person);
-        var share = new GiveShare(CollectionOf(visit), person, visit.Field("access") == nameof(ShareAccess.ReadWrite) ? ShareAccess.ReadWrite : ShareAccess.Read);
+        var access = visit.Field("access") == nameof(ShareAccess.ReadWrite) ? ShareAccess.ReadWrite : ShareAccess.Read;
+        if (Enum.GetValues<CollectionType>().Where(type => TextOf(type) == visit.Field("what")).ToArray() is [var wanted])
+            return await GiveNewAsync(visit, wanted, new GiveShare(CollectionForm.NewId(visit, wanted), person, access));
+        var share = new GiveShare(CollectionOf(visit), person, access);
         if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)
             return await RefuseAsync(visit, "what", refusal == RefusalReason.LimitReached ? "shares.wrong.full" : "shares.wrong.gone");
         var name = visit.NameOf(share.Collection);
@@ -63,10 +71,36 @@ internal sealed class SharesEndpoints(PimClient client) : IPortalArea
         return visit.Done(Page, title, before.Access == share.Access ? UndoOf(End, share) : UndoOf(Give, share with { Access = before.Access }));
     }
 
+    /// <summary>Creates a collection and shares it. A refusal or an Undo removes the collection too, unless it has items by then.</summary>
+    private async Task<IResult> GiveNewAsync(Visit visit, CollectionType type, GiveShare share)
+    {
+        if (CollectionForm.FindError(visit, type, share.Collection) is { } error)
+            return await ShowAsync(visit, new() { ["title"] = error });
+
+        // A second click counts the first one's colour, and so would choose another.
+        if (visit.Info.Collections.All(collection => collection.Id != share.Collection))
+            await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "create"), [CollectionForm.Creation(visit, type, CollectionForm.NextColour(visit))]);
+        if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)
+        {
+            await RemoveIfEmptyAsync(visit, share.Collection);
+            return await RefuseAsync(visit, "what", refusal == RefusalReason.LimitReached ? "shares.wrong.full" : "shares.wrong.gone");
+        }
+
+        var undo = UndoOf(End, share);
+        undo = undo with { Fields = new Dictionary<string, string>(undo.Fields) { [CreatedField] = "yes" } };
+        return visit.Done(Page, visit.Words["shares.invited", share.With, CollectionForm.NameIn(visit)], undo, visit.Words["shares.invited.text"]);
+    }
+
+    private Task<ChangeResult> RemoveIfEmptyAsync(Visit visit, CollectionId collection) =>
+        writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "remove"), [new DeleteCollection { Collection = collection, MustBeEmpty = true }]);
+
     private async Task<IResult> EndAsync(Visit visit)
     {
         var share = new EndShare(CollectionOf(visit), ShareRefusals.ReadPerson(visit.Field("who")));
         await SharesOf(visit).EndAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation);
+        var isSharedWithOthers = CollectionForm.GrantsOf(visit.Info, share.Collection).Exists(grant => grant.With != share.With);
+        if (visit.Field(CreatedField).Length > 0 && !isSharedWithOthers && (await RemoveIfEmptyAsync(visit, share.Collection)).IsCommitted)
+            return visit.Done(Page, visit.Words["shares.new.undone"], null);
         var before = Find(visit, share.Collection, share.With);
         var again = before is { Standing: not ShareStanding.Gone } ? UndoOf(Give, new GiveShare(share.Collection, share.With, before.Access)) with { Label = visit.Words["shares.again"] } : null;
         return visit.Done(Page, visit.Words["shares.ended", before?.WithName ?? share.With.Value, visit.NameOf(share.Collection)], again, visit.Words["shares.ended.text"]);

@@ -28,7 +28,11 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         new("/agenda/search", "/agenda/search?q=dentist"),
         new("/agenda/{collection}/{item}", "/agenda/calendar/dentist.ics"),
         new("/agenda/{collection}/{item}/edit", "/agenda/calendar/dentist.ics/edit"),
+        new("/collections"),
+        new("/collections/{kind}/{name}", "/collections/calendar/calendar"),
         new("/contacts"),
+        new("/contacts/group", "/contacts/group?group=contacts%2FChoir"),
+        new("/contacts/groups"),
         new("/contacts/new"),
         new("/contacts/same"),
         new("/contacts/{collection}/{item}", "/contacts/contacts/copy-0.vcf"),
@@ -62,7 +66,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
     // Protocols, files, event streams and redirects.
     private static readonly string[] NotPages =
     [
-        "/.well-known/caldav", "/.well-known/carddav", "/dav/{**path}", "/principals/{**path}", "/feed/{**path}",
+        "/.well-known/caldav", "/.well-known/carddav", "/dav/{**path}", "/principals/{**path}", "/feed/{**path}", "/collections/{kind}/{name}/export",
         "/pages.css", "/desk/_pages.css", "/news.js", "/pim.mobileconfig", "/photo/{**path}", "/contacts/{collection}/{item}/portrait", "/settings/export",
         "/events", "/account", "/signed-in", "/scripts/{name}",
     ];
@@ -135,6 +139,7 @@ public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : I
         var phone = new Phone(desk.Node.Gateway, customer.Subscriber.Id, customer.Password);
         await customer.AddContactsAsync(3);
         await customer.AddContactsAsync(3, "copy");
+        await phone.PutCardAsync("member.vcf", Owner.Card("member", "FN:Erik Sand", "CATEGORIES:Choir"));
         await customer.AddEventAsync("dentist", Owner.Zone);
         await phone.PutEventAsync($"{phone.Tasks}fee.ics", Owner.Calendar("VTODO", "fee", "SUMMARY:Pay the fee"));
         await phone.SendAsync("PUT", $"{phone.Photos}lake.jpg", new ByteArrayContent(Pictures.Landscape(0xFF9CC8E0u, 0xFF2F6F73u)));

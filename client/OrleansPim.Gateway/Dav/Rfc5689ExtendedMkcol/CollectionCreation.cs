@@ -53,17 +53,19 @@ internal static class CollectionCreation
         return components;
     }
 
+    /// <summary>The change that creates a collection with the properties that an update sets.</summary>
+    public static CreateCollection ChangeOf(CollectionId target, PropertyUpdate? update, IReadOnlyList<string> components) => new()
+    {
+        Collection = target,
+        Components = components,
+        Properties = update?.Values.Where(pair => pair.Value is not null).ToDictionary(pair => pair.Key, pair => pair.Value!) ?? [],
+    };
+
     /// <summary>Commits the creation.</summary>
     /// <exception cref="HttpRefusal">The collection exists, its parent does not, or a limit is reached.</exception>
     public static async Task CommitAsync(DavCall call, CollectionId target, PropertyUpdate? update, IReadOnlyList<string> components)
     {
-        var change = new CreateCollection
-        {
-            Collection = target,
-            Components = components,
-            Properties = update?.Values.Where(pair => pair.Value is not null).ToDictionary(pair => pair.Key, pair => pair.Value!) ?? [],
-        };
-        var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
+        var result = await call.Subscriber.ChangeAsync(call.Device, [ChangeOf(target, update, components)], call.Cancellation);
         if (result.Refusal is { } refusal)
             throw Refusals.Translate(refusal, call.Path.Owner, target);
     }
