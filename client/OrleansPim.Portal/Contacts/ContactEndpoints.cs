@@ -94,8 +94,7 @@ internal sealed class ContactEndpoints(DigestCache digests, ItemWriter writer) :
     {
         var form = ItemForm.Read(visit);
         ContactForm.Check(form, visit.Words);
-        var isMoved = form.Typed.Has("collection") && visit.Field("collection") != visit.Route("collection");
-        var destination = isMoved ? visit.Chosen(form, Kind) : null;
+        var destination = visit.Destination(form, Kind);
         if (form.Errors.Count > 0)
             return await WholeItem.FindAsync(visit, Kind) is { } stored ? ShowForm(visit, form, stored) : ShowForm(visit, form.AsOrphan(), null);
         var edit = new ItemEdit(

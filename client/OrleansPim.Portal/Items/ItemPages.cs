@@ -14,11 +14,11 @@ internal static class ItemPages
     /// <summary>The subscriber's own collections of a kind, the one that everybody has first.</summary>
     /// <param name="visit">Whose.</param>
     /// <param name="kind">Of what.</param>
-    /// <param name="component">What a calendar has to accept. The one that everybody has for events is offered for no tasks, since there is a list for them.</param>
+    /// <param name="component">What a calendar has to accept. The default calendar is offered only for a task that is already in it.</param>
     public static List<CollectionInfo> Collections(this Visit visit, CollectionKind kind, string? component = null) =>
     [
         .. visit.Info.Collections.Where(collection => collection.Id.Kind == kind && (component is null || collection.Components.Count == 0 || collection.Components.Contains(component)))
-            .Where(collection => component != "VTODO" || collection.Id != CollectionId.Calendar)
+            .Where(collection => component != "VTODO" || collection.Id != CollectionId.Calendar || visit.Route("collection") == collection.Id.Name)
             .OrderBy(collection => collection.Id != (component == "VTODO" ? CollectionId.Tasks : kind == CollectionKind.Calendar ? CollectionId.Calendar : CollectionId.Contacts))
             .ThenBy(collection => kind == CollectionKind.Photos ? collection.Id.Name : visit.NameOf(collection.Id, collection.Properties), StringComparer.OrdinalIgnoreCase),
     ];
@@ -44,6 +44,10 @@ internal static class ItemPages
             form.Errors["collection"] = visit.Words["item.no-collection"];
         return chosen?.Id;
     }
+
+    /// <summary>The collection into which an edit form moves its item; <see langword="null"/> if the item stays.</summary>
+    public static CollectionId? Destination(this Visit visit, ItemForm form, CollectionKind kind, string? component = null) =>
+        form.Typed.Has("collection") && visit.Field("collection") != visit.Route("collection") ? visit.Chosen(form, kind, component) : null;
 
     /// <summary>The colour that a phone has given a calendar; <see langword="null"/> if none.</summary>
     public static string? ColourOf(CollectionInfo calendar) => calendar.Properties.GetValueOrDefault(Colour) is { } colour ? DeadPropertyCodec.TextOf(colour).Trim() : null;

@@ -57,7 +57,9 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
         if (await WholeItem.FindAsync(visit, Kind) is not { Info.Component: Component } item)
             return visit.NotFound();
         var series = new EventSeries(item.Body, new DatabaseClock(visit.Words.Zone));
-        return ShowForm(visit, ItemForm.Open(TaskForm.Write(series, visit.Words.Zone), item.Info), item);
+        var fields = TaskForm.Write(series, visit.Words.Zone);
+        fields["collection"] = item.Info.Collection.Name;
+        return ShowForm(visit, ItemForm.Open(fields, item.Info), item);
     }
 
     private async Task<IResult> CreateAsync(Visit visit)
@@ -77,11 +79,13 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
     private async Task<IResult> SaveAsync(Visit visit)
     {
         var (form, zone) = (TaskForm.Check(visit), visit.Words.Zone);
+        var destination = visit.Destination(form, Kind, Component);
         if (form.Errors.Count > 0)
             return await WholeItem.FindAsync(visit, Kind) is { } stored ? ShowForm(visit, form, stored) : ShowForm(visit, form.AsOrphan(), null);
         var (shown, wanted) = (TaskForm.ReadShown(form, zone), TaskForm.ReadWanted(form, zone));
         var edit = new ItemEdit(Kind, body => TaskEdit.Apply(body, new DatabaseClock(zone), shown, wanted), Saved)
         {
+            Destination = destination,
             Gone = () => ShowForm(visit, form.AsOrphan(), null),
         };
         return await writer.SaveAsync(visit, edit);

@@ -161,6 +161,21 @@ public sealed class CollectionPagesTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Task_stays_in_the_default_calendar_until_it_is_moved_into_a_list()
+    {
+        using var owner = await NewChoirAsync();
+        await owner.PutAsync($"{owner.Phone.Calendar}t.ics", Owner.Calendar("VTODO", "t", "SUMMARY:Fee"));
+
+        await owner.PressAsync("/tasks/calendar/t.ics", "Save", ("title", "Choir fee"));
+        Assert.Single(await owner.ReadAllAsync(owner.Phone.Calendar));
+        await owner.PressAsync("/tasks/calendar/t.ics", "Save", ("collection", "choir"));
+
+        Assert.Equal("a.ics t.ics", await Family.NamesAsync(owner.Phone, $"{owner.Phone.Home()}choir/"));
+        Assert.Equal("/collections?type=List", (await owner.Browser.GetAsync("/tasks")).Link("Manage task lists"));
+        Assert.Equal("/collections", (await owner.Browser.GetAsync("/agenda")).Link("Manage calendars"));
+    }
+
+    [Fact]
     public async Task Address_book_is_one_file_that_another_account_imports()
     {
         using var owner = await Owner.NewAsync(host);
