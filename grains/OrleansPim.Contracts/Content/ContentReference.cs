@@ -10,8 +10,9 @@ public sealed record ContentReference
     /// <summary>The length of every chunk but the last, in bytes: 1 MiB.</summary>
     public const int ChunkLength = 1024 * 1024;
 
-    /// <summary>The maximum length of content, in bytes (128 MiB).</summary>
-    public const long MaximumLength = 128L * ChunkLength;
+    /// <summary>The maximum length of content, in bytes (1 GiB). The hashes of its chunks must fit into one ledger entry.</summary>
+    /// <remarks>Only a photo or video may exceed 128 MiB, and only once the upgrade from version 0.2.0 is finalized.</remarks>
+    public const long MaximumLength = 1024L * ChunkLength;
 
     /// <summary>Gets the SHA-256 of the whole content, as 64 lower-case hexadecimal digits.</summary>
     [Id(0)]

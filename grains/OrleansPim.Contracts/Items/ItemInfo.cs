@@ -56,7 +56,8 @@ public sealed record ItemInfo
 
     /// <summary>
     /// Gets the capture time of a photo by the camera's clock, such as <c>2026-07-01T12:00:00</c>, or <c>2026-07-01T12:00:00+02:00</c> if the camera recorded
-    /// its UTC offset. It is derived from the body, and is <see langword="null"/> if the body records none.
+    /// its UTC offset. The offset <c>-00:00</c> marks a time in UTC whose local offset is unknown (RFC 3339 section 4.3). It comes from the body or from
+    /// an imported archive, and is <see langword="null"/> if neither records it.
     /// </summary>
     [Id(12)]
     public string? TakenAt { get; init; }

@@ -146,6 +146,22 @@ internal static class ChangeRules
             throw new InvalidException(InvalidReason.Content, "Content and chunk hashes must be 64 lower-case hexadecimal digits.");
     }
 
+    /// <summary>Refuses content over 128 MiB where it would do harm: versions before 0.3.0 take it for damage, and only photos are read as streams.</summary>
+    /// <exception cref="InvalidException">The request names such content.</exception>
+    public static void CheckLongContent(ChangeRequest request, bool isUpgradeFinalized)
+    {
+        const long Limit = 128L * ContentReference.ChunkLength;
+        foreach (var change in request.Changes)
+        {
+            if (change is not PutItem { Content.Length: > Limit })
+                continue;
+            if (change.Collection.Kind != CollectionKind.Photos)
+                throw new InvalidException(InvalidReason.TooLarge, $"Only a photo or video may exceed {Limit} bytes.");
+            if (!isUpgradeFinalized)
+                throw new InvalidException(InvalidReason.TooLarge, $"A photo or video is limited to {Limit} bytes until the operator finalizes the upgrade.");
+        }
+    }
+
     /// <summary>Checks properties that are to be set.</summary>
     /// <exception cref="InvalidException">They break a rule.</exception>
     public static void Check(IEnumerable<KeyValuePair<string, string?>> properties)

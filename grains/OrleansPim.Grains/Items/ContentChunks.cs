@@ -7,8 +7,8 @@ namespace OrleansPim.Grains.Items;
 /// <remarks>Stored without a frame: their name is the SHA-256 of exactly what the caller gave, and nobody interprets them.</remarks>
 internal sealed class ContentChunks(LedgerBlobs blobs)
 {
-    /// <summary>How many chunks are remembered to be on a quorum, so that naming them costs no question.</summary>
-    public const int MaximumRemembered = 1_024;
+    /// <summary>How many chunks are remembered to be on a quorum, so that naming them costs no question: twice those of the longest content.</summary>
+    public const int MaximumRemembered = 2 * (int)(ContentReference.MaximumLength / ContentReference.ChunkLength);
 
     private readonly HashSet<BlobHash> _stored = [];
     private long _storedAt;

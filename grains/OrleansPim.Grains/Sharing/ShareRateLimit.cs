@@ -16,7 +16,7 @@ internal sealed class ShareRateLimit(TimeProvider time)
     public static Rate Entries { get; } = new(40, TimeSpan.FromMinutes(200), "40 share changes at once, then one every 5 minutes");
 
     /// <summary>Uploaded bytes that no committed change names. They stay in the regions until garbage is collected.</summary>
-    public static Rate Uploads { get; } = new(ContentReference.MaximumLength, TimeSpan.FromDays(1), "128 MiB a day of uploads that no item refers to");
+    public static Rate Uploads { get; } = new(128L * 1024 * 1024, TimeSpan.FromDays(1), "128 MiB a day of uploads that no item refers to");
 
     /// <summary>Counts a write, unless it is beyond the limit.</summary>
     public bool TryTake(SubscriberId sender, Rate rate, long amount)

@@ -205,6 +205,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         long? condemnationsSeen = null;
         if (ContentChunks.IsNamedBy(request))
         {
+            ChangeRules.CheckLongContent(request, _ledger.Settings.Regions.IsUpgradeFinalized);
             condemnationsSeen = ledger.Head.Condemnations;
             await _chunks.EnsureAsync(request, condemnationsSeen.Value, cancellationToken);
         }
