@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Dav.Dispatch;
@@ -73,6 +74,20 @@ public static class GatewayServiceCollectionExtensions
         services.AddPimPush().TryAddSingleton<PushRegistrations>();
         services.AddFeeds();
         return services;
+    }
+
+    /// <summary>Adds thumbnails of HEIC photos if the system has libheif, and otherwise logs at startup how to install it.</summary>
+    /// <param name="services">The service collection, which also needs <see cref="AddPimGateway"/>.</param>
+    /// <param name="program">
+    /// The executable that the gateway starts for each thumbnail, usually the host itself. Its entry point must begin with
+    /// <c>if (HeicProgram.IsRequested(args)) return HeicProgram.Run(args);</c>
+    /// </param>
+    public static IServiceCollection AddPimHeicThumbnails(this IServiceCollection services, Assembly program)
+    {
+        ArgumentNullException.ThrowIfNull(program);
+        services.TryAddSingleton(provider =>
+            new HeicDecoder(HeicDecoder.CommandOf(program), provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<HeicDecoder>>()));
+        return services.AddHostedService(provider => provider.GetRequiredService<HeicDecoder>());
     }
 
     private static void AddJsonApi(IServiceCollection services)

@@ -111,7 +111,10 @@ internal sealed class ArchiveExport(TimeProvider time)
             }
         }
 
-        return new ManifestEntry(path, item.Info.ContentType, item.Info.ETag.Value, item.Info.Properties.Count == 0 ? null : item.Info.Properties);
+        return new ManifestEntry(path, item.Info.ContentType, item.Info.ETag.Value, item.Info.Properties.Count == 0 ? null : item.Info.Properties)
+        {
+            TakenAt = item.Info.TakenAt,
+        };
     }
 }
 

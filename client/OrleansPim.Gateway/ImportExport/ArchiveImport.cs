@@ -66,12 +66,13 @@ internal sealed class ArchiveImport(
         var listed = (manifest?.Entries ?? []).OfType<ManifestEntry>().DistinctBy(entry => ArchiveFiles.Clean(entry.Path)).ToDictionary(entry => ArchiveFiles.Clean(entry.Path));
         foreach (var collection in (manifest?.Collections ?? []).OfType<CollectionModel>())
             await EnsureAsync(collection);
+        var dates = new TakeoutDates(files, allowance);
         var missing = listed.Keys.ToHashSet(StringComparer.Ordinal);
         foreach (var (path, entry) in files.All())
         {
             missing.Remove(path);
             if (listed.GetValueOrDefault(path) is var known && (known is not null || !ArchiveFiles.IsHidden(path)))
-                await ImportAsync(new ArchiveFile(path, entry, allowance), known);
+                await ImportAsync(new ArchiveFile(path, entry, allowance), known, dates);
         }
 
         // Not refused: whoever splits a long archive has the list in one part only.
@@ -79,14 +80,14 @@ internal sealed class ArchiveImport(
             tally.Note($"Files listed in the archive but missing from it: {missing.Count}, such as {missing.Order(StringComparer.Ordinal).First()}.");
     }
 
-    private async Task ImportAsync(ArchiveFile file, ManifestEntry? listed)
+    private async Task ImportAsync(ArchiveFile file, ManifestEntry? listed, TakeoutDates dates)
     {
         var holdsText = (listed is null && ForeignImport.KindOf(file.Path) is not null)
             || ArchivePath.Read(file.Path)?.Collection.Kind is CollectionKind.AddressBook or CollectionKind.Calendar;
         Action<string, string> refuse = holdsText ? tally.Refuse : tally.RefuseFile;
         try
         {
-            await ImportAsync(file, listed is null ? await KindOfAsync(file) : FileKind.Own, listed);
+            await ImportAsync(file, listed is null ? await KindOfAsync(file) : FileKind.Own, listed, dates);
         }
         catch (Exception refusal) when (refusal is HttpRefusal or InvalidException)
         {
@@ -109,7 +110,7 @@ internal sealed class ArchiveImport(
         _ => FileKind.Other,
     };
 
-    private async Task ImportAsync(ArchiveFile file, FileKind kind, ManifestEntry? listed)
+    private async Task ImportAsync(ArchiveFile file, FileKind kind, ManifestEntry? listed, TakeoutDates dates)
     {
         switch (kind)
         {
@@ -121,7 +122,7 @@ internal sealed class ArchiveImport(
                 break;
             case FileKind.Photo:
                 var (folder, name) = ForeignPhoto.Find(file.Path)!.Value;
-                await _items.ImportPhotoAsync(file, folder, name);
+                await _items.ImportPhotoAsync(file, folder, name, dates);
                 break;
             case FileKind.Outside:
                 tally.RefuseFile(file.Path, "The path points outside the archive.");

@@ -25,7 +25,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
     }
 
     /// <summary>Stores the photo of another program, beside another one that has its name.</summary>
-    public async Task ImportPhotoAsync(ArchiveFile file, CollectionId folder, ItemName name)
+    public async Task ImportPhotoAsync(ArchiveFile file, CollectionId folder, ItemName name, TakeoutDates dates)
     {
         const int MaximumNames = 1_000;
         if (batch.IsPreview)
@@ -47,7 +47,8 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
             free = number <= MaximumNames ? ForeignPhoto.Rename(name, number) : throw HttpRefusal.BadRequest("Too many items already have this name.");
         }
 
-        await batch.AddAsync(file.Path, await NewPutAsync(file, folder, free, contentType: null), null);
+        var put = await NewPutAsync(file, folder, free, contentType: null);
+        await batch.AddAsync(file.Path, put with { TakenAt = put.TakenAt ?? await dates.FindAsync(file.Path, call.Cancellation) }, null);
     }
 
     /// <summary>The item that has a name, also if it is of this archive.</summary>
@@ -76,7 +77,9 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
         // The checksum of the archive is that of whoever packed it last.
         if (listed is not null && listed.ETag != TagOf(put))
             throw HttpRefusal.BadRequest("The file was damaged or changed after it was exported.");
-        return put;
+        return put.TakenAt is null && collection.Kind == CollectionKind.Photos && TakenTime.IsValid(listed?.TakenAt)
+            ? put with { TakenAt = listed!.TakenAt }
+            : put;
     }
 
     /// <summary>The tag that an item will have.</summary>
@@ -116,7 +119,7 @@ internal sealed class ItemImport(ImportCall call, ImportCollections collections,
             Name = name,
             Body = photo.Body,
             Content = photo.Content,
-            ContentType = UploadReader.PhotoType(contentType, name),
+            ContentType = UploadReader.PhotoType(contentType, name, photo.Format),
             TakenAt = photo.TakenAt,
         };
     }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;
@@ -18,4 +19,9 @@ internal sealed record Manifest(
 /// <param name="ContentType">Its media type.</param>
 /// <param name="ETag">The tag that it had: the first half of its SHA-256 in hexadecimal digits.</param>
 /// <param name="Properties">What clients have said about it, by <c>{namespace}local</c>: text, or one XML element; absent if nothing.</param>
-internal sealed record ManifestEntry(string Path, string ContentType, string ETag, IReadOnlyDictionary<string, string>? Properties = null);
+internal sealed record ManifestEntry(string Path, string ContentType, string ETag, IReadOnlyDictionary<string, string>? Properties = null)
+{
+    /// <summary>When a photo was taken. Its bytes do not tell that if the date came from an import.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TakenAt { get; init; }
+}

@@ -1,10 +1,8 @@
-using System.Buffers.Binary;
 using System.Globalization;
-using System.Text;
 
 namespace OrleansPim.Gateway.Photos;
 
-/// <summary>Finds when a photo says it was taken. Pure; any bytes are allowed.</summary>
+/// <summary>Finds the date in an EXIF block. Pure; any bytes are allowed.</summary>
 internal static class ExifDate
 {
     private const ushort ChangedTag = 0x0132;
@@ -17,19 +15,27 @@ internal static class ExifDate
     private const int DateLength = 19;
     private const int OffsetLength = 6;
 
-    /// <summary>Looks for an EXIF block as JPEG, HEIC, PNG and WebP hold it, and for the date in it.</summary>
-    /// <param name="start">The photo's first bytes.</param>
+    private static ReadOnlySpan<byte> Marker => "Exif\0\0"u8;
+
+    /// <summary>Searches bytes for the markers that precede an EXIF block in JPEG, HEIC, PNG and WebP, and reads the date in that block.</summary>
+    /// <param name="start">A part of the photo.</param>
     /// <returns>As in <see cref="ItemInfo.TakenAt"/>; <see langword="null"/> if these bytes do not say.</returns>
     public static string? Find(ReadOnlySpan<byte> start)
     {
-        var block = Block(start, "Exif\0\0"u8, 0);
+        var block = Block(start, Marker, 0);
         if (block.IsEmpty)
             block = Block(start, "eXIf"u8, 0);
         if (block.IsEmpty)
             block = Block(start, "EXIF"u8, sizeof(uint));
-        if (block.IsEmpty)
+        return At(FileParts.Of(block.ToArray()), 0);
+    }
+
+    /// <summary>Reads the date in the block that begins at an offset, with or without its marker.</summary>
+    /// <returns>As in <see cref="ItemInfo.TakenAt"/>; <see langword="null"/> if there is no block, or it has no date.</returns>
+    public static string? At(FileParts file, long offset)
+    {
+        if (ExifDirectory.First(file, file.Read(offset, Marker.Length).SequenceEqual(Marker) ? offset + Marker.Length : offset) is not { } image)
             return null;
-        var image = ExifDirectory.First(block);
         var exif = image.Child(ExifTag);
 
         // When it was taken, or else digitised, or else last written.
@@ -50,18 +56,17 @@ internal static class ExifDate
         return default;
     }
 
-    private static string? Read(ExifDirectory directory, ushort tag, ExifDirectory offsets, ushort offsetTag)
+    private static string? Read(ExifDirectory? directory, ushort tag, ExifDirectory? offsets, ushort offsetTag)
     {
         // Cameras that do not know the time write blanks or zeros.
         if (!DateTime.TryParseExact(
-            directory.Text(tag, DateLength), "yyyy:MM:dd HH:mm:ss", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date))
+            directory?.Text(tag, DateLength), "yyyy:MM:dd HH:mm:ss", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date))
         {
             return null;
         }
-        var text = date.ToString("yyyy-MM-dd'T'HH:mm:ss", CultureInfo.InvariantCulture);
-        var offset = offsets.Text(offsetTag, OffsetLength);
-        return DateTimeOffset.TryParseExact(text + offset, "yyyy-MM-dd'T'HH:mm:sszzz", CultureInfo.InvariantCulture, DateTimeStyles.None, out _)
-            && offset.Length == OffsetLength ? text + offset : text;
+        var text = date.ToString(TakenTime.Format, CultureInfo.InvariantCulture);
+        var withOffset = text + offsets?.Text(offsetTag, OffsetLength);
+        return TakenTime.IsValid(withOffset) ? withOffset : text;
     }
 }
 
@@ -70,9 +75,10 @@ internal static class ExifDate
 /// Only what a date needs, and by ourselves: two directories are looked through once each, whatever they point to. A general library follows
 /// every pointer of every maker's note, and a hostile file has as many as it likes.
 /// </remarks>
-/// <param name="tiff">The block, from its byte order on.</param>
-/// <param name="offset">Where the directory begins in it.</param>
-internal readonly ref struct ExifDirectory(ReadOnlySpan<byte> tiff, uint offset)
+/// <param name="file">The file.</param>
+/// <param name="origin">Where the block begins in it, with its byte order.</param>
+/// <param name="offset">Where the directory begins in the block.</param>
+internal sealed class ExifDirectory(FileParts file, long origin, long offset)
 {
     private const int EntryLength = 12;
     private const int InlineLength = 4;
@@ -80,16 +86,14 @@ internal readonly ref struct ExifDirectory(ReadOnlySpan<byte> tiff, uint offset)
     private const ushort ShortType = 3;
     private const ushort Long = 4;
 
-    private readonly ReadOnlySpan<byte> _tiff = tiff;
-    private readonly uint _offset = offset;
-    private readonly bool _isLittleEndian = tiff[0] == 'I';
+    private readonly bool _isLittleEndian = file.Number(origin, 1) == 'I';
 
     /// <summary>Whether an EXIF block begins here.</summary>
     public static bool IsBlock(ReadOnlySpan<byte> tiff) => tiff.StartsWith("II*\0"u8) || tiff.StartsWith("MM\0*"u8);
 
-    /// <summary>The block's first directory; empty if it is damaged.</summary>
-    public static ExifDirectory First(ReadOnlySpan<byte> tiff) =>
-        new(tiff, tiff.Length < 8 ? uint.MaxValue : new ExifDirectory(tiff, 0).Number(tiff[4..]));
+    /// <summary>The first directory of the block at an offset; <see langword="null"/> if no block begins there.</summary>
+    public static ExifDirectory? First(FileParts file, long origin) =>
+        IsBlock(file.Read(origin, 4)) ? new ExifDirectory(file, origin, 0).Follow(origin + 4) : null;
 
     /// <summary>A text of this directory.</summary>
     /// <param name="tag">Its number.</param>
@@ -97,47 +101,32 @@ internal readonly ref struct ExifDirectory(ReadOnlySpan<byte> tiff, uint offset)
     /// <returns>Empty if there is none.</returns>
     public string Text(ushort tag, int maximumLength)
     {
-        var entry = Find(tag);
-        if (entry.IsEmpty || Short(entry[2..]) != Ascii || Number(entry[4..]) is not (> 0 and var count) || count > (uint)maximumLength + 1)
+        if (Find(tag, Ascii) is not { } entry || Number(entry + 4, 4) is not (> 0 and var count) || count > maximumLength + 1)
             return string.Empty;
-        var value = count <= InlineLength ? entry[8..] : At(Number(entry[8..]));
-        return value.Length < count ? string.Empty : Encoding.ASCII.GetString(value[..(int)count]).TrimEnd('\0', ' ');
+        var text = file.Text(count <= InlineLength ? entry + 8 : origin + Number(entry + 8, 4), (int)count);
+        return text.Length < count ? string.Empty : text.TrimEnd('\0', ' ');
     }
 
     /// <summary>A short number of this directory; 0 if there is none.</summary>
-    public int Short(ushort tag)
-    {
-        var entry = Find(tag);
-        return !entry.IsEmpty && Short(entry[2..]) == ShortType ? Short(entry[8..]) : 0;
-    }
+    public int Short(ushort tag) => Find(tag, ShortType) is { } entry ? (int)Number(entry + 8, 2) : 0;
 
-    /// <summary>The directory that this one points to; empty if there is none.</summary>
-    public ExifDirectory Child(ushort tag)
-    {
-        var entry = Find(tag);
-        return new ExifDirectory(_tiff, !entry.IsEmpty && Short(entry[2..]) == Long ? Number(entry[8..]) : uint.MaxValue);
-    }
+    /// <summary>The directory that this one points to; <see langword="null"/> if there is none.</summary>
+    public ExifDirectory? Child(ushort tag) => Find(tag, Long) is { } entry ? Follow(entry + 8) : null;
 
-    private ReadOnlySpan<byte> Find(ushort tag)
+    private ExifDirectory? Follow(long pointer) => Number(pointer, 4) is >= 0 and var target ? new ExifDirectory(file, origin, target) : null;
+
+    /// <returns>The offset of the entry in the file.</returns>
+    private long? Find(ushort tag, ushort type)
     {
-        var directory = At(_offset);
-        if (directory.Length < 2)
-            return default;
-        var count = Math.Min(Short(directory), (directory.Length - 2) / EntryLength);
-        for (var index = 0; index < count; index++)
+        var entry = origin + offset + 2;
+        for (var left = Math.Min(Number(origin + offset, 2), FileParts.MaximumListed); left > 0 && Number(entry, 2) is >= 0 and var found; left--)
         {
-            var entry = directory.Slice(2 + (index * EntryLength), EntryLength);
-            if (Short(entry) == tag)
-                return entry;
+            if (found == tag)
+                return Number(entry + 2, 2) == type ? entry : null;
+            entry += EntryLength;
         }
-        return default;
+        return null;
     }
 
-    private ReadOnlySpan<byte> At(uint offset) => offset < (uint)_tiff.Length ? _tiff[(int)offset..] : default;
-
-    private ushort Short(ReadOnlySpan<byte> at) =>
-        _isLittleEndian ? BinaryPrimitives.ReadUInt16LittleEndian(at) : BinaryPrimitives.ReadUInt16BigEndian(at);
-
-    private uint Number(ReadOnlySpan<byte> at) =>
-        _isLittleEndian ? BinaryPrimitives.ReadUInt32LittleEndian(at) : BinaryPrimitives.ReadUInt32BigEndian(at);
+    private long Number(long at, int size) => file.Number(at, size, _isLittleEndian);
 }

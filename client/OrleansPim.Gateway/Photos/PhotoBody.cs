@@ -3,13 +3,17 @@ namespace OrleansPim.Gateway.Photos;
 /// <summary>A photo that was read from a stream, ready to be stored: short ones inline, longer ones uploaded already.</summary>
 /// <param name="Body">The bytes when they go inline; otherwise <see langword="null"/>.</param>
 /// <param name="Content">Where they were uploaded to; otherwise <see langword="null"/>.</param>
-/// <param name="TakenAt">When it says it was taken; <see langword="null"/> if its first bytes do not say.</param>
-internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string? TakenAt)
+/// <param name="TakenAt">When it was taken; <see langword="null"/> if the file does not record that.</param>
+/// <param name="Format">The media type that its first bytes show; <see langword="null"/> if they show none.</param>
+internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string? TakenAt, string? Format)
 {
-    /// <summary>Of how many bytes the date is looked for: 192 KiB. An EXIF block has at most 64 KiB, and stands at the beginning.</summary>
+    /// <summary>How much of the beginning stays in memory during the upload: 192 KiB. Most photos have their date there.</summary>
     public const int StartLength = 192 * 1024;
 
-    /// <summary>Reads a photo of any length, holding its beginning and one chunk in memory.</summary>
+    /// <summary>The most chunks that are read back to find a date further on. A phone's video needs one or two.</summary>
+    public const int MaximumChunksRead = 6;
+
+    /// <summary>Reads a photo of any length, holding its beginning and a few chunks in memory.</summary>
     /// <exception cref="InvalidException">It is too long.</exception>
     public static async Task<PhotoBody> ReadAsync(SubscriberClient subscriber, Stream photo, CancellationToken cancellationToken)
     {
@@ -17,13 +21,38 @@ internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string
         var start = new byte[PutItem.MaximumInlineLength + 1];
         var length = await photo.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
         if (length <= PutItem.MaximumInlineLength)
-            return new PhotoBody(start.AsSpan(0, length).ToArray(), null, ExifDate.Find(start.AsSpan(0, length)));
+        {
+            var body = start.AsSpan(0, length).ToArray();
+            return new PhotoBody(body, null, TakenTime.Find(FileParts.Of(body)), MediaFormat.Of(body));
+        }
+
         Array.Resize(ref start, StartLength);
         length += await photo.ReadAtLeastAsync(start.AsMemory(length), StartLength - length, throwOnEndOfStream: false, cancellationToken);
         await using (var whole = new PrefixedStream(start.AsMemory(0, length), photo))
         {
             var content = await subscriber.WriteContentAsync(whole, cancellationToken);
-            return new PhotoBody(null, content, ExifDate.Find(start.AsSpan(0, length)));
+            var takenAt = await FindTimeAsync(subscriber, content, start.AsMemory(0, length), cancellationToken);
+            return new PhotoBody(null, content, takenAt, MediaFormat.Of(start));
+        }
+    }
+
+    /// <summary>Reads chunks back, because a file's table may come last and point to data that the upload has already passed.</summary>
+    private static async Task<string?> FindTimeAsync(
+        SubscriberClient subscriber, ContentReference content, ReadOnlyMemory<byte> start, CancellationToken cancellationToken)
+    {
+        var file = new FileParts(content.Length);
+        file.Add(0, start);
+        for (var read = 0; ; read++)
+        {
+            var takenAt = TakenTime.Find(file);
+            if (file.Missing is not { } offset || read == MaximumChunksRead)
+                return takenAt;
+            var index = (int)(offset / ContentReference.ChunkLength);
+
+            // If garbage collection has deleted the chunk, the commit is refused for it.
+            if (await subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken) is not { } chunk)
+                return takenAt;
+            file.Add((long)index * ContentReference.ChunkLength, chunk);
         }
     }
 }

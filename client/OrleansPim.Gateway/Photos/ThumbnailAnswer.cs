@@ -49,5 +49,5 @@ internal sealed class ThumbnailAnswer(ThumbnailStore thumbnails)
     private static int SizeOf(HttpRequest request) =>
         int.TryParse(request.Query[Parameter], NumberStyles.None, CultureInfo.InvariantCulture, out var size) && ThumbnailLimits.Sizes.Contains(size)
             ? size
-            : throw HttpRefusal.BadRequest("The thumbnail size must be 64, 128, 256, 512 or 1024 pixels.");
+            : throw HttpRefusal.BadRequest("The thumbnail size must be 64, 128, 256, 512, 1024 or 2048 pixels.");
 }

@@ -5,6 +5,8 @@ namespace OrleansPim.Gateway.Photos;
 /// <summary>Makes a smaller picture of a photo, upright, in sRGB. Pure; any bytes are allowed.</summary>
 internal static class ThumbnailMaker
 {
+    public const string TooManyPixels = "The photo has too many pixels.";
+
     private const int Quality = 82;
     private const int ScaleSteps = 8;
     private const ushort OrientationTag = 0x0112;
@@ -19,11 +21,20 @@ internal static class ThumbnailMaker
         using var stream = new MemoryStream(photo, writable: false);
         using var codec = SKCodec.Create(stream) ?? throw new PictureException("The photo's header is damaged.");
         using var picture = Decode(codec, size);
-        using var upright = Turn(picture, OriginOf(codec, photo), size);
+        return Render(picture, OriginOf(codec, photo), size);
+    }
+
+    /// <summary>Turns, scales and encodes decoded pixels.</summary>
+    public static Thumbnail Render(SKBitmap picture, SKEncodedOrigin origin, int size)
+    {
+        using var upright = Turn(picture, origin, size);
         var format = upright.AlphaType == SKAlphaType.Opaque ? SKEncodedImageFormat.Jpeg : SKEncodedImageFormat.Png;
         using var encoded = upright.Encode(format, Quality) ?? throw new PictureException("The thumbnail could not be encoded.");
         return new Thumbnail(format == SKEncodedImageFormat.Jpeg ? "image/jpeg" : "image/png", encoded.ToArray());
     }
+
+    /// <summary>Whether a picture may be in memory whole.</summary>
+    public static bool IsWithin(SKSizeI size) => (long)size.Width * size.Height <= ThumbnailLimits.WholePixels;
 
     /// <summary>Refuses by the first bytes what is not decoded here, before a decoder of another kind allocates anything for it.</summary>
     private static void CheckKind(ReadOnlySpan<byte> photo)
@@ -32,20 +43,18 @@ internal static class ThumbnailMaker
         {
             var survey = JpegSurvey.Of(photo);
             if (survey.Pixels > (survey.IsWhole ? ThumbnailLimits.WholePixels : ThumbnailLimits.RowPixels))
-                throw new PictureException("The photo has too many pixels.");
+                throw new PictureException(TooManyPixels);
             return;
         }
-        var isKnown = (photo.Length > 4 && photo[1..].StartsWith("PNG"u8))
-            || photo.StartsWith("GIF8"u8) || (photo.Length > 12 && photo.StartsWith("RIFF"u8) && photo[8..].StartsWith("WEBP"u8));
-        if (!isKnown)
-            throw new PictureException("Thumbnails are available only for JPEG, PNG, WebP and GIF.");
+        if (MediaFormat.Of(photo) is not (MediaFormat.Png or MediaFormat.Gif or MediaFormat.Webp) and var format)
+            throw new PictureException(MediaFormat.IsHeif(format) ? HeicDecoder.Missing : "Thumbnails are available only for JPEG, PNG, WebP, GIF and HEIC.");
     }
 
     private static SKBitmap Decode(SKCodec codec, int size)
     {
         var dimensions = Scale(codec, size);
         if (!IsWithin(dimensions) || (codec.EncodedFormat != SKEncodedImageFormat.Jpeg && !IsWithin(codec.Info.Size)))
-            throw new PictureException("The photo has too many pixels.");
+            throw new PictureException(TooManyPixels);
         var alpha = codec.Info.AlphaType == SKAlphaType.Opaque ? SKAlphaType.Opaque : SKAlphaType.Premul;
         using var srgb = SKColorSpace.CreateSrgb();
         var picture = new SKBitmap(new SKImageInfo(dimensions.Width, dimensions.Height, SKColorType.Rgba8888, alpha, srgb));
@@ -70,13 +79,12 @@ internal static class ThumbnailMaker
     }
 
     /// <summary>How the picture has to be turned. The decoder does not look for that in a PNG.</summary>
-    private static SKEncodedOrigin OriginOf(SKCodec codec, ReadOnlySpan<byte> photo)
+    private static SKEncodedOrigin OriginOf(SKCodec codec, byte[] photo)
     {
         var marker = "eXIf"u8;
-        if (codec.EncodedFormat != SKEncodedImageFormat.Png || photo.IndexOf(marker) is not (>= 0 and var at))
+        if (codec.EncodedFormat != SKEncodedImageFormat.Png || photo.AsSpan().IndexOf(marker) is not (>= 0 and var at))
             return codec.EncodedOrigin;
-        var block = photo[(at + marker.Length)..];
-        return ExifDirectory.IsBlock(block) && ExifDirectory.First(block).Short(OrientationTag) is >= 1 and <= 8 and var origin
+        return ExifDirectory.First(FileParts.Of(photo), at + marker.Length)?.Short(OrientationTag) is >= 1 and <= 8 and var origin
             ? (SKEncodedOrigin)origin
             : codec.EncodedOrigin;
     }
@@ -87,9 +95,15 @@ internal static class ThumbnailMaker
         var factor = Math.Min(1f, (float)size / Math.Max(picture.Width, picture.Height));
         var width = Math.Max(1, (int)MathF.Round(picture.Width * factor));
         var height = Math.Max(1, (int)MathF.Round(picture.Height * factor));
-        var upright = new SKBitmap(picture.Info.WithSize(isOnSide ? height : width, isOnSide ? width : height));
+        var alpha = picture.AlphaType == SKAlphaType.Opaque ? SKAlphaType.Opaque : SKAlphaType.Premul;
+        using var srgb = SKColorSpace.CreateSrgb();
+        var upright = new SKBitmap(new SKImageInfo(isOnSide ? height : width, isOnSide ? width : height, SKColorType.Rgba8888, alpha, srgb));
         using var canvas = new SKCanvas(upright);
+
+        // A new bitmap is not initialized, and would show through transparent pixels.
+        canvas.Clear();
         canvas.SetMatrix(MatrixOf(origin, width, height));
+        picture.SetImmutable();
         using var image = SKImage.FromBitmap(picture);
         canvas.DrawImage(image, SKRect.Create(width, height), new SKSamplingOptions(SKFilterMode.Linear, SKMipmapMode.Linear), null);
         return upright;
@@ -107,8 +121,6 @@ internal static class ThumbnailMaker
         SKEncodedOrigin.LeftBottom => new SKMatrix(0, 1, 0, -1, 0, width, 0, 0, 1),
         _ => SKMatrix.Identity,
     };
-
-    private static bool IsWithin(SKSizeI size) => (long)size.Width * size.Height <= ThumbnailLimits.WholePixels;
 }
 
 /// <summary>A smaller picture of a photo.</summary>
@@ -131,11 +143,20 @@ internal static class ThumbnailLimits
     /// <summary>The most scans of a JPEG: a usual progressive one has 10. Each costs the time of the whole picture, however short it is.</summary>
     public const int Scans = 24;
 
-    /// <summary>How many requests wait for their turn; more are told to come back.</summary>
-    public const int Waiting = 64;
+    /// <summary>How many requests wait for their turn; more are told to come back. A page of the history may ask for 100 at once.</summary>
+    public const int Waiting = 128;
+
+    /// <summary>The processor time of the process that decodes a HEIC photo, in seconds.</summary>
+    public const long DecoderSeconds = 10;
+
+    /// <summary>The memory of that process, in bytes.</summary>
+    public const long DecoderBytes = 384 * 1024 * 1024;
+
+    /// <summary>How long the gateway waits for that process, which may get little of a busy machine.</summary>
+    public static TimeSpan DecoderTimeout => TimeSpan.FromMinutes(2);
 
     /// <summary>The lengths of the longer edge that may be asked for, in pixels.</summary>
-    public static ReadOnlySpan<int> Sizes => [64, 128, 256, 512, 1024];
+    public static ReadOnlySpan<int> Sizes => [64, 128, 256, 512, 1024, 2048];
 }
 
 /// <summary>A photo that no thumbnail is made of: it is none, is damaged, or is beyond the limits.</summary>

@@ -6,8 +6,11 @@ namespace OrleansPim.Gateway.Photos;
 
 /// <summary>Thumbnails, made when they are asked for and remembered in memory for a while. Nothing else depends on them.</summary>
 /// <remarks>Thread-safe. Half of the processors at most make thumbnails, one photo in memory each, so that phones go on being answered.</remarks>
-internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDisposable
+internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, HeicDecoder? heic = null) : IDisposable
 {
+    /// <summary>A refusal is remembered, because it may have cost a whole decoding; but not for long, because a decoder may also fail by chance.</summary>
+    private static readonly TimeSpan RefusalLifetime = TimeSpan.FromMinutes(10);
+
     private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBudget.Of(options.Value).Thumbnails });
     private readonly SemaphoreSlim _turns = new(Math.Max(1, Environment.ProcessorCount / 2));
     private int _waiting;
@@ -22,8 +25,8 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
     public async Task<Thumbnail> GetAsync(SubscriberClient subscriber, Item photo, int size, CancellationToken cancellationToken)
     {
         var key = (subscriber.Id, photo.Info.ETag, size);
-        if (_cache.TryGetValue(key, out Thumbnail? known))
-            return known!;
+        if (Recall(key) is { } known)
+            return known;
         if (photo.Info.Length > ThumbnailLimits.PhotoBytes)
             throw Refuse("The photo is too large for a thumbnail.");
         if (Interlocked.Increment(ref _waiting) > ThumbnailLimits.Waiting)
@@ -41,7 +44,7 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
         }
         try
         {
-            return _cache.TryGetValue(key, out known) ? known! : await MakeAsync(subscriber, photo, size, key, cancellationToken);
+            return Recall(key) ?? await MakeAsync(subscriber, photo, size, key, cancellationToken);
         }
         finally
         {
@@ -60,7 +63,9 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
         var bytes = await ReadAsync(subscriber, photo, cancellationToken);
         try
         {
-            var thumbnail = ThumbnailMaker.Make(bytes, size);
+            var thumbnail = heic is not null && MediaFormat.IsHeif(MediaFormat.Of(bytes))
+                ? await heic.MakeAsync(bytes, size, cancellationToken)
+                : ThumbnailMaker.Make(bytes, size);
             using var entry = _cache.CreateEntry(key);
             entry.Size = thumbnail.Body.Length + CacheBudget.EntryOverhead;
             entry.Value = thumbnail;
@@ -68,9 +73,17 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options) : IDispos
         }
         catch (PictureException refusal)
         {
-            throw Refuse(refusal.Message);
+            var entry = new MemoryCacheEntryOptions { Size = 2 * CacheBudget.EntryOverhead, AbsoluteExpirationRelativeToNow = RefusalLifetime };
+            throw Refuse(_cache.Set(key, refusal.Message, entry));
         }
     }
+
+    /// <exception cref="HttpRefusal">The photo was refused a short time ago.</exception>
+    private Thumbnail? Recall(object key) => _cache.Get(key) switch
+    {
+        string reason => throw Refuse(reason),
+        var known => (Thumbnail?)known,
+    };
 
     private static async Task<byte[]> ReadAsync(SubscriberClient subscriber, Item photo, CancellationToken cancellationToken)
     {

@@ -58,8 +58,8 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
                 Collection = collection,
                 Name = name,
                 Body = body,
-                ContentType = PhotoType(contentType, name),
-                TakenAt = ExifDate.Find(body.AsSpan(0, Math.Min(body.Length, PhotoBody.StartLength))),
+                ContentType = PhotoType(contentType, name, MediaFormat.Of(body)),
+                TakenAt = TakenTime.Find(FileParts.Of(body)),
             };
         }
         var (uid, component, type) = Identify(body, collection.Kind);
@@ -85,19 +85,27 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
     public static (string Uid, string Component, string ContentType) IdentifyOwn(ReadOnlyMemory<byte> body, CollectionKind kind) =>
         ItemFormat.Identify(kind, body);
 
-    /// <summary>The client's media type if it is well formed and short, since it goes back into a header; otherwise the one that the name stands for.</summary>
-    /// <remarks>File managers often send none, and would show the photo as an unknown file afterwards.</remarks>
-    public static string PhotoType(string? contentType, ItemName name)
+    /// <summary>The media type of a photo: the client's if it names an image or video, otherwise the one that the bytes or the name show.</summary>
+    /// <param name="contentType">What the client sent. It counts only if it is well formed and short, because it goes back into a header.</param>
+    /// <param name="name">The name of the photo.</param>
+    /// <param name="format">The <see cref="PhotoBody.Format"/>, if the bytes are known.</param>
+    /// <remarks>File managers and scripts often send no type or a default one, and would show the photo as an unknown file afterwards.</remarks>
+    public static string PhotoType(string? contentType, ItemName name, string? format = null)
     {
         const int MaximumTypeLength = 128;
-        if (MediaTypeHeaderValue.TryParse(contentType, out var type) && type.MediaType.Length <= MaximumTypeLength && !type.MediaType.Equals(DefaultPhotoType, StringComparison.OrdinalIgnoreCase))
-            return type.MediaType.ToString();
-        return Extensions.TryGetContentType(name.Value, out var usual) ? usual : DefaultPhotoType;
+        var sent = MediaTypeHeaderValue.TryParse(contentType, out var type) && type is { MediaType.Length: <= MaximumTypeLength, MatchesAllSubTypes: false }
+            && !type.SubType.Equals("octet-stream", StringComparison.OrdinalIgnoreCase) ? type.MediaType.ToString() : null;
+        if (sent is not null && IsPhotoType(sent))
+            return sent;
+        var usual = Extensions.TryGetContentType(name.Value, out var known) ? known : DefaultPhotoType;
+        return format ?? (sent is null || (Unspecific.Contains(sent) && IsPhotoType(usual)) ? usual : sent);
     }
 
     /// <summary>Whether a file of that name is a photo or a video.</summary>
-    public static bool IsPhoto(string name) =>
-        Extensions.TryGetContentType(name, out var type) && (type.StartsWith("image/", StringComparison.Ordinal) || type.StartsWith("video/", StringComparison.Ordinal));
+    public static bool IsPhoto(string name) => Extensions.TryGetContentType(name, out var type) && IsPhotoType(type);
+
+    private static bool IsPhotoType(string type) =>
+        type.StartsWith("image/", StringComparison.OrdinalIgnoreCase) || type.StartsWith("video/", StringComparison.OrdinalIgnoreCase);
 
     private static FileExtensionContentTypeProvider NewExtensions()
     {
@@ -156,14 +164,13 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         var room = http.Request.ContentLength <= PutItem.MaximumInlineLength ? null : await FindRoomAsync(call);
         if (http.Request.ContentLength > room?.Length)
             throw room.Refuse();
-        var type = PhotoType(http.Request.ContentType, call.Path.Item);
         var limited = room?.Length < _options.MaximumPhotoLength
             ? new LimitedStream(http.Request.Body, room.Length, room.Refuse)
             : new LimitedStream(http.Request.Body, _options.MaximumPhotoLength);
         await using (limited)
         {
             var photo = await PhotoBody.ReadAsync(call.Subscriber, limited, call.Cancellation);
-            return new Upload(type, photo.Body, photo.Content, TakenAt: photo.TakenAt);
+            return new Upload(PhotoType(http.Request.ContentType, call.Path.Item, photo.Format), photo.Body, photo.Content, TakenAt: photo.TakenAt);
         }
     }
 }

@@ -19,6 +19,9 @@ public sealed class PhotoTests(GatewayHost host)
     [InlineData("a.PNG", "application/octet-stream", "image/png")]
     [InlineData("a.jpg", "image/x-raw", "image/x-raw")]
     [InlineData("a", null, "application/octet-stream")]
+    [InlineData("a.mov", "text/plain", "video/quicktime")]
+    [InlineData("a.jpg", "application/x-www-form-urlencoded", "image/jpeg")]
+    [InlineData("a.html", "text/plain", "text/plain")]
     public async Task A_photo_that_comes_without_a_type_has_that_of_its_name(string name, string? sent, string type)
     {
         var phone = await host.NewPhoneAsync();

@@ -1,0 +1,108 @@
+using System.Text.Json.Nodes;
+using OrleansPim.Gateway.Photos;
+using OrleansPim.Tests.Gateway.Photos;
+using SkiaSharp;
+
+namespace OrleansPim.Tests.Gateway.EndToEnd;
+
+/// <summary>Goal: photos and videos have their dates, however they arrive. Method: uploads and Takeout archives at a whole gateway.</summary>
+[Collection(nameof(GatewayTests))]
+public sealed class PhotoDateTests(GatewayHost host)
+{
+    private const int Megabyte = 1024 * 1024;
+    private const string Described = """{"creationTime":{"timestamp":"1594555200"},"photoTakenTime":{"timestamp":"1559995200"}}""";
+    private const string Noon = "2019-06-08T12:00:00-00:00";
+    private const string Folder = "Takeout/Google Photos/";
+
+    [Fact]
+    public async Task Date_at_the_end_of_a_long_file_costs_only_the_chunks_that_hold_it()
+    {
+        var phone = await host.NewPhoneAsync();
+        await PutAsync(phone, "first.bin", new byte[10_000]);
+        var plain = await PutAsync(phone, "plain.bin", new byte[(2 * Megabyte) + 1_000]);
+
+        var video = await PutAsync(phone, "a.mov", MediaFiles.Video(2 * Megabyte, MediaFiles.AppleMetadata("2024-07-14T10:20:31+0200")));
+        var photo = await PutAsync(phone, "a.heic", MediaFiles.Heic(padding: Megabyte));
+
+        Assert.Equal((plain + 1, plain + 2), (video, photo));
+        Assert.Equal(("2024-07-14T10:20:31+02:00", "2026-07-01T12:30:15+02:00"), (await DateOfAsync(phone, "a.mov"), await DateOfAsync(phone, "a.heic")));
+    }
+
+    [Fact]
+    public async Task File_with_a_box_in_every_chunk_is_not_read_back_whole()
+    {
+        const int Boxes = PhotoBody.MaximumChunksRead + 2;
+        var phone = await host.NewPhoneAsync();
+        await PutAsync(phone, "first.bin", new byte[10_000]);
+        var plain = await PutAsync(phone, "a.mov", new byte[Boxes * Megabyte]);
+
+        var calls = await PutAsync(phone, "b.mov", MediaFiles.Join([.. Enumerable.Repeat(MediaFiles.Box("free", new byte[Megabyte - 8]), Boxes)]), "a.mov");
+
+        Assert.Equal(plain + PhotoBody.MaximumChunksRead, calls);
+    }
+
+    [Theory]
+    [InlineData("a.jpg", "a.jpg.json")]
+    [InlineData("a.JPG", "a.jpg.supplemental-metadata.json")]
+    [InlineData("a.jpg", "a.json")]
+    [InlineData("Screenshot_20190608-120000_Chat.jpg", "Screenshot_20190608-120000_Chat.jpg.supplement.json")]
+    [InlineData("a_name_that_is_much_longer_than_forty_six_characters.jpg", "a_name_that_is_much_longer_than_forty_six_char.json")]
+    [InlineData("a(2).jpg", "a.jpg(2).json")]
+    [InlineData("a(2).jpg", "a(2).jpg.json")]
+    [InlineData("a-bearbeitet(1).jpg", "a.jpg.supplemental-metadata(1).json")]
+    [InlineData("a-edited.jpg", "a.jpg.json")]
+    [InlineData("a.MP4", "a.HEIC.json")]
+    public async Task Takeout_dates_a_photo_by_the_JSON_beside_it(string photo, string json)
+    {
+        var phone = await host.NewPhoneAsync();
+
+        await phone.ImportAsync(Imports.Archive((Folder + photo, "photo"), (Folder + "ab.jpg", "other"), (Folder + json, Described)));
+
+        Assert.Equal((Noon, null), (await DateOfAsync(phone, photo), await DateOfAsync(phone, "ab.jpg")));
+    }
+
+    [Theory, InlineData("{"), InlineData("[]"), InlineData("null"), InlineData("""{"photoTakenTime":{"timestamp":"999999999999999"}}""")]
+    public async Task Damaged_JSON_costs_only_the_date(string json)
+    {
+        var phone = await host.NewPhoneAsync();
+
+        Assert.Equal((1, 0, 0), (await phone.ImportAsync(Imports.Archive((Folder + "a.jpg.json", json), (Folder + "a.jpg", "photo")))).Tally());
+        Assert.Null(await DateOfAsync(phone, "a.jpg"));
+    }
+
+    [Fact]
+    public async Task Imported_date_survives_an_export()
+    {
+        var (phone, other) = (await host.NewPhoneAsync(), await host.NewPhoneAsync());
+        await phone.ImportAsync(Imports.Archive((Folder + "a.jpg", "photo"), (Folder + "a.jpg.json", Described)));
+
+        await other.ImportAsync((await phone.GetAsync($"/api/v1/subscribers/{phone.Segment}/export")).Body);
+
+        Assert.Equal(Noon, await DateOfAsync(other, "a.jpg"));
+    }
+
+    [Theory]
+    [InlineData("a", "text/plain"), InlineData("a.jpg", "application/json"), InlineData("a.tmp", "binary/octet-stream"), InlineData("a.png", "image/*")]
+    public async Task Careless_media_type_gives_way_to_the_bytes(string name, string sent)
+    {
+        var phone = await host.NewPhoneAsync();
+
+        await phone.SendAsync("PUT", phone.Photos + name, new ByteArrayContent(Pictures.Quarters(8, 8, SKEncodedImageFormat.Png)), ("Content-Type", sent));
+
+        Assert.Equal("image/png", (await phone.GetAsync(phone.Photos + name)).Headers["Content-Type"]);
+    }
+
+    private static async Task<string?> DateOfAsync(Phone phone, string name) =>
+        (string?)JsonNode.Parse((await phone.GetAsync($"/api/v1/subscribers/{phone.Segment}/items?kind=photos")).Text)!["items"]!.AsArray()
+            .Single(item => (string)item!["name"]! == name)!["takenAt"];
+
+    /// <returns>How many calls to the grain the upload took.</returns>
+    private async Task<int> PutAsync(Phone phone, string name, byte[] file, string? deletedFirst = null)
+    {
+        if (deletedFirst is not null)
+            await phone.SendAsync("DELETE", phone.Photos + deletedFirst);
+        var before = host.CallsOn(phone.Subscriber);
+        Assert.Equal(201, (await phone.SendAsync("PUT", phone.Photos + name, new ByteArrayContent(file))).Code);
+        return host.CallsOn(phone.Subscriber) - before;
+    }
+}
