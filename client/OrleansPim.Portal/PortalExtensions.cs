@@ -55,6 +55,7 @@ public static class PortalExtensions
         services.TryAddSingleton<ItemWriter>();
         services.TryAddSingleton<FieldUndo>();
         services.TryAddSingleton<PhotoUpload>();
+        services.TryAddSingleton<PhotoFiles>();
         services.TryAddSingleton<RunningImports>();
         services.AddSingleton<IPortalArea, ContactEndpoints>();
         services.AddSingleton<IPortalArea, DoubleEndpoints>();

@@ -1,36 +1,49 @@
-using System.IO.Compression;
-using Microsoft.Net.Http.Headers;
-using OrleansPim.Gateway.Dav.Rfc9110Http;
+using System.Globalization;
+using NodaTime;
 using OrleansPim.Gateway.ImportExport;
-using OrleansPim.Gateway.Photos;
-using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.Photos;
 
-/// <summary>One page of a folder.</summary>
+/// <summary>One page of the timeline of a folder.</summary>
 /// <param name="Folder">Which one.</param>
-/// <param name="Photos">All that are in it.</param>
+/// <param name="Photos">All that are in and below it.</param>
 /// <param name="Skip">How many come before this page.</param>
 internal sealed record FolderView(CollectionId Folder, IReadOnlyList<PhotoDigest> Photos, int Skip)
 {
     /// <summary>No more than one commit moves or deletes, and than may wait for their thumbnails.</summary>
     public const int PageSize = 60;
+
+    /// <summary>The address of the page that begins after some photos.</summary>
+    public static string AddressOf(CollectionId folder, int skip) => skip > 0 ? $"{ItemAddress.OfFolder(folder)}?skip={skip}" : ItemAddress.OfFolder(folder);
+
+    /// <summary>The id of a day on its page.</summary>
+    public static string IdOf(LocalDate day) => day.ToString("'d'uuuu-MM-dd", CultureInfo.InvariantCulture);
+
+    /// <summary>The months that have photos, the newest first, each with the number of photos before it.</summary>
+    public List<(YearMonth Month, int Skip)> MonthsIn(DateTimeZone zone) =>
+        [.. Photos.Select((photo, index) => (Month: photo.DayIn(zone).ToYearMonth(), Skip: index)).DistinctBy(first => first.Month)];
 }
 
-/// <summary>A photo as a form names it: its tag, a slash, its name.</summary>
-internal sealed record ChosenPhoto(ETag Version, ItemName Name)
-{
-    public override string ToString() => $"{Version}/{Name}";
-}
+/// <summary>One photo of the timeline of a folder, by its index.</summary>
+internal sealed record PhotoView(CollectionId Folder, IReadOnlyList<PhotoDigest> Photos, int Index);
 
 /// <summary>The second look before photos are moved or deleted.</summary>
-internal sealed record ChosenView(CollectionId Folder, IReadOnlyList<ChosenPhoto> Photos, bool IsMove, string? Error = null);
+/// <param name="Folder">The folder of the page on which they were ticked.</param>
+/// <param name="Photos">What was ticked.</param>
+/// <param name="Shown">Those of them that still exist.</param>
+/// <param name="IsMove">Whether they are to be moved.</param>
+/// <param name="Error">Why they were not.</param>
+internal sealed record ChosenView(CollectionId Folder, IReadOnlyList<ChosenPhoto> Photos, IReadOnlyList<PhotoDigest> Shown, bool IsMove, string? Error)
+{
+    /// <summary>The page on which photos were ticked, which a form's address names.</summary>
+    public static string BackOf(Visit visit, CollectionId folder) => FolderView.AddressOf(folder, visit.Skip(int.MaxValue, FolderView.PageSize));
+}
 
-/// <summary>Shows, sends, moves and deletes photos.</summary>
-internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, PhotoUpload upload, ItemAnswer files) : IPortalArea
+/// <summary>Shows, moves and deletes photos.</summary>
+internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, PhotoUpload upload, PhotoFiles files) : IPortalArea
 {
     private const string Folder = "/photos/{**folder}";
     private const int MaximumNames = 1_000;
@@ -39,7 +52,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     {
         routes.Get(Folder, visit => FindFolder(visit) is { } folder ? ShowAsync(visit, folder) : Task.FromResult(visit.NotFound()));
         routes.Post(Folder, visit => FindFolder(visit) is { } folder ? DoAsync(visit, folder) : Task.FromResult(visit.NotFound()));
-        routes.Get("/photo/{**path}", SendAsync);
+        routes.Get("/photo/{**path}", files.SendAsync);
     }
 
     private static CollectionId? FindFolder(Visit visit) => FindFolder(visit, visit.Route("folder").TrimEnd('/'));
@@ -48,23 +61,20 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
 
     private async Task<IResult> ShowAsync(Visit visit, CollectionId folder)
     {
-        if (visit.Query("photo") is { Length: > 0 } name)
-            return await FindAsync(visit, folder, name) is { } photo ? visit.Show<PhotoPage>(PhotoDigest.Of(photo.Info)) : visit.NotFound();
-        var photos = (await digests.ReadAsync<PhotoList>(visit)).All.Where(photo => photo.Collection == folder).ToList();
-        return visit.Show<FolderPage>(new FolderView(folder, photos, visit.Skip(photos.Count, FolderView.PageSize)));
+        var photos = (await digests.ReadAsync<PhotoList>(visit)).TimelineOf(folder, visit.Words.Zone);
+        if (visit.Query("photo") is not { Length: > 0 } relative)
+            return visit.Show<FolderPage>(new FolderView(folder, photos, visit.Skip(photos.Count, FolderView.PageSize)));
+        var path = PhotoPath.Read(folder, relative);
+        var index = photos.FindIndex(photo => new PhotoPath(photo.Collection, photo.Name) == path);
+        return index < 0 ? visit.NotFound() : visit.Show<PhotoPage>(new PhotoView(folder, photos, index));
     }
 
-    /// <summary>A thumbnail is a picture that we have drawn. What somebody has stored is only ever sent to be saved.</summary>
-    private async Task<IResult> SendAsync(Visit visit)
+    private async Task<IResult> ShowChosenAsync(Visit visit, CollectionId folder, List<ChosenPhoto> chosen, bool isMove, string? error = null)
     {
-        var path = visit.Route("path");
-        var slash = path.LastIndexOf('/');
-        if (await FindAsync(visit, new CollectionId(CollectionKind.Photos, path[..Math.Max(slash, 0)]), path[(slash + 1)..]) is not { } photo)
-            return visit.NotFound();
-        if (!ThumbnailAnswer.IsAsked(visit.Http.Request, photo.Info.Collection))
-            Attach(visit.Http.Response, photo.Info.Name.Value);
-        await files.WriteAsync(visit.Http, visit.Subscriber, photo);
-        return Results.Empty;
+        var paths = chosen.Select(photo => photo.Path).ToHashSet();
+        var shown = (await digests.ReadAsync<PhotoList>(visit)).All.Where(photo => paths.Contains(new PhotoPath(photo.Collection, photo.Name))).ToList();
+        var status = error is null ? StatusCodes.Status200OK : StatusCodes.Status422UnprocessableEntity;
+        return visit.Show<ChosenPage>(new ChosenView(folder, chosen, shown, isMove, error), status);
     }
 
     private async Task<IResult> DoAsync(Visit visit, CollectionId folder)
@@ -73,20 +83,16 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
             return await upload.StoreAsync(visit, folder);
         if (visit.Field("do") == "folder")
             return await CreateFolderAsync(visit, folder);
-        List<ChosenPhoto> chosen =
-        [
-            .. visit.Form["photo"].Select(text => text?.Split('/', 2)).Where(parts => parts is [_, var name] && ItemName.IsValid(name))
-                .Select(parts => new ChosenPhoto(new ETag(parts![0]), new ItemName(parts[1]))).DistinctBy(photo => photo.Name),
-        ];
+        var chosen = visit.Form["photo"].Select(value => ChosenPhoto.Read(folder, value)).OfType<ChosenPhoto>().DistinctBy(photo => photo.Path).ToList();
         if (chosen.Count == 0)
             return Refuse(visit, folder, "photo.none-chosen");
         return visit.Field("do") switch
         {
-            "download" when chosen is [var one] => new SeeOther(ItemAddress.OfFile(folder, one.Name)),
-            "download" => await SendArchiveAsync(visit, folder, chosen),
+            "download" when chosen is [var one] => new SeeOther(ItemAddress.OfFile(one.Path.Folder, one.Path.Name)),
+            "download" => await PhotoFiles.TrySendArchiveAsync(visit, folder, chosen) ? Results.Empty : Refuse(visit, folder, "photo.changed"),
             "move-now" => await MoveAsync(visit, folder, chosen),
             "delete-now" => await DeleteAsync(visit, folder, chosen),
-            var other => visit.Show<ChosenPage>(new ChosenView(folder, chosen, other == "move")),
+            var other => await ShowChosenAsync(visit, folder, chosen, other == "move"),
         };
     }
 
@@ -103,8 +109,9 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     {
         var result = await writer.CommitAsync(
             visit, ItemWriter.IntentionOf(visit),
-            [.. chosen.Select(photo => new DeleteItem { Collection = folder, Name = photo.Name, IfMatch = photo.Version })]);
-        return result.IsCommitted ? visit.Done(ItemAddress.OfFolder(folder), visit.Words.Count("photo.deleted", chosen.Count), Undo.Of(visit, result.Sequence))
+            [.. chosen.Select(photo => new DeleteItem { Collection = photo.Path.Folder, Name = photo.Path.Name, IfMatch = photo.Version })]);
+        return result.IsCommitted
+            ? visit.Done(ChosenView.BackOf(visit, folder), visit.Words.Count("photo.deleted", chosen.Count), Undo.Of(visit, result.Sequence))
             : Refuse(visit, folder, "photo.changed");
     }
 
@@ -113,11 +120,16 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     {
         var isNew = visit.Field("name").Trim().Length > 0;
         var into = FindFolder(visit, visit.Field("into"));
-        if ((isNew && into is { } parent ? NewFolder(parent, visit.Field("name")) : into) is not { } destination || destination == folder)
-            return visit.Show<ChosenPage>(new ChosenView(folder, chosen, IsMove: true, visit.Words[isNew ? "photo.no-name" : "photo.same-folder"]), StatusCodes.Status422UnprocessableEntity);
+        if ((isNew && into is { } parent ? NewFolder(parent, visit.Field("name")) : into) is not { } destination
+            || chosen.TrueForAll(photo => photo.Path.Folder == destination))
+        {
+            return await ShowChosenAsync(visit, folder, chosen, isMove: true, visit.Words[isNew ? "photo.no-name" : "photo.same-folder"]);
+        }
+
         var made = !isNew ? null
             : await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "folder"), [new CreateCollection { Collection = destination }]);
-        var moves = chosen.ConvertAll(photo => new MoveItem { Collection = folder, Name = photo.Name, Destination = destination, DestinationName = photo.Name });
+        var moves = chosen.Select(photo => photo.Path).Where(path => path.Folder != destination)
+            .Select(path => new MoveItem { Collection = path.Folder, Name = path.Name, Destination = destination, DestinationName = path.Name }).ToList();
         var numbers = new int[moves.Count];
         for (var attempt = 0; attempt < MaximumNames; attempt++)
         {
@@ -137,54 +149,9 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
         return Refuse(visit, folder, "photo.changed");
     }
 
-    /// <summary>If a photo cannot be read the connection is cut, so that nobody keeps a part of the archive for all of it.</summary>
-    private static async Task<IResult> SendArchiveAsync(Visit visit, CollectionId folder, List<ChosenPhoto> chosen)
-    {
-        var photos = await visit.Subscriber.GetItemsAsync(folder, [.. chosen.Select(photo => photo.Name)], visit.Cancellation);
-        if (photos.OfType<Item>().Count() < chosen.Count)
-            return Refuse(visit, folder, "photo.changed");
-        var response = visit.Http.Response;
-        PageResult.Protect(response);
-        response.ContentType = "application/zip";
-        Attach(response, $"{visit.NameOf(folder)}.zip");
-        await using (var output = new ArchiveOutput(response.Body))
-        {
-            await response.StartAsync(visit.Cancellation);
-            var archive = await ZipArchive.CreateAsync(output, ZipArchiveMode.Create, leaveOpen: true, entryNameEncoding: null, visit.Cancellation);
-            foreach (var photo in photos)
-                await AddAsync(visit, archive, photo!);
-
-            // Closing it completes it, so that is not done after a failure.
-            await archive.DisposeAsync();
-            await output.FlushAsync(visit.Cancellation);
-        }
-
-        return Results.Empty;
-    }
-
-    private static async Task AddAsync(Visit visit, ZipArchive archive, Item photo)
-    {
-        var entry = await archive.CreateEntry(photo.Info.Name.Value.Replace('\\', '_'), CompressionLevel.NoCompression).OpenAsync(visit.Cancellation);
-        await using (entry)
-        {
-            var output = System.IO.Pipelines.PipeWriter.Create(entry);
-            await ItemBody.CopyAsync(output, visit.Subscriber, photo, 0, photo.Info.Length, visit.Cancellation);
-        }
-    }
-
-    private static async Task<Item?> FindAsync(Visit visit, CollectionId folder, string name) =>
-        folder.IsValid && ItemName.IsValid(name) ? await visit.Subscriber.GetItemAsync(folder, new ItemName(name), visit.Cancellation) : null;
-
     private static CollectionId? NewFolder(CollectionId parent, string name) =>
         ItemName.IsValidForNew(name.Trim()) && parent with { Name = $"{parent.Name}/{name.Trim()}".TrimStart('/') } is { IsValid: true } folder ? folder : null;
 
-    private static void Attach(HttpResponse response, string name)
-    {
-        var disposition = new ContentDispositionHeaderValue("attachment");
-        disposition.SetHttpFileName(name);
-        response.Headers.ContentDisposition = disposition.ToString();
-    }
-
     private static IResult Refuse(Visit visit, CollectionId folder, string key) =>
-        visit.Tell(ItemAddress.OfFolder(folder), new Notice(visit.Words["photo.nothing-done"], visit.Words[key], null) { Kind = "wrong" });
+        visit.Tell(ChosenView.BackOf(visit, folder), new Notice(visit.Words["photo.nothing-done"], visit.Words[key], null) { Kind = "wrong" });
 }

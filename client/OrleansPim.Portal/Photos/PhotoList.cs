@@ -1,5 +1,6 @@
 using System.Globalization;
 using NodaTime;
+using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Portal.Items;
 
@@ -10,24 +11,39 @@ namespace OrleansPim.Portal.Photos;
 /// <param name="Name">Its name there.</param>
 /// <param name="Version">Its tag.</param>
 /// <param name="Length">In bytes.</param>
-/// <param name="Time">When it was taken, by the clock of its camera; otherwise when it came.</param>
-/// <param name="IsPicture">Whether a thumbnail is made of its kind. Nothing else is ever shown: an SVG may hold a script.</param>
+/// <param name="Time">When it was taken, by the clock of its camera or in UTC; otherwise when it came.</param>
+/// <param name="IsPicture">Whether a thumbnail is made of its kind. No stored picture is ever shown: an SVG may hold a script.</param>
 internal sealed record PhotoDigest(CollectionId Collection, ItemName Name, ETag Version, long Length, EventTime Time, bool IsPicture) : ItemDigest(Collection, Name)
 {
+    public bool IsVideo { get; init; }
+
     public static PhotoDigest Of(ItemInfo item)
     {
-        const string Format = "yyyy-MM-dd'T'HH:mm:ss";
         const int FormatLength = 19;
-        var time = item.TakenAt is { Length: >= FormatLength } text && DateTime.TryParseExact(text[..FormatLength], Format, CultureInfo.InvariantCulture, DateTimeStyles.None, out var taken)
-            ? new EventTime(taken, IsMoment: false, IsDay: false)
+        var time = item.TakenAt is { Length: >= FormatLength } text
+            && DateTime.TryParseExact(text[..FormatLength], TakenTime.Format, CultureInfo.InvariantCulture, DateTimeStyles.None, out var taken)
+            && taken.Year is > 1 and < 9999
+            ? new EventTime(taken, IsMoment: text.EndsWith(TakenTime.UnknownOffset, StringComparison.Ordinal), IsDay: false)
             : new EventTime(item.CreatedAt.UtcDateTime, IsMoment: true, IsDay: false);
-        var isPicture = item.Length <= ThumbnailLimits.PhotoBytes && item.ContentType.ToLowerInvariant() is "image/jpeg" or "image/png" or "image/gif" or "image/webp" or "image/bmp";
-        return new(item.Collection, item.Name, item.ETag, item.Length, time, isPicture);
+
+        // The name counts too, because clients make up types such as image/jpg, and earlier versions stored even text/plain as it came.
+        var stored = item.ContentType.ToLowerInvariant();
+        var type = MediaFormat.HasThumbnail(stored) || IsVideoType(stored) ? stored : UploadReader.PhotoType(null, item.Name);
+        var isPicture = item.Length <= ThumbnailLimits.PhotoBytes && MediaFormat.HasThumbnail(type);
+        return new(item.Collection, item.Name, item.ETag, item.Length, time, isPicture) { IsVideo = IsVideoType(type) };
+
+        static bool IsVideoType(string type) => type.StartsWith("video/", StringComparison.Ordinal);
     }
 
-    public string Address => ItemAddress.Of(Collection, Name);
-
     public string File => ItemAddress.OfFile(Collection, Name);
+
+    public ChosenPhoto Choice => new(Version, new PhotoPath(Collection, Name));
+
+    /// <summary>The address of a picture that always loads: the thumbnail, or else a tile with the name.</summary>
+    public string Thumbnail(int size) => $"{File}?size={size}&{PhotoFiles.TileParameter}=name";
+
+    /// <summary>The address of the viewer, which leafs through a folder that contains this photo at any depth.</summary>
+    public string AddressIn(CollectionId folder) => $"{ItemAddress.OfFolder(folder)}?photo={Uri.EscapeDataString(Choice.Path.From(folder))}";
 
     public LocalDate DayIn(DateTimeZone zone) => Time.In(zone).Date;
 }
@@ -41,5 +57,13 @@ internal sealed class PhotoList(IReadOnlyList<PhotoDigest> all) : IDigestList<Ph
 
     public static ItemDigest Digest(ItemInfo item, ReadOnlyMemory<byte> body) => PhotoDigest.Of(item);
 
-    public static PhotoList Arrange(IEnumerable<ItemDigest> digests) => new([.. digests.Cast<PhotoDigest>().OrderByDescending(photo => photo.Time.Value).ThenBy(photo => photo.Name)]);
+    public static PhotoList Arrange(IEnumerable<ItemDigest> digests) => new(
+    [
+        .. digests.Cast<PhotoDigest>().OrderByDescending(photo => photo.Time.Value).ThenBy(photo => photo.Name)
+            .ThenBy(photo => photo.Collection.Name, StringComparer.Ordinal),
+    ]);
+
+    /// <summary>The photos in and below a folder, the newest first by the reader's clock.</summary>
+    public List<PhotoDigest> TimelineOf(CollectionId folder, DateTimeZone zone) =>
+        [.. all.Where(photo => PhotoPath.Contains(folder, photo.Collection)).OrderByDescending(photo => photo.Time.In(zone))];
 }

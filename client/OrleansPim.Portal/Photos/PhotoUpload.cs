@@ -71,7 +71,7 @@ internal sealed class PhotoUpload(ItemWriter writer, IOptions<GatewayOptions> op
             Name = name,
             Body = photo.Body,
             Content = photo.Content,
-            ContentType = UploadReader.PhotoType(null, name),
+            ContentType = UploadReader.PhotoType(null, name, photo.Format),
             TakenAt = photo.TakenAt,
             MustNotExist = true,
         };

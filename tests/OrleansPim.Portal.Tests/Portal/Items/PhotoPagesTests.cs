@@ -24,7 +24,7 @@ public sealed class PhotoPagesTests(GatewayHost host)
         var page = await owner.SendFilesAsync(form, "Upload", files);
 
         Assert.Equal("2 photos are added Undo", page.Notice);
-        Assert.Contains("Tuesday, 2 March 2021 Choose träd 1.jpg", page.Text, StringComparison.Ordinal);
+        Assert.Contains("Tuesday, 2 March 2021 Tick all: Tuesday, 2 March 2021 Choose träd 1.jpg", page.Text, StringComparison.Ordinal);
         Assert.Equal(256, Pictures.SizeOf(await owner.Browser.Http.GetByteArrayAsync("/photo/träd 1.jpg?size=256", TestContext.Current.CancellationToken)).Width);
         Assert.Equal(Tree, (await owner.Phone.GetAsync($"{owner.Phone.Photos}tr%C3%A4d%201.jpg")).Body);
         await owner.Browser.PressAsync(page, "Undo");

@@ -1,0 +1,40 @@
+// Shortcuts for the links of the timeline and the viewer, which also work without this script.
+'use strict';
+
+(() => {
+  const tick = (boxes, isTicked) => {
+    for (const box of boxes) box.checked = isTicked;
+    boxes[0]?.dispatchEvent(new Event('input', { bubbles: true }));
+  };
+
+  // Ticks or unticks a whole day without losing the other ticks.
+  for (const link of document.querySelectorAll('[data-tick], [data-untick]')) {
+    link.addEventListener('click', event => {
+      event.preventDefault();
+      const isDay = 'tick' in link.dataset;
+      const boxes = [...link.closest(isDay ? '.photo-day' : 'form').querySelectorAll('[type=checkbox]')];
+      tick(boxes, isDay && boxes.some(box => !box.checked));
+    });
+  }
+
+  const stage = document.querySelector('.stage');
+  if (!stage) return;
+  const follow = key => [...document.querySelectorAll('[data-key]')].find(link => link.dataset.key === key)?.click();
+
+  // A video that has the focus seeks with the arrow keys.
+  document.addEventListener('keydown', event => {
+    if (!event.altKey && !event.ctrlKey && !event.metaKey && !event.shiftKey && event.target.localName !== 'video') follow(event.key);
+  });
+
+  // A swipe is one finger that moves sideways on a picture that is not zoomed.
+  let start = null;
+  stage.addEventListener('touchstart', event => {
+    start = event.touches.length === 1 && visualViewport.scale <= 1 && event.target.localName !== 'video' ? event.touches[0] : null;
+  }, { passive: true });
+  stage.addEventListener('touchend', event => {
+    if (!start) return;
+    const end = event.changedTouches[0];
+    const [x, y] = [end.clientX - start.clientX, end.clientY - start.clientY];
+    if (Math.abs(x) > 50 && Math.abs(x) > 2 * Math.abs(y)) follow(x < 0 ? 'ArrowRight' : 'ArrowLeft');
+  });
+})();

@@ -1,0 +1,83 @@
+using Microsoft.Playwright;
+using OrleansPim.Tests.Browser;
+using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.Photos;
+
+namespace OrleansPim.Tests.Portal.Items;
+
+/// <summary>Goal: photos are leafed through, deleted and restored by mouse and by touch. Method: Chromium and axe-core, with a summer's photos.</summary>
+[Collection(nameof(PortalTests))]
+public sealed class PhotoJourneyTests(GatewayHost host, SharedChromium chromium) : IClassFixture<SharedChromium>
+{
+    private const string AllLoaded = "[...document.images].filter(image => image.checkVisibility() && image.getBoundingClientRect().top < innerHeight)"
+        + ".every(image => image.naturalWidth > 0)";
+
+    [Theory, InlineData(1280), InlineData(390)]
+    [Trait("Category", "Integration")]
+    public async Task Photos_are_leafed_through_and_a_day_is_deleted_and_brought_back(int width)
+    {
+        using var owner = await FillAsync();
+        var screen = Screen.Of(width);
+        var page = await chromium.OpenAsync(screen);
+        await new Person(page).SignInAsync(host.Address, owner.Phone.Subscriber.Value, owner.Phone.Password!);
+        await page.GotoAsync(new Uri(host.Address, "/photos").AbsoluteUri);
+
+        await FollowAsync(AriaRole.Link, "IMG_4124.jpg");
+        await FollowAsync(AriaRole.Link, "Next photo");
+        await page.NavigateByAsync(() => page.Keyboard.PressAsync("ArrowRight"));
+        Assert.Equal("IMG_4122.jpg", await page.Locator("h1").InnerTextAsync());
+        Assert.Equal(width, (int)(await page.Locator(".stage img").BoundingBoxAsync())!.Width);
+        await InspectAsync("viewer");
+        await FollowAsync(AriaRole.Link, "Back to Photos");
+
+        Assert.False(await page.Locator("#chosen").IsVisibleAsync());
+        await PointAsync(AriaRole.Link, "Sunday, 14 July 2024");
+        await PointAsync(AriaRole.Checkbox, "Choose IMG_4123.jpg");
+        Assert.True(await page.Locator("#chosen").EvaluateAsync<bool>("bar => bar.getBoundingClientRect().bottom <= innerHeight"));
+        await InspectAsync("ticked");
+        await FollowAsync(AriaRole.Button, "Delete…");
+        await FollowAsync(AriaRole.Button, "Delete 5 photos");
+
+        await page.GotoAsync(new Uri(host.Address, "/history/deleted").AbsoluteUri);
+        await InspectAsync("deleted");
+        await FollowAsync(AriaRole.Link, "Choose");
+        await InspectAsync("choose");
+        await page.GotoAsync(new Uri(host.Address, $"/history/before/{await owner.CountEntriesAsync()}").AbsoluteUri);
+        await InspectAsync("go-back");
+        await page.NavigateByAsync(() => PointAtAsync(page.Locator("main .primary").First));
+        Assert.StartsWith("Photos 26 photos", await owner.ReadAsync("/photos"), StringComparison.Ordinal);
+
+        Task PointAtAsync(ILocator element) => screen.HasTouch ? element.TapAsync() : element.ClickAsync();
+
+        Task PointAsync(AriaRole role, string name) => PointAtAsync(page.Locator("main").GetByRole(role, new() { Name = name }).First);
+
+        Task FollowAsync(AriaRole role, string name) => page.NavigateByAsync(() => PointAsync(role, name));
+
+        // An inspection covers both widths, so only the run at the desktop's width has one.
+        async Task InspectAsync(string name)
+        {
+            await page.UntilAsync(AllLoaded);
+            if (!screen.HasTouch)
+                Assert.Equal(string.Empty, string.Join('\n', await page.InspectAsync($"photos-{name}")));
+        }
+    }
+
+    private async Task<Owner> FillAsync()
+    {
+        (uint Sky, uint Land)[] colors = [(0xFF9CC8E0, 0xFF2F6F73), (0xFFF2B279, 0xFF5B3A52), (0xFFD5E6D0, 0xFF35613C), (0xFF23305A, 0xFFDDE4F0)];
+        var owner = await Owner.NewAsync(host);
+        string[] folders = ["", "Summer%202024/", "School/"];
+        foreach (var folder in folders[1..])
+            await owner.Phone.SendAsync("MKCOL", owner.Phone.Photos + folder);
+        for (var index = 0; index < 24; index++)
+        {
+            var exif = Pictures.Exif(taken: $"2024:07:{11 + (index / 6)} 1{index % 6}:20:30");
+            var photo = Pictures.WithExif(Pictures.Landscape(colors[index % 4].Sky, colors[index / 2 % 4].Land), exif);
+            await owner.PutAsync($"{owner.Phone.Photos}{folders[index % 3]}IMG_{4101 + index}.jpg", [.. photo, .. new byte[9_000]]);
+        }
+
+        await owner.PutAsync($"{owner.Phone.Photos}IMG_4130.MOV", MediaFiles.Video(100, MediaFiles.AppleMetadata("2024-07-13T18:00:00+0200")));
+        await owner.PutAsync($"{owner.Phone.Photos}Panorama_0713.jpg", Pictures.WithExif(Pictures.HugeJpeg(), Pictures.Exif(taken: "2024:07:13 17:00:00")));
+        return owner;
+    }
+}

@@ -1,0 +1,133 @@
+using System.IO.Compression;
+using System.Net;
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+using OrleansPim.TestKit.Browser;
+using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.Photos;
+using SkiaSharp;
+
+namespace OrleansPim.Tests.Portal.Items;
+
+/// <summary>Goal: photos of all folders are leafed through, and seen wherever they are chosen. Method: a browser without scripts at a whole gateway.</summary>
+[Collection(nameof(PortalTests))]
+public sealed partial class PhotoTimelineTests(GatewayHost host)
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Timeline_has_all_folders_by_day_and_the_viewer_leafs_through_it()
+    {
+        using var owner = await FillAsync();
+
+        var page = await owner.Browser.GetAsync("/photos");
+        var first = await owner.Browser.FollowAsync(page, "late.mov");
+        var second = await owner.Browser.FollowAsync(first, "Next photo");
+        var last = await owner.Browser.GetAsync("/photos/Trips?photo=Rome%2Fa.jpg");
+
+        // The video's header says 23:30 in UTC, which is the next day in Stockholm.
+        Assert.Matches("4 photos.*Thursday, 4 March 2021.*late.mov.*Tuesday, 2 March 2021.*a.jpg.*a.jpg.*Monday, 1 March 2021.*b.jpg", page.Text);
+        Assert.Contains("00:30", first.Text, StringComparison.Ordinal);
+        Assert.Contains("<video src=\"/photo/late.mov\"", first.Html, StringComparison.Ordinal);
+        Assert.DoesNotContain("Previous photo", first.Text, StringComparison.Ordinal);
+        Assert.Equal(("/photos?photo=Trips%2FRome%2Fa.jpg", first.Address), (second.Address, second.Link("Previous photo")));
+        Assert.Matches("1 of 1", last.Text);
+        Assert.DoesNotContain("Next photo", last.Text, StringComparison.Ordinal);
+        Assert.Equal(404, (await owner.Browser.GetAsync("/photos/Trips?photo=a.jpg")).Status);
+    }
+
+    [Fact]
+    public async Task Day_from_several_folders_is_ticked_downloaded_and_moved_together()
+    {
+        using var owner = await FillAsync();
+        var day = await owner.Browser.FollowAsync(await owner.Browser.GetAsync("/photos"), "Tick all: Tuesday");
+
+        using var form = new FormUrlEncodedContent(day.Form("Download").Fields.Select(field => KeyValuePair.Create(field.Name, field.Value)));
+        using var answer = await owner.Browser.Http.PostAsync("/photos", form, Stop);
+        var look = await owner.Browser.PressAsync(day, "Move…");
+
+        await using var archive = new ZipArchive(await answer.Content.ReadAsStreamAsync(Stop));
+        Assert.Equal(["Trips/Rome/a.jpg", "a.jpg"], archive.Entries.Select(entry => entry.FullName));
+        Assert.Equal(["rgbw", "rgbw"], await ColorsAsync(owner, look));
+        Assert.Equal("2 photos are in Trips now Undo", (await owner.Browser.PressAsync(look, "Move 2 photos", ("into", "Trips"))).Notice);
+        Assert.Equal(2, (await owner.ReadAllAsync($"{owner.Phone.Photos}Trips/")).Count);
+    }
+
+    [Fact]
+    public async Task Deletion_on_a_later_page_returns_to_it_and_months_lead_into_the_timeline()
+    {
+        using var owner = await FillAsync();
+        await owner.Phone.ImportAsync(Imports.Archive([.. Enumerable.Range(0, 60).Select(number => ($"new{number}.jpg", $"{number}"))]));
+
+        var page = await owner.Browser.GetAsync("/photos");
+        var done = await owner.Browser.PressAsync(await owner.PressAsync("/photos?photo=a.jpg", "Delete…"), "Delete 1 photo");
+
+        Assert.Contains("<option value=\"60\">March 2021", page.Html, StringComparison.Ordinal);
+        Assert.Equal("/photos?skip=60", page.Link("Older"));
+        Assert.StartsWith("/photos?skip=60&done=", done.Address, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Damaged_and_enormous_pictures_load_as_tiles_with_their_names()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.SendFilesAsync(
+            await owner.Browser.GetAsync("/photos"), "Upload", ("<a>&.jpg", Pictures.HugeJpeg()), ("cut.jpg", Photo("2021:03:02")[..^40]), ("empty.png", []));
+
+        var names = new List<string>();
+        foreach (var address in ImagesOf(await owner.Browser.GetAsync("/photos")).Concat(ImagesOf(await owner.Browser.GetAsync("/photos?photo=cut.jpg"))))
+        {
+            var tile = await owner.Browser.GetAsync(address);
+            Assert.Equal((200, "image/svg+xml; charset=utf-8"), (tile.Status, tile.Headers["Content-Type"]));
+            names.Add(XElement.Parse(tile.Html).Value);
+        }
+
+        Assert.Equal(["<a>&.jpg", "cut.jpg", "cut.jpg", "empty.png"], names.Order(StringComparer.Ordinal));
+    }
+
+    [Theory, InlineData(0), InlineData(20_000)]
+    public async Task Deleted_photos_have_thumbnails_wherever_they_are_restored_and_only_for_their_owner(int padding)
+    {
+        using var owner = await Owner.NewAsync(host);
+        using var stranger = await Owner.NewAsync(host);
+        var (a, b) = ((byte[])[.. Photo("2021:03:02"), .. new byte[padding]], (byte[])[.. Photo("2021:03:02", orientation: 3), .. new byte[padding]]);
+        var page = await owner.SendFilesAsync(await owner.Browser.GetAsync("/photos"), "Upload", ("a.jpg", a), ("b.jpg", b));
+        await owner.Browser.PressAsync(await owner.Browser.PressAsync(await owner.Browser.FollowAsync(page, "Tick all"), "Delete…"), "Delete 2 photos");
+        var deletion = await owner.CountEntriesAsync();
+
+        foreach (var address in (string[])["/history/deleted", $"/history/changes/{deletion}-{deletion}-?only=deleted", $"/history/before/{deletion}"])
+        {
+            var restoring = await owner.Browser.GetAsync(address);
+            Assert.Equal(["rgbw", "wbgr"], (await ColorsAsync(owner, restoring)).Order(StringComparer.Ordinal));
+            Assert.StartsWith("<svg", (await stranger.Browser.GetAsync(ImagesOf(restoring)[0])).Html, StringComparison.Ordinal);
+        }
+    }
+
+    private static byte[] Photo(string day, string time = "12:00:00", ushort orientation = 1) =>
+        Pictures.WithExif(Pictures.Quarters(120, 80, SKEncodedImageFormat.Jpeg), Pictures.Exif(orientation: orientation, taken: $"{day} {time}"));
+
+    private static List<string> ImagesOf(WebPage page) => [.. Image().Matches(page.Html).Select(match => WebUtility.HtmlDecode(match.Groups[1].Value))];
+
+    private static async Task<List<string>> ColorsAsync(Owner owner, WebPage page)
+    {
+        var colors = new List<string>();
+        foreach (var address in ImagesOf(page))
+            colors.Add(Pictures.ColorsOf(await owner.Browser.Http.GetByteArrayAsync(address, Stop)));
+        return colors;
+    }
+
+    [GeneratedRegex("<img src=\"([^\"]*)\"")]
+    private static partial Regex Image();
+
+    private async Task<Owner> FillAsync()
+    {
+        var owner = await Owner.NewAsync(host);
+        foreach (var folder in (string[])["Trips", "Trips/Rome", "Trips2"])
+            await owner.Phone.SendAsync("MKCOL", $"{owner.Phone.Photos}{folder}/");
+        await owner.PutAsync($"{owner.Phone.Photos}a.jpg", Photo("2021:03:02"));
+        await owner.PutAsync($"{owner.Phone.Photos}Trips/Rome/a.jpg", Photo("2021:03:02", "15:00:00"));
+        await owner.PutAsync($"{owner.Phone.Photos}Trips2/b.jpg", Photo("2021:03:01"));
+        await owner.PutAsync($"{owner.Phone.Photos}late.mov", MediaFiles.Video(100, MediaFiles.MovieHeader(1_614_814_200L + 2_082_844_800)));
+        return owner;
+    }
+}
