@@ -31,16 +31,19 @@ internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string
         await using (var whole = new PrefixedStream(start.AsMemory(0, length), photo))
         {
             var content = await subscriber.WriteContentAsync(whole, cancellationToken);
-            var takenAt = await FindTimeAsync(subscriber, content, start.AsMemory(0, length), cancellationToken);
+            var takenAt = await FindTimeAsync(
+                content.Length, start.AsMemory(0, length), index => subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken));
             return new PhotoBody(null, content, takenAt, MediaFormat.Of(start));
         }
     }
 
     /// <summary>Reads chunks back, because a file's table may come last and point to data that the upload has already passed.</summary>
-    private static async Task<string?> FindTimeAsync(
-        SubscriberClient subscriber, ContentReference content, ReadOnlyMemory<byte> start, CancellationToken cancellationToken)
+    /// <param name="length">The length of the file, in bytes.</param>
+    /// <param name="start">Its first bytes.</param>
+    /// <param name="readChunkAsync">Reads the chunk with an index.</param>
+    public static async Task<string?> FindTimeAsync(long length, ReadOnlyMemory<byte> start, Func<int, Task<byte[]?>> readChunkAsync)
     {
-        var file = new FileParts(content.Length);
+        var file = new FileParts(length);
         file.Add(0, start);
         for (var read = 0; ; read++)
         {
@@ -50,7 +53,7 @@ internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string
             var index = (int)(offset / ContentReference.ChunkLength);
 
             // If garbage collection has deleted the chunk, the commit is refused for it.
-            if (await subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken) is not { } chunk)
+            if (await readChunkAsync(index) is not { } chunk)
                 return takenAt;
             file.Add((long)index * ContentReference.ChunkLength, chunk);
         }

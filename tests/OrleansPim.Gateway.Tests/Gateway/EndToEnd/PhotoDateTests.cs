@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using OrleansPim.Gateway.Photos;
 using OrleansPim.Tests.Gateway.Photos;
 using SkiaSharp;
 
@@ -15,30 +14,15 @@ public sealed class PhotoDateTests(GatewayHost host)
     private const string Folder = "Takeout/Google Photos/";
 
     [Fact]
-    public async Task Date_at_the_end_of_a_long_file_costs_only_the_chunks_that_hold_it()
+    public async Task Date_at_the_end_of_an_uploaded_file_is_found()
     {
         var phone = await host.NewPhoneAsync();
-        await PutAsync(phone, "first.bin", new byte[10_000]);
-        var plain = await PutAsync(phone, "plain.bin", new byte[(2 * Megabyte) + 1_000]);
+        var video = MediaFiles.Video(Megabyte, MediaFiles.AppleMetadata("2024-07-14T10:20:31+0200"));
 
-        var video = await PutAsync(phone, "a.mov", MediaFiles.Video(2 * Megabyte, MediaFiles.AppleMetadata("2024-07-14T10:20:31+0200")));
-        var photo = await PutAsync(phone, "a.heic", MediaFiles.Heic(padding: Megabyte));
+        await phone.SendAsync("PUT", phone.Photos + "a.mov", new ByteArrayContent(video));
+        await phone.SendAsync("PUT", phone.Photos + "a.heic", new ByteArrayContent(MediaFiles.Heic(padding: Megabyte)));
 
-        Assert.Equal((plain + 1, plain + 2), (video, photo));
         Assert.Equal(("2024-07-14T10:20:31+02:00", "2026-07-01T12:30:15+02:00"), (await DateOfAsync(phone, "a.mov"), await DateOfAsync(phone, "a.heic")));
-    }
-
-    [Fact]
-    public async Task File_with_a_box_in_every_chunk_is_not_read_back_whole()
-    {
-        const int Boxes = PhotoBody.MaximumChunksRead + 2;
-        var phone = await host.NewPhoneAsync();
-        await PutAsync(phone, "first.bin", new byte[10_000]);
-        var plain = await PutAsync(phone, "a.mov", new byte[Boxes * Megabyte]);
-
-        var calls = await PutAsync(phone, "b.mov", MediaFiles.Join([.. Enumerable.Repeat(MediaFiles.Box("free", new byte[Megabyte - 8]), Boxes)]), "a.mov");
-
-        Assert.Equal(plain + PhotoBody.MaximumChunksRead, calls);
     }
 
     [Theory]
@@ -95,14 +79,4 @@ public sealed class PhotoDateTests(GatewayHost host)
     private static async Task<string?> DateOfAsync(Phone phone, string name) =>
         (string?)JsonNode.Parse((await phone.GetAsync($"/api/v1/subscribers/{phone.Segment}/items?kind=photos")).Text)!["items"]!.AsArray()
             .Single(item => (string)item!["name"]! == name)!["takenAt"];
-
-    /// <returns>How many calls to the grain the upload took.</returns>
-    private async Task<int> PutAsync(Phone phone, string name, byte[] file, string? deletedFirst = null)
-    {
-        if (deletedFirst is not null)
-            await phone.SendAsync("DELETE", phone.Photos + deletedFirst);
-        var before = host.CallsOn(phone.Subscriber);
-        Assert.Equal(201, (await phone.SendAsync("PUT", phone.Photos + name, new ByteArrayContent(file))).Code);
-        return host.CallsOn(phone.Subscriber) - before;
-    }
 }

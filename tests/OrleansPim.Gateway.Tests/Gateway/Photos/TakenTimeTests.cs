@@ -1,3 +1,4 @@
+using OrleansPim.Contracts.Content;
 using OrleansPim.Gateway.Photos;
 using SkiaSharp;
 using static OrleansPim.Tests.Gateway.Photos.MediaFiles;
@@ -73,6 +74,30 @@ public sealed class TakenTimeTests
                 HeifItems.HideSharedReferences(damaged);
             }
         }
+    }
+
+    [Fact]
+    public async Task Only_the_chunks_that_hold_the_date_are_read_back()
+    {
+        const int Chunk = ContentReference.ChunkLength;
+
+        Assert.Equal(("2024-07-14T08:20:31-00:00", "3"), await FindInChunksAsync(Video(3 * Chunk, MovieHeader(Movie))));
+        Assert.Equal(("2024-07-14T08:20:31-00:00", "1 2"), await FindInChunksAsync(Video((2 * Chunk) - 54, MovieHeader(Movie))));
+        Assert.Equal((Taken, "2 1"), await FindInChunksAsync(Heic(padding: Chunk)));
+        Assert.Equal((null, ""), await FindInChunksAsync(new byte[2 * Chunk]));
+        Assert.Equal((null, "1 2 3 4 5 6"), await FindInChunksAsync(Join([.. Enumerable.Repeat(Box("free", new byte[Chunk - 8]), 9)])));
+    }
+
+    /// <returns>The date, and the indexes of the chunks that were read for it.</returns>
+    private static async Task<(string? Date, string Chunks)> FindInChunksAsync(byte[] file)
+    {
+        var read = new List<int>();
+        var date = await PhotoBody.FindTimeAsync(file.Length, file.AsMemory(0, PhotoBody.StartLength), index =>
+        {
+            read.Add(index);
+            return Task.FromResult<byte[]?>(file[(index * ContentReference.ChunkLength)..Math.Min(file.Length, (index + 1) * ContentReference.ChunkLength)]);
+        });
+        return (date, string.Join(' ', read));
     }
 
     private static string? Find(byte[] file) => TakenTime.Find(FileParts.Of(file));
