@@ -43,9 +43,12 @@ internal static class ItemUpload
     {
         var isPhoto = write.Collection.Kind == CollectionKind.Photos;
         using var body = UploadStream.Open(source, write.Length, isPhoto ? ContentReference.MaximumLength : maximumItemLength);
-        var put = new PutItem { Collection = write.Collection, Name = write.Name, ContentType = isPhoto ? PhotoType(write) : UnknownType };
+        var put = new PutItem { Collection = write.Collection, Name = write.Name, ContentType = UnknownType };
         if (isPhoto)
-            return await ReadPhotoAsync(subscriber, put, body, cancellationToken).ConfigureAwait(false);
+        {
+            var photo = await PhotoBody.ReadAsync(subscriber, body, cancellationToken).ConfigureAwait(false);
+            return put with { Body = photo.Body, Content = photo.Content, TakenAt = photo.TakenAt, ContentType = PhotoType(write, photo.Format) };
+        }
 
         using var buffer = new MemoryStream();
         await body.CopyToAsync(buffer, cancellationToken).ConfigureAwait(false);
@@ -60,22 +63,12 @@ internal static class ItemUpload
     /// <summary>Whether a contact or calendar object travels in its change. A source such as a share uploads long bodies itself.</summary>
     public static bool IsSentWhole(SubscriberClient subscriber, long length) => length <= PutItem.MaximumInlineLength || subscriber.Source is not null;
 
-    private static async Task<PutItem> ReadPhotoAsync(SubscriberClient subscriber, PutItem put, Stream photo, CancellationToken cancellationToken)
-    {
-        var start = new byte[PutItem.MaximumInlineLength + 1];
-        var length = await photo.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
-        if (length <= PutItem.MaximumInlineLength)
-            return put with { Body = start[..length] };
-        using var whole = new PrefixedStream(start, photo);
-        return put with { Content = await subscriber.WriteContentAsync(whole, cancellationToken).ConfigureAwait(false) };
-    }
-
-    // A malformed type is not stored, because it goes back into a header.
-    private static string PhotoType(ItemWrite write) =>
-        MediaTypeHeaderValue.TryParse(write.ContentType, out var given) && given.MediaType is { Length: <= MaximumTypeLength } type
-        && !type.Equals(UnknownType, StringComparison.OrdinalIgnoreCase)
+    // The caller's type counts only if it is well formed and short, because it goes back into a header.
+    private static string PhotoType(ItemWrite write, string? format) =>
+        MediaTypeHeaderValue.TryParse(write.ContentType, out var given) && given.MediaType is { Length: <= MaximumTypeLength and > 0 } type && type[^1] != '*'
+        && (type.StartsWith("image/", StringComparison.OrdinalIgnoreCase) || type.StartsWith("video/", StringComparison.OrdinalIgnoreCase))
             ? type
-            : CameraTypes.GetValueOrDefault(Path.GetExtension(write.Name.Value ?? ""), UnknownType);
+            : format ?? CameraTypes.GetValueOrDefault(Path.GetExtension(write.Name.Value ?? ""), UnknownType);
 }
 
 /// <summary>Reads a caller's body, and throws instead of ending if the body is too long or incomplete.</summary>

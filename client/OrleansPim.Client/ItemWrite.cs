@@ -18,7 +18,7 @@ public sealed record ItemWrite(CollectionId Collection, ItemName Name, DeviceId 
     /// </summary>
     public long? Length { get; init; }
 
-    /// <summary>Gets the media type of a photo or video. By default it follows from the name. Contacts, events and tasks ignore it.</summary>
+    /// <summary>Gets the media type of a photo or video. By default it follows from the bytes or the name. Contacts, events and tasks ignore it.</summary>
     public string? ContentType { get; init; }
 
     /// <summary>

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
+using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Dav.Resources;
-using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;

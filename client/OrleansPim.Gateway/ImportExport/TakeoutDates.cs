@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using OrleansPim.Gateway.Photos;
+using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.ImportExport;

@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Extensions.Hosting;
+using OrleansPim.Formats.Media;
 
 namespace OrleansPim.Gateway.Photos;
 

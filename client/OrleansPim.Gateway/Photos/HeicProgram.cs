@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using OrleansPim.Formats.Media;
 using SkiaSharp;
 
 namespace OrleansPim.Gateway.Photos;

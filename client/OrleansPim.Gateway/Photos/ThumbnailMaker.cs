@@ -1,3 +1,4 @@
+using OrleansPim.Formats.Media;
 using SkiaSharp;
 
 namespace OrleansPim.Gateway.Photos;

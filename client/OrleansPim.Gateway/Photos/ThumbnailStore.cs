@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Options;
+using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Photos;

@@ -1,5 +1,5 @@
 using OrleansPim.Contracts.History;
-using OrleansPim.Gateway.Photos;
+using OrleansPim.Formats.Media;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Photos;

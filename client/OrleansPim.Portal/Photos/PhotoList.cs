@@ -1,5 +1,6 @@
 using System.Globalization;
 using NodaTime;
+using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Portal.Items;

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.ImportExport;
-using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;

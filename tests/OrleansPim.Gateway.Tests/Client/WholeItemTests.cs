@@ -61,7 +61,7 @@ public sealed class WholeItemTests : IAsyncDisposable
         var (card, photo) = (await ann.ReadItemAsync(Bob.Collection, Bob.Name, Stop), await ann.ReadItemAsync(Beach.Collection, Beach.Name, Stop));
         Assert.Equal(Card("bob", 40_000), card!.Body);
         Assert.Equal(("bob", "VCARD", "text/vcard; charset=utf-8"), (card.Info.Uid, card.Info.Component, card.Info.ContentType));
-        Assert.Equal("image/jpeg", photo!.Info.ContentType);
+        Assert.Equal(("image/jpeg", "2026-07-01T12:30:15"), (photo!.Info.ContentType, photo.Info.TakenAt));
     }
 
     [Fact]

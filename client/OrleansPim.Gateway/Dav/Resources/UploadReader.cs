@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.StaticFiles;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
+using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Dav.Dispatch;
-using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
 
 namespace OrleansPim.Gateway.Dav.Resources;

@@ -1,4 +1,4 @@
-using OrleansPim.Gateway.Photos;
+using OrleansPim.Formats.Media;
 using SkiaSharp;
 
 namespace OrleansPim.Tests.Gateway.Photos;

@@ -1,5 +1,6 @@
+using OrleansPim.Client;
 using OrleansPim.Contracts.Content;
-using OrleansPim.Gateway.Photos;
+using OrleansPim.Formats.Media;
 using SkiaSharp;
 using static OrleansPim.Tests.Gateway.Photos.MediaFiles;
 

@@ -1,4 +1,6 @@
-namespace OrleansPim.Gateway.Photos;
+using OrleansPim.Formats.Media;
+
+namespace OrleansPim.Client;
 
 /// <summary>A photo that was read from a stream, ready to be stored: short ones inline, longer ones uploaded already.</summary>
 /// <param name="Body">The bytes when they go inline; otherwise <see langword="null"/>.</param>
@@ -8,7 +10,7 @@ namespace OrleansPim.Gateway.Photos;
 internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string? TakenAt, string? Format)
 {
     /// <summary>How much of the beginning stays in memory during the upload: 192 KiB. Most photos have their date there.</summary>
-    public const int StartLength = 192 * 1024;
+    public const int StartLength = TakenTime.StartLength;
 
     /// <summary>The most chunks that are read back to find a date further on. A phone's video needs one or two.</summary>
     public const int MaximumChunksRead = 6;
@@ -19,7 +21,7 @@ internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string
     {
         // Most photos are longer than this, and a stalled upload should hold no more.
         var start = new byte[PutItem.MaximumInlineLength + 1];
-        var length = await photo.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken);
+        var length = await photo.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
         if (length <= PutItem.MaximumInlineLength)
         {
             var body = start.AsSpan(0, length).ToArray();
@@ -27,12 +29,14 @@ internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string
         }
 
         Array.Resize(ref start, StartLength);
-        length += await photo.ReadAtLeastAsync(start.AsMemory(length), StartLength - length, throwOnEndOfStream: false, cancellationToken);
-        await using (var whole = new PrefixedStream(start.AsMemory(0, length), photo))
+        length += await photo.ReadAtLeastAsync(start.AsMemory(length), StartLength - length, throwOnEndOfStream: false, cancellationToken)
+            .ConfigureAwait(false);
+        using (var whole = new PrefixedStream(start.AsMemory(0, length), photo))
         {
-            var content = await subscriber.WriteContentAsync(whole, cancellationToken);
+            var content = await subscriber.WriteContentAsync(whole, cancellationToken).ConfigureAwait(false);
             var takenAt = await FindTimeAsync(
-                content.Length, start.AsMemory(0, length), index => subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken));
+                content.Length, start.AsMemory(0, length), index => subscriber.ReadChunkAsync(content.Chunks[index], cancellationToken))
+                .ConfigureAwait(false);
             return new PhotoBody(null, content, takenAt, MediaFormat.Of(start));
         }
     }
@@ -53,7 +57,7 @@ internal sealed record PhotoBody(byte[]? Body, ContentReference? Content, string
             var index = (int)(offset / ContentReference.ChunkLength);
 
             // If garbage collection has deleted the chunk, the commit is refused for it.
-            if (await readChunkAsync(index) is not { } chunk)
+            if (await readChunkAsync(index).ConfigureAwait(false) is not { } chunk)
                 return takenAt;
             file.Add((long)index * ContentReference.ChunkLength, chunk);
         }

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace OrleansPim.Gateway.Photos;
+namespace OrleansPim.Formats.Media;
 
 /// <summary>Finds the date in an EXIF block. Pure; any bytes are allowed.</summary>
 internal static class ExifDate
@@ -19,7 +19,7 @@ internal static class ExifDate
 
     /// <summary>Searches bytes for the markers that precede an EXIF block in JPEG, HEIC, PNG and WebP, and reads the date in that block.</summary>
     /// <param name="start">A part of the photo.</param>
-    /// <returns>As in <see cref="ItemInfo.TakenAt"/>; <see langword="null"/> if these bytes do not say.</returns>
+    /// <returns>As in <c>ItemInfo.TakenAt</c>; <see langword="null"/> if these bytes do not say.</returns>
     public static string? Find(ReadOnlySpan<byte> start)
     {
         var block = Block(start, Marker, 0);
@@ -31,7 +31,7 @@ internal static class ExifDate
     }
 
     /// <summary>Reads the date in the block that begins at an offset, with or without its marker.</summary>
-    /// <returns>As in <see cref="ItemInfo.TakenAt"/>; <see langword="null"/> if there is no block, or it has no date.</returns>
+    /// <returns>As in <c>ItemInfo.TakenAt</c>; <see langword="null"/> if there is no block, or it has no date.</returns>
     public static string? At(FileParts file, long offset)
     {
         if (ExifDirectory.First(file, file.Read(offset, Marker.Length).SequenceEqual(Marker) ? offset + Marker.Length : offset) is not { } image)

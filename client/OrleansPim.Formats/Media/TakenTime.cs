@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace OrleansPim.Gateway.Photos;
+namespace OrleansPim.Formats.Media;
 
 /// <summary>Finds when a photo or video was taken, by following the structure of its file. Pure; any bytes are allowed.</summary>
 internal static class TakenTime
@@ -11,11 +11,14 @@ internal static class TakenTime
     /// <summary>The offset of a time in UTC whose local offset is unknown (RFC 3339 section 4.3).</summary>
     public const string UnknownOffset = "-00:00";
 
+    /// <summary>How much of the beginning is searched if the structure of a file leads to no date: 192 KiB.</summary>
+    public const int StartLength = 192 * 1024;
+
     private const int PngTailLength = 64 * 1024;
     private const long LastUnixSecond = 253_370_764_799;
 
     /// <returns>
-    /// As in <see cref="ItemInfo.TakenAt"/>, or <see langword="null"/>. It is provisional if <see cref="FileParts.Missing"/> is set afterwards.
+    /// As in <c>ItemInfo.TakenAt</c>, or <see langword="null"/>. It is provisional if <see cref="FileParts.Missing"/> is set afterwards.
     /// </returns>
     public static string? Find(FileParts file)
     {
@@ -30,7 +33,7 @@ internal static class TakenTime
             // TIFF and most raw formats are one EXIF block.
             _ => ExifDate.At(file, 0),
         };
-        return listed ?? ExifDate.Find(file.Read(0, PhotoBody.StartLength));
+        return listed ?? ExifDate.Find(file.Read(0, StartLength));
     }
 
     /// <summary>Formats a Unix time. Zero and times beyond the calendar are no time.</summary>
@@ -38,7 +41,7 @@ internal static class TakenTime
         ? null
         : DateTimeOffset.FromUnixTimeSeconds(seconds).ToString(Format, CultureInfo.InvariantCulture) + UnknownOffset;
 
-    /// <summary>Whether a text has the form of <see cref="ItemInfo.TakenAt"/>.</summary>
+    /// <summary>Whether a text has the form of <c>ItemInfo.TakenAt</c>.</summary>
     public static bool IsValid(string? text) => text is { Length: 19 or 25 }
         && DateTimeOffset.TryParseExact(text, [Format, Format + "zzz"], CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out _);
 

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace OrleansPim.Gateway.Photos;
+namespace OrleansPim.Formats.Media;
 
 /// <summary>Random access to the parts of a file that are in memory. A read outside them returns nothing, and records what the caller should load.</summary>
 /// <param name="length">The length of the whole file, in bytes.</param>

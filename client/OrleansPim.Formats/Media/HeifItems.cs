@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Photos;
+namespace OrleansPim.Formats.Media;
 
 /// <summary>Reads the table of items of a HEIC or AVIF file (ISO/IEC 14496-12 section 8.11). Pure; any bytes are allowed.</summary>
 internal static class HeifItems

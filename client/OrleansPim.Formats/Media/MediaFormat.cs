@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Photos;
+namespace OrleansPim.Formats.Media;
 
 /// <summary>Recognizes the formats of phones' photos and videos by their first bytes. Pure.</summary>
 internal static class MediaFormat
@@ -12,7 +12,7 @@ internal static class MediaFormat
     /// <returns>The media type; <see langword="null"/> for any other file.</returns>
     public static string? Of(ReadOnlySpan<byte> file) => file switch
     {
-        _ when JpegSurvey.IsJpeg(file) => Jpeg,
+        [0xFF, 0xD8, 0xFF, _, ..] => Jpeg,
         { Length: < HeadLength } => null,
         [0x89, .. var rest] when rest.StartsWith("PNG"u8) => Png,
         _ when file.StartsWith("GIF87a"u8) || file.StartsWith("GIF89a"u8) => Gif,

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace OrleansPim.Gateway.Photos;
+namespace OrleansPim.Formats.Media;
 
 /// <summary>Finds when a MOV or MP4 video was recorded. Pure; any bytes are allowed.</summary>
 internal static partial class VideoDate

@@ -1,4 +1,4 @@
-namespace OrleansPim.Gateway.Photos;
+namespace OrleansPim.Formats.Media;
 
 /// <summary>A box of an MP4, MOV or HEIC file (ISO/IEC 14496-12 section 4.2).</summary>
 /// <param name="File">The file.</param>
