@@ -84,6 +84,21 @@ internal sealed partial class MemorySubscriber(SubscriberGrain grain, InjectedFa
     public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
         CommitAsync(grain => grain.DismissRollbackAsync(epoch, by, cancellationToken));
 
+    public Task<bool> RememberBrowserAsync(RequestId browser, DeviceId device, long stamp, string name, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.RememberBrowserAsync(browser, device, stamp, name, cancellationToken));
+
+    public Task<bool> ForgetBrowserAsync(RequestId browser, DeviceId by, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ForgetBrowserAsync(browser, by, cancellationToken));
+
+    public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.SignInByLinkAsync(secret, attempt, cancellationToken));
+
+    public Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.ConfirmEmailAsync(secret, by, cancellationToken));
+
+    public Task<bool> DismissWelcomeAsync(bool isDismissed, DeviceId by, CancellationToken cancellationToken) =>
+        CommitAsync(grain => grain.DismissWelcomeAsync(isDismissed, by, cancellationToken));
+
     public Task<AccountDeletion> DeleteAccountAsync(CancellationToken cancellationToken) => CommitAsync(grain => grain.DeleteAccountAsync(cancellationToken));
 
     public Task ReturnAccountAsync(CancellationToken cancellationToken) => CommitAsync(async grain =>

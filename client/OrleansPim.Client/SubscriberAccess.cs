@@ -68,5 +68,25 @@ public sealed class SubscriberAccess
     public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
         Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.DismissRollbackAsync(epoch, by, token), isChange: true, cancellationToken);
 
+    /// <inheritdoc cref="ISubscriberGrain.RememberBrowserAsync"/>
+    public Task<bool> RememberBrowserAsync(RequestId browser, DeviceId device, long stamp, string name, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.RememberBrowserAsync(browser, device, stamp, name, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.ForgetBrowserAsync"/>
+    public Task<bool> ForgetBrowserAsync(RequestId browser, DeviceId by, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ForgetBrowserAsync(browser, by, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.SignInByLinkAsync"/>
+    public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.SignInByLinkAsync(secret, attempt, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.ConfirmEmailAsync"/>
+    public Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.ConfirmEmailAsync(secret, by, token), isChange: true, cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.DismissWelcomeAsync"/>
+    public Task<bool> DismissWelcomeAsync(bool isDismissed, DeviceId by, CancellationToken cancellationToken) =>
+        Calls().ExecuteAloneAsync(_grain, (grain, token) => grain.DismissWelcomeAsync(isDismissed, by, token), isChange: true, cancellationToken);
+
     private TracedCalls Calls([CallerMemberName] string method = "") => new(_policy, method);
 }

@@ -34,6 +34,12 @@ public sealed record LinkRequest([property: Id(0)] LinkPurpose Purpose, [propert
     [Id(5)]
     public DeviceId? Replaces { get; init; }
 
+    /// <summary>
+    /// Gets the address to which a link for <see cref="LinkPurpose.SignIn"/> or <see cref="LinkPurpose.ConfirmEmail"/> is sent. It must be the profile's.
+    /// </summary>
+    [Id(47)]
+    public string? Email { get; init; }
+
     /// <summary>Determines whether a text is a valid device name.</summary>
     public static bool IsName(string text) => text.Length <= MaximumNameLength && !text.Any(char.IsControl);
 }

@@ -4,7 +4,7 @@ namespace OrleansPim.Contracts.Access;
 /// <param name="Link">The link, or <see langword="null"/> if the request was refused.</param>
 /// <param name="Refusal">
 /// <see cref="RefusalReason.NotAllowed"/> if the account is deleted or the requester lacks the right; <see cref="RefusalReason.LimitReached"/> if the device
-/// limit is reached; <see cref="RefusalReason.ItemMissing"/> if the phone to replace does not exist.
+/// limit is reached or too many mailed links are open; <see cref="RefusalReason.ItemMissing"/> if the phone to replace does not exist.
 /// </param>
 [GenerateSerializer, Immutable, Alias("pim.LinkResult")]
 public sealed record LinkResult([property: Id(0)] OneTimeLink? Link, [property: Id(1)] RefusalReason? Refusal);

@@ -182,6 +182,26 @@ public interface ISubscriberGrain : IGrainWithStringKey
     [Alias("DismissRollback")]
     Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken);
 
+    /// <summary>Remembers a browser for a device. Returns <see langword="false"/> if the device no longer has this <see cref="DeviceInfo.Stamp"/>.</summary>
+    [Alias("RememberBrowser")]
+    Task<bool> RememberBrowserAsync(RequestId browser, DeviceId device, long stamp, string name, CancellationToken cancellationToken);
+
+    /// <summary>Revokes a remembered browser. Returns <see langword="false"/> if it was not remembered.</summary>
+    [Alias("ForgetBrowser")]
+    Task<bool> ForgetBrowserAsync(RequestId browser, DeviceId by, CancellationToken cancellationToken);
+
+    /// <summary>Uses a sign-in link. Returns <see langword="null"/> if it is invalid. The same attempt can be repeated for ten minutes.</summary>
+    [Alias("SignInByLink")]
+    Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken);
+
+    /// <summary>Uses a confirmation link, if the device owns the account. Returns whether the e-mail address is confirmed afterwards.</summary>
+    [Alias("ConfirmEmail")]
+    Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken);
+
+    /// <summary>Sets <see cref="SignInInfo.IsWelcomeDismissed"/>. Returns whether it changed.</summary>
+    [Alias("DismissWelcome")]
+    Task<bool> DismissWelcomeAsync(bool isDismissed, DeviceId by, CancellationToken cancellationToken);
+
     /// <summary>Deletes the account: all devices lose access, and all data is removed.</summary>
     /// <returns>
     /// The time until which the account can be restored. After that, garbage collection deletes the data permanently. The id cannot be reused.

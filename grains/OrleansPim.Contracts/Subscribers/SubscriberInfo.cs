@@ -89,4 +89,8 @@ public sealed record SubscriberInfo
     /// <summary>Gets a recent rollback that the subscriber has not dismissed, or <see langword="null"/> if there is none.</summary>
     [Id(45)]
     public AccountRollback? Rollback { get; init; }
+
+    /// <summary>Gets the remembered browsers and other state of the web portal. It is <see langword="null"/> only from an older silo.</summary>
+    [Id(47)]
+    public SignInInfo? SignIn { get; init; }
 }

@@ -24,7 +24,7 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
             Devices = logins.Complete([.. state.Devices.Values.Select(state.Describe)]),
             SignedOut = SignOutDecider.List(state),
             FailedSignIns = Failures.List(state),
-            Links = [.. LinkDecider.Open(state, Now).Select(LinkDecider.ToInfo)],
+            Links = [.. LinkDecider.Open(state, Now).Concat(MailedLinks.Open(state, Now)).Select(LinkDecider.ToInfo)],
             RecoveryCodes = RecoveryCodes.Left(state),
             RecoveryCodesBy = RecoveryCodes.Left(state) > 0 ? RecoveryCodes.MakerOf(state) : null,
         };
@@ -51,9 +51,13 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
         new(subscriber.Id, AppPassword.Generate(subscriber.Settings.Ids).Text, subscriber.Settings.Time.GetUtcNow() + lifetime);
 
     /// <inheritdoc cref="ISubscriberGrain.FindLinkAsync"/>
-    public async Task<LinkInfo?> FindLinkAsync(string secret, CancellationToken cancellationToken) => await subscriber.TryOpenAsync(cancellationToken) is null
-        ? null
-        : LinkDecider.Find(await subscriber.ReadAsync(ReadConsistency.Linearizable, cancellationToken), secret, Now)?.ToInfo();
+    public async Task<LinkInfo?> FindLinkAsync(string secret, CancellationToken cancellationToken)
+    {
+        if (await subscriber.TryOpenAsync(cancellationToken) is null)
+            return null;
+        var state = await subscriber.ReadAsync(ReadConsistency.Linearizable, cancellationToken);
+        return (LinkDecider.Find(state, secret, Now) ?? MailedLinks.Find(state, secret, Now))?.ToInfo();
+    }
 
     /// <inheritdoc cref="ISubscriberGrain.RedeemAsync"/>
     public async Task<AddDeviceResult> RedeemAsync(string secret, RequestId attempt, CancellationToken cancellationToken)
@@ -105,6 +109,37 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     /// <inheritdoc cref="ISubscriberGrain.DismissRollbackAsync"/>
     public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
         RunAsync(NewRequest(), by, (state, _) => RollbackNotice.DecideDismissal(state, epoch, by), cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.RememberBrowserAsync"/>
+    public Task<bool> RememberBrowserAsync(RequestId browser, DeviceId device, long stamp, string name, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(browser, device);
+        if (name.Length > RememberedBrowser.MaximumNameLength || name.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+            throw new InvalidException(InvalidReason.DeviceId, $"A browser name must have at most {RememberedBrowser.MaximumNameLength} ASCII characters.");
+        return RunAsync(NewRequest(), device, (state, time) => PortalLinks.DecideRemember(state, browser, device, stamp, name, time), cancellationToken);
+    }
+
+    /// <inheritdoc cref="ISubscriberGrain.ForgetBrowserAsync"/>
+    public Task<bool> ForgetBrowserAsync(RequestId browser, DeviceId by, CancellationToken cancellationToken) =>
+        RunAsync(NewRequest(), by, (state, time) => PortalLinks.DecideForget(state, browser, time), cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.SignInByLinkAsync"/>
+    public async Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken)
+    {
+        var by = DeviceId.Administration;
+        ChangeRules.Check(attempt, by);
+        return secret.Length != OneTimeLink.SecretLength || await subscriber.TryOpenAsync(cancellationToken) is null
+            ? null
+            : await RunAsync(NewRequest(), by, (state, time) => MailedLinks.DecideSignIn(state, secret, attempt, time), cancellationToken);
+    }
+
+    /// <inheritdoc cref="ISubscriberGrain.ConfirmEmailAsync"/>
+    public Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken) =>
+        RunAsync(NewRequest(), by, (state, time) => MailedLinks.DecideConfirmation(state, secret, by, time), cancellationToken);
+
+    /// <inheritdoc cref="ISubscriberGrain.DismissWelcomeAsync"/>
+    public Task<bool> DismissWelcomeAsync(bool isDismissed, DeviceId by, CancellationToken cancellationToken) =>
+        RunAsync(NewRequest(), by, (state, _) => PortalLinks.DecideWelcome(state, isDismissed), cancellationToken);
 
     private Task<TResult> RunAsync<TResult>(
         RequestId requestId, DeviceId by, Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide, CancellationToken cancellationToken)

@@ -23,7 +23,7 @@ internal static class LinkDecider
         if (!Enum.IsDefined(request.Purpose) || (request.Replaces is { } replaced && (request.Purpose != LinkPurpose.Phone || !DeviceId.IsValid(replaced.Value))))
             throw new InvalidException(
                 InvalidReason.Limit,
-                "A one-time link must be for a phone or for the account. Only a phone link can replace a device, and it must name a valid device id.");
+                "A one-time link must have a known purpose. Only a phone link can replace a device, and it must name a valid device id.");
     }
 
     /// <summary>Checks for how long a link is to work.</summary>
@@ -37,6 +37,8 @@ internal static class LinkDecider
     /// <summary>Makes a link.</summary>
     public static Decision<LinkResult> Decide(SubscriberState state, LinkRequest request, OneTimeLink link, DateTimeOffset time)
     {
+        if (request.Purpose.IsMailed())
+            return MailedLinks.Decide(state, request, link, time);
         if (Refuse(state, request) is { } refusal)
             return Decision<LinkResult>.Nothing(new LinkResult(null, refusal));
         var stored = Store(request, link, state.Stored.Epoch);
@@ -46,7 +48,7 @@ internal static class LinkDecider
         return AccessEntry.Commit(state, new LinkResult(link, null), access =>
         {
             access.Links.Clear();
-            access.Links.AddRange(open);
+            access.Links.AddRange(PortalLinks.Current(state, time).Concat(open));
         });
     }
 
@@ -71,32 +73,38 @@ internal static class LinkDecider
             ? Decide(state, new LinkRequest(LinkPurpose.Account, DeviceId.Administration), link, time)
             : Decision<LinkResult>.Nothing(new LinkResult(null, RefusalReason.NotAllowed));
 
-    /// <summary>Ends all links, and maybe the recovery codes.</summary>
+    /// <summary>Ends all links, and maybe the recovery codes. Remembered browsers stay.</summary>
     public static Decision<bool> DecideWithdrawal(SubscriberState state, bool withRecoveryCodes)
     {
         var hasCodes = withRecoveryCodes && state.Access().RecoveryCodes.Count > 0;
-        if (state.Stored.Deletion is not null || (state.Access().Links.Count == 0 && !hasCodes))
+        var browsers = state.Access().Links.Where(link => link.Purpose == PortalLinks.Browser).ToList();
+        if (state.Stored.Deletion is not null || (state.Access().Links.Count == browsers.Count && !hasCodes))
             return Decision<bool>.Nothing(true);
         return AccessEntry.Commit(state, true, access =>
         {
             access.Links.Clear();
+            access.Links.AddRange(browsers);
             if (hasCodes)
                 access.RecoveryCodes.Clear();
         });
     }
 
-    /// <summary>The links that work at a time.</summary>
+    /// <summary>The links that issue a password and work at a time.</summary>
     /// <remarks>A link ends with the device that made it, and with its epoch: among the entries that were given up may be the one that used it.</remarks>
     public static IEnumerable<StoredLink> Open(SubscriberState state, DateTimeOffset time) => state.Access().Links.Where(link =>
-        state.Stored.Deletion is null && link.UntilUnixMs > time.ToUnixTimeMilliseconds() && link.Epoch == state.Stored.Epoch
+        !link.IsOfPortal() && link.IsCurrent(state, time)
         && (IsOfService(link) || state.FindDevice(new DeviceId(link.By)) is { } maker && maker.Stamp == link.ByStamp && MayAsk(maker, (LinkPurpose)link.Purpose)));
+
+    /// <summary>Whether neither its expiry, nor a new epoch, nor the deletion of the account has ended it.</summary>
+    public static bool IsCurrent(this StoredLink link, SubscriberState state, DateTimeOffset time) =>
+        state.Stored.Deletion is null && link.UntilUnixMs > time.ToUnixTimeMilliseconds() && link.Epoch == state.Stored.Epoch;
 
     /// <summary>The link that has this secret; <see langword="null"/> if none works.</summary>
     public static StoredLink? Find(SubscriberState state, string secret, DateTimeOffset time) =>
         secret.Length == OneTimeLink.SecretLength && Hash(secret) is var hash ? Open(state, time).FirstOrDefault(link => link.Hash == hash) : null;
 
     public static LinkInfo ToInfo(this StoredLink link) =>
-        new((LinkPurpose)link.Purpose, link.Name.Length > 0 ? link.Name : null, StateViews.ToTime(link.UntilUnixMs), new DeviceId(link.By));
+        new((LinkPurpose)link.Purpose, link.Name.Length > 0 ? link.Name : null, StateViews.ToTime(link.UntilUnixMs), CreatorOf(link));
 
     /// <summary>Whether it gives the account's own password.</summary>
     public static bool OwnsAccount(this StoredLink link) => link is { Purpose: (int)LinkPurpose.Account, IsSeenByStaff: false };
@@ -126,6 +134,8 @@ internal static class LinkDecider
     }
 
     private static bool MayAsk(DeviceInfo device, LinkPurpose purpose) => purpose == LinkPurpose.Phone || device.OwnsAccount;
+
+    private static DeviceId CreatorOf(StoredLink link) => link.IsOfPortal() ? DeviceId.Administration : new DeviceId(link.By);
 
     private static bool IsOfService(StoredLink link) => link.By == DeviceId.Administration.Value;
 

@@ -22,14 +22,18 @@ internal static class RedemptionDecider
         if (AppPassword.Find(state.Devices.Values, password.Text) is { } made && time - StateViews.ToTime(made.CreatedUnixMs) < RepeatWindow)
             return Decision<AddDeviceResult>.Nothing(Given(made, password));
         if (LinkDecider.Find(state, secret, time) is { } link)
-            return link.OwnsAccount() ? GiveAccount(state, password, _ => { }) : GivePhone(state, link, password, time);
+        {
+            var isByOwner = link.By != DeviceId.Administration.Value;
+            return link.OwnsAccount() ? GiveAccount(state, password, isByOwner, _ => { }) : GivePhone(state, link, password, time);
+        }
+
         return state.Stored.Deletion is null && RecoveryCodes.Find(state, secret) is { } code
-            ? GiveAccount(state, password, access => access.RecoveryCodes.Remove(code))
+            ? GiveAccount(state, password, isByOwner: false, access => access.RecoveryCodes.Remove(code))
             : Refuse(RefusalReason.ItemMissing);
     }
 
     // Also beyond the limit on devices, which whoever has a phone can reach. Other links to the account end: one password was wanted.
-    private static Decision<AddDeviceResult> GiveAccount(SubscriberState state, AppPassword password, Action<StoredAccess> useUp)
+    private static Decision<AddDeviceResult> GiveAccount(SubscriberState state, AppPassword password, bool isByOwner, Action<StoredAccess> useUp)
     {
         var replaced = state.Devices.Values.Where(device => device.Kind == (int)DeviceKind.Account).Select(device => device.Id).ToList();
         var label = replaced.FirstOrDefault() ?? FreeLabel(state, "account");
@@ -42,6 +46,13 @@ internal static class RedemptionDecider
         {
             useUp(access);
             access.HasOwnPassword = true;
+
+            // A subscriber who needs a recovery code or the support desk may have lost the account to the reader of the confirmed address.
+            MailedLinks.EndSignIns(access);
+            if (isByOwner && MailedLinks.FindConfirmer(state) is not null)
+                access.EmailConfirmation = MailedLinks.ConfirmationBy(state, added.DeviceAdded.Device);
+            else
+                MailedLinks.Reset(access);
 
             // Replacing the own password is what the codes are for, so the rest of them stay.
             if (replaced.Contains(access.RecoveryMaker))

@@ -46,6 +46,8 @@ internal sealed class Revocation
             change(access);
             if (_devices.Exists(device => RecoveryCodes.EndWith(_state, device)))
                 access.RecoveryCodes.Clear();
+            if (MailedLinks.FindConfirmer(_state) is { } confirmer && _devices.Contains(confirmer))
+                MailedLinks.Reset(access);
             foreach (var link in access.Links.Where(IsRevoked).ToList())
                 access.Links.Remove(link);
             foreach (var link in subscriber.CalendarLinks.Where(IsRevoked).ToList())

@@ -1,3 +1,4 @@
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 
@@ -27,6 +28,8 @@ internal static class ProfileDecider
         var own = former.HasOwnEmail ? former.OwnEmail : former.Email;
         if (subscriber.Profile is { } next && next.Email != own && (device == DeviceId.Administration || next.Email == former.Email))
             next.OwnEmail = own;
+        if (subscriber.Access is { } access && (subscriber.Profile?.Email ?? string.Empty) != former.Email)
+            MailedLinks.Reset(access);
         return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber, RequestKind.Profile), _ => true);
     }
 }

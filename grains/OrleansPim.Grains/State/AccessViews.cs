@@ -10,6 +10,9 @@ internal static class AccessViews
     /// <summary>As it is stored; not to be changed.</summary>
     public static StoredAccess Access(this SubscriberState state) => state.Stored.Access ?? Nothing;
 
+    /// <summary>Whether the record is a remembered browser or a mailed link. These issue no password.</summary>
+    public static bool IsOfPortal(this StoredLink link) => link.By.Length == 0;
+
     /// <summary>A device that is let in; <see langword="null"/> if there is none of that label.</summary>
     public static DeviceInfo? FindDevice(this SubscriberState state, DeviceId id) => state.Devices.TryGetValue(id.Value, out var device) ? state.Describe(device) : null;
 

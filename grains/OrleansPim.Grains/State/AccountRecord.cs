@@ -16,7 +16,7 @@ namespace OrleansPim.Grains.State;
 /// </remarks>
 internal static class AccountRecord
 {
-    /// <summary>The budget for one-time links, recovery codes, claims, signed-out devices and failed sign-ins.</summary>
+    /// <summary>The budget for one-time links, remembered browsers, recovery codes, claims, signed-out devices and failed sign-ins.</summary>
     public const int MaximumAccessBytes = 6 * 1024;
 
     /// <summary>The budget for grants. Later answers and changes may add up to 8 bytes to each.</summary>
@@ -57,13 +57,17 @@ internal static class AccountRecord
     public static bool PushEndpointsFit(StoredSubscriber record) =>
         record.PushEndpoints.Sum(endpoint => endpoint.Interests.Count) <= PushRegistration.Maximum && SizeOf(record.PushEndpoints) <= MaximumPushBytes;
 
-    /// <summary>Drops the oldest failed sign-ins, then the oldest signed-out devices: a revocation must never fail for lack of space.</summary>
+    /// <summary>
+    /// Drops the oldest failed sign-ins, then signed-out devices, then remembered browsers and mailed links: a revocation must never fail for lack of space.
+    /// </summary>
     public static void TrimAccess(StoredAccess access)
     {
         while (access.Failures.Count > 1 && access.CalculateSize() > MaximumAccessBytes)
             access.Failures.RemoveAt(access.Failures.Count - 1);
         while (access.SignedOut.Count > 1 && access.CalculateSize() > MaximumAccessBytes)
             access.SignedOut.RemoveAt(access.SignedOut.Count - 1);
+        while (access.CalculateSize() > MaximumAccessBytes && access.Links.FirstOrDefault(link => link.IsOfPortal()) is { } oldest)
+            access.Links.Remove(oldest);
     }
 
     private static int FeedBytes(StoredSubscriber record) => SizeOf(record.CalendarLinks) + SizeOf(record.Feeds);

@@ -45,4 +45,24 @@ internal sealed partial class SubscriberGrain
     /// <inheritdoc/>
     public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
         _access.DismissRollbackAsync(epoch, by, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> RememberBrowserAsync(RequestId browser, DeviceId device, long stamp, string name, CancellationToken cancellationToken) =>
+        _access.RememberBrowserAsync(browser, device, stamp, name, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> ForgetBrowserAsync(RequestId browser, DeviceId by, CancellationToken cancellationToken) =>
+        _access.ForgetBrowserAsync(browser, by, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
+        _access.SignInByLinkAsync(secret, attempt, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken) =>
+        _access.ConfirmEmailAsync(secret, by, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> DismissWelcomeAsync(bool isDismissed, DeviceId by, CancellationToken cancellationToken) =>
+        _access.DismissWelcomeAsync(isDismissed, by, cancellationToken);
 }

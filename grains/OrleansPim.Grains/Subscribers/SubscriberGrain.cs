@@ -125,6 +125,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
             PushDevices = StoredPush.Devices(state, _ledger.Settings.Time.GetUtcNow()),
             Feeds = LinkReaders.Describe(state),
             Rollback = RollbackNotice.Find(state, _ledger.Settings.Time.GetUtcNow()),
+            SignIn = PortalLinks.Describe(state, _ledger.Settings.Time.GetUtcNow()),
         };
     }
 

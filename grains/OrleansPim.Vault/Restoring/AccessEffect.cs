@@ -25,7 +25,8 @@ internal sealed record AccessEffect(AccessEffectKind Kind, string Subscriber, st
         var calendarLinks = state.Stored.CalendarLinks.Where(link => StoredFeeds.Open(state, link) is not null)
             .Select((link, index) => New(AccessEffectKind.EndedSecretLink,
                 $"{index + 1}: calendar {Uri.EscapeDataString(link.Calendar)}, created by {link.By}"));
-        var links = LinkDecider.Open(state, time).Select((link, index) => New(AccessEffectKind.EndedOneTimeLink, $"{index + 1}: created by {link.By}"));
+        var links = LinkDecider.Open(state, time).Concat(MailedLinks.Open(state, time))
+            .Select((link, index) => New(AccessEffectKind.EndedOneTimeLink, $"{index + 1}: created by {link.ToInfo().By}"));
         AccessEffect[] lockedOut = state.Devices.Count == 0 ? [New(AccessEffectKind.LockedOut, "no device")] : [];
         return [.. shares, .. calendarLinks, .. links, .. lockedOut];
 

@@ -119,6 +119,22 @@ public sealed class AccountRecordTests
         Assert.InRange(access.CalculateSize(), AccountRecord.MaximumAccessBytes - 512, AccountRecord.MaximumAccessBytes);
     }
 
+    [Fact]
+    public void Remembered_browsers_give_way_in_the_largest_account_and_the_newest_stays()
+    {
+        var (state, device, newest) = (_largest, _largest.FindDevice(new DeviceId(Label(0)))!, default(RequestId));
+
+        for (var count = 0; count < RememberedBrowser.MaximumCount; count++)
+        {
+            (newest, var name) = (new RequestId(_world.Ids.NextId()), new string('n', RememberedBrowser.MaximumNameLength));
+            state = Apply(state, PortalLinks.DecideRemember(state, newest, device.Id, device.Stamp, name, Now));
+        }
+
+        Assert.Equal(newest, PortalLinks.Describe(state, Now).Browsers[^1].Id);
+        Assert.Equal(2 * LinkDecider.MaximumLinks, state.Access().Links.Count(link => !link.IsOfPortal()));
+        Assert.InRange(state.Access().CalculateSize(), 1, AccountRecord.MaximumAccessBytes);
+    }
+
     private static SubscriberState Apply<T>(SubscriberState state, Decision<T> decision) =>
         EntryContent.Parser.ParseFrom(decision.Content!.Value.Span).Mutations
             .Aggregate(state, (before, mutation) => EntryTransition.Apply(before, mutation, new EntryStamp(Sequence, Time)));
@@ -189,6 +205,7 @@ public sealed class AccountRecordTests
     private static void FillAccess(StoredAccess access)
     {
         (access.RecoverySalt, access.RecoveryMakerSalt, access.RecoveryMaker, access.HasOwnPassword) = (Bytes(16), Bytes(16), Label(99), true);
+        (access.EmailConfirmation, access.IsWelcomeDismissed) = (Bytes(16), true);
         access.RecoveryCodes.AddRange(Enumerable.Repeat(Bytes(16), RecoveryCodes.Count));
         access.Claims.AddRange(Enumerable.Repeat(new StoredClaim { BeforeSequence = Sequence, RequestId = Bytes(16) }, DeletionWindows.Maximum));
         access.Failures.AddRange(

@@ -1,0 +1,6 @@
+namespace OrleansPim.Contracts.Access;
+
+/// <summary>The result of using a valid <see cref="LinkPurpose.SignIn"/> link.</summary>
+/// <param name="Owner">The device with whose rights the subscriber is signed in, or <see langword="null"/> if no device owns the account.</param>
+[GenerateSerializer, Immutable, Alias("pim.LinkSignIn")]
+public sealed record LinkSignIn([property: Id(0)] DeviceInfo? Owner);
