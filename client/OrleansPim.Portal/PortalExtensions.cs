@@ -42,6 +42,12 @@ public static class PortalExtensions
         services.TryAddSingleton<SignInGate>();
         services.AddHostedService<DeletionMessenger>();
         services.AddSingleton<IPortalArea, SignInEndpoints>();
+        services.TryAddSingleton<LinkMail>();
+        services.TryAddSingleton<SignInMailer>();
+        services.AddHostedService(provider => provider.GetRequiredService<SignInMailer>());
+        services.AddSingleton<IPortalArea, MailSignInEndpoints>();
+        services.TryAddSingleton<EmailEndpoints>();
+        services.AddSingleton<IPortalArea>(provider => provider.GetRequiredService<EmailEndpoints>());
         services.AddSingleton<IPortalArea, DeviceEndpoints>();
         services.AddSingleton<IPortalArea, LinkEndpoints>();
         services.AddSingleton<IPortalArea, SettingsEndpoints>();

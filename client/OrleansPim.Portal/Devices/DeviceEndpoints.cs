@@ -20,6 +20,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         routes.Get("/devices/add/{token}", ShowCodeAsync);
         routes.Post(SignOut, Need.Password, SignOutAsync);
         routes.Post(LetIn, Need.Password, LetInAsync);
+        routes.Post("/devices/forget", Need.Password, ForgetBrowserAsync);
         routes.Post("/devices/checked", Need.Owner, DismissRollbackAsync);
     }
 
@@ -30,6 +31,15 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         return await visit.Access().DismissRollbackAsync(epoch, visit.Device, visit.Cancellation)
             ? visit.Done(List, visit.Words["rollback.dismissed"], undo: null)
             : Refuse(visit, RefusalReason.NotAllowed);
+    }
+
+    // There is no Undo: the browser can sign in again.
+    private static async Task<IResult> ForgetBrowserAsync(Visit visit)
+    {
+        if (!Guid.TryParse(visit.Field("browser"), out var browser))
+            throw new BadHttpRequestException("The form does not specify a browser.");
+        await visit.SignInAccess().ForgetBrowserAsync(new RequestId(browser), visit.Device, visit.Cancellation);
+        return visit.Done(List, visit.Words["devices.browser.forgotten"], undo: null, visit.Words["devices.browser.forgotten.text"]);
     }
 
     private static async Task<IResult> AddAsync(Visit visit)
@@ -48,8 +58,16 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         var token = visit.Route("token");
         if (!OneTimeLink.TryParse(token, out var subscriber, out var secret) || subscriber != visit.Subscriber.Id)
             return visit.NotFound();
-        return await visit.Access().FindLinkAsync(secret, visit.Cancellation) is { } link
-            ? visit.Show<CodePage>(new PhoneCode(link, new Uri(PhoneSetup.SiteOf(visit, mail.Value), new OneTimeLink(subscriber, secret, link.Until).Path)))
+        if (await visit.Access().FindLinkAsync(secret, visit.Cancellation) is { } link)
+        {
+            var address = new Uri(PhoneSetup.SiteOf(visit, mail.Value), new OneTimeLink(subscriber, secret, link.Until).Path);
+            return visit.Show<CodePage>(new PhoneCode(link, address));
+        }
+
+        var devices = (await visit.Access().GetAsync(visit.Cancellation)).Devices;
+        var added = devices.Where(device => device.AddedBy == visit.Device).MaxBy(device => device.CreatedAt);
+        return added is not null && visit.Words.Now - added.CreatedAt < LinkRequest.DefaultLifetime
+            ? visit.Done(List, visit.Words["add.used"], undo: null, visit.Words["add.used.text", added.NameIn(visit.Words)])
             : visit.Done(List, visit.Words["add.over"], undo: null, visit.Words["add.over.text"]);
     }
 

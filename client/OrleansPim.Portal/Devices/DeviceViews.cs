@@ -13,6 +13,22 @@ internal static class DeviceViews
             ? throw new UnavailableException("The subscriber's silo runs an older version that does not support one-time links and recovery codes.")
             : visit.Subscriber.Access;
 
+    /// <summary>The link whose token is in the request's path; <see langword="null"/> if it does not work.</summary>
+    public static async Task<OpenLink?> FindLinkAsync(this PimClient client, Guest guest) =>
+        OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret)
+        && await client.Subscriber(subscriber).Access.FindLinkAsync(secret, guest.Cancellation) is { } link
+            ? new OpenLink(subscriber, link)
+            : null;
+
+    /// <summary>The calls that remember browsers, confirm the e-mail address and dismiss the welcome.</summary>
+    /// <exception cref="UnavailableException">The subscriber is on a silo of an older version.</exception>
+    public static SubscriberAccess SignInAccess(this Visit visit) =>
+        visit.Info.SignIn is null
+            ? throw new UnavailableException("The subscriber's silo runs an older version that does not support remembered browsers and mailed links.")
+            : visit.Subscriber.Access;
+
+    public static string NameIn(this RememberedBrowser browser, Words words) => browser.Name.Length > 0 ? browser.Name : words["devices.browser.unknown"];
+
     /// <summary>A device that is let in, or was signed out lately.</summary>
     public static DeviceInfo? Find(this AccessInfo access, DeviceId id) =>
         access.Devices.Concat(access.SignedOut.Select(former => former.Device)).FirstOrDefault(device => device.Id == id);

@@ -18,10 +18,18 @@ internal sealed class LinkEndpoints(PimClient client, Sessions sessions, IOption
         routes.GetOpen(ProfilePath, guest => Task.FromResult(SendProfile(guest)));
     }
 
-    private async Task<IResult> ShowAsync(Guest guest) => OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret)
-        && await client.Subscriber(subscriber).Access.FindLinkAsync(secret, guest.Cancellation) is { } link
-            ? guest.Show<LinkPage>(new OpenLink(subscriber, link))
-            : Over(guest);
+    /// <summary>Redirects to the page of a link for the account password, where the box "Remember this browser" may be ticked already.</summary>
+    public static IResult Open(Guest guest, OneTimeLink link, bool remembers) =>
+        new SeeOther($"{link.Path}?lang={guest.Words.Language.Code}{(remembers ? $"&{Sessions.RememberField}=on" : string.Empty)}");
+
+    private async Task<IResult> ShowAsync(Guest guest)
+    {
+        if (await client.FindLinkAsync(guest) is not { Link.Purpose: LinkPurpose.Phone or LinkPurpose.Account } open)
+            return Over(guest);
+        var isWelcome = open.Link.Purpose == LinkPurpose.Account
+            && await client.Subscriber(open.Subscriber).Access.GetAsync(guest.Cancellation) is { Devices.Count: 0, SignedOut.Count: 0 };
+        return guest.Show<LinkPage>(open with { IsWelcome = isWelcome });
+    }
 
     private async Task<IResult> RedeemAsync(Guest guest)
     {
@@ -51,7 +59,11 @@ internal sealed class LinkEndpoints(PimClient client, Sessions sessions, IOption
 }
 
 /// <summary>A link that still works.</summary>
-internal sealed record OpenLink(SubscriberId Subscriber, LinkInfo Link);
+internal sealed record OpenLink(SubscriberId Subscriber, LinkInfo Link)
+{
+    /// <summary>Whether it gives a new subscriber the first password.</summary>
+    public bool IsWelcome { get; init; }
+}
 
 /// <summary>A phone's new password, and where its profile is.</summary>
 internal sealed record SetupChoices(PhoneSetup Setup, string ProfileAddress);

@@ -25,19 +25,22 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
 
     public IEnumerable<ItemDigest> Digests => _digests.Values;
 
+    public int Count => _digests.Count;
+
     /// <summary>Whether nothing has to be asked while the collection is at a sequence.</summary>
     public bool IsAt(long sequence) => _isWhole && _next.Since == sequence;
 
     /// <param name="visit">Who asks.</param>
     /// <param name="atLeast">How far the ledger is known to be.</param>
+    /// <param name="cancellationToken">Stops it. It may outlive the visit's request.</param>
     /// <exception cref="PimException">The digests are not known to be true.</exception>
-    public async Task SyncAsync(Visit visit, long atLeast)
+    public async Task SyncAsync(Visit visit, long atLeast, CancellationToken cancellationToken)
     {
         _isWhole = false;
         for (var retries = 0; retries <= MaximumRetries;)
         {
             var page = await visit.SubscriberOf(id).SyncAsync(
-                _next with { Device = visit.Device, AtLeast = Math.Max(_next.AtLeast, atLeast) }, visit.Cancellation);
+                _next with { Device = visit.Device, AtLeast = Math.Max(_next.AtLeast, atLeast) }, cancellationToken);
             if (page?.Token == SyncTokenState.Ahead)
                 throw new UnavailableException("The portal has already shown newer data for this subscriber than the ledger now contains.");
             if (page?.Token != SyncTokenState.Valid)
@@ -54,7 +57,7 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
             }
 
             Take(page);
-            await ReadWantedAsync(visit);
+            await ReadWantedAsync(visit, cancellationToken);
             _isWhole = !page.HasMore && _wanted.Count == 0;
             if (_isWhole)
                 return;
@@ -80,15 +83,15 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
     }
 
     /// <summary>What is missing, or older than sync has said, stays wanted: only a tombstone says that an item is gone.</summary>
-    private async Task ReadWantedAsync(Visit visit)
+    private async Task ReadWantedAsync(Visit visit, CancellationToken cancellationToken)
     {
         for (var names = _wanted.Keys.ToArray(); names.Length > 0;)
         {
-            var items = await visit.SubscriberOf(id).GetItemsAsync(id, [.. names.Take(ListRequest.MaximumLimit)], visit.Cancellation);
+            var items = await visit.SubscriberOf(id).GetItemsAsync(id, [.. names.Take(ListRequest.MaximumLimit)], cancellationToken);
             names = names[items.Count..];
             foreach (var some in items.OfType<Item>().Where(item => item.Info.Sequence >= _wanted[item.Info.Name]).Chunk(MaximumReads))
             {
-                var bodies = await Task.WhenAll(some.Select(item => ItemBody.TryReadAsync(visit.SubscriberOf(id), item, visit.Cancellation).AsTask()));
+                var bodies = await Task.WhenAll(some.Select(item => ItemBody.TryReadAsync(visit.SubscriberOf(id), item, cancellationToken).AsTask()));
                 foreach (var (item, body) in some.Zip(bodies))
                 {
                     _digests[item.Info.Name] = digest(item.Info, body.GetValueOrDefault());

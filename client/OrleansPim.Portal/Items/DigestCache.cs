@@ -38,46 +38,108 @@ internal interface IDigestList<TSelf>
 /// It never answers by itself. Each request brings what the subscriber's grain says now, and whatever differs is synchronised first, as a phone does it; if
 /// that fails, so does the request. Thread-safe.
 /// </remarks>
-internal sealed class DigestCache(IOptions<GatewayOptions> options) : IDisposable
+internal sealed partial class DigestCache(IOptions<GatewayOptions> options, TimeProvider time, IHostApplicationLifetime host, ILogger<DigestCache> logger)
+    : IDisposable
 {
+    /// <summary>The most items of one list that a page reads without noticeable delay: about 0.1 s.</summary>
+    public const int MaximumQuickItems = 1_000;
+
+    /// <summary>The most lists that load in the background at once. Another list is loaded by the request that waits for it.</summary>
+    private const int MaximumLoads = 12;
+
     /// <summary>What a list without items costs, with its key, its dictionaries and its semaphore.</summary>
     private const int EmptyListBytes = 4 * CacheBudget.EntryOverhead;
 
-    private static readonly TimeSpan Idle = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan Idle = TimeSpan.FromMinutes(30), LoadTimeout = TimeSpan.FromMinutes(5);
 
     private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBudget.Of(options.Value).Digests });
+    private readonly Dictionary<object, Task> _loads = [];
     private readonly Lock _lock = new();
 
     /// <summary>The list as it is now.</summary>
     /// <exception cref="PimException">It cannot be told.</exception>
-    public async Task<TList> ReadAsync<TList>(Visit visit)
+    public Task<TList> ReadAsync<TList>(Visit visit)
+        where TList : class, IDigestList<TList> => ReadAsync(visit, Find<TList>(visit), visit.Cancellation);
+
+    /// <summary>The list as it is now, unless that takes more than <see cref="MaximumQuickItems"/> new items. Those are loaded in the background.</summary>
+    /// <returns><see langword="null"/> if the list is still loading.</returns>
+    /// <exception cref="PimException">It cannot be told. After a failure in the background, requests read the list themselves and so report it.</exception>
+    public async Task<TList?> ReadOrStartLoadingAsync<TList>(Visit visit)
         where TList : class, IDigestList<TList>
     {
-        // Where an operator has accepted a loss, nothing from before it counts.
-        var key = (visit.Subscriber.Id, visit.Info.Epoch, TList.Kind);
-        Known<TList>? known;
+        var known = Find<TList>(visit);
+        var items = visit.AllCollections.Where(collection => collection.Id.Kind == TList.Kind).Sum(collection => collection.ItemCount);
+        if (items - known.Count <= MaximumQuickItems || known.HasFailed)
+            return await ReadAsync(visit, known, visit.Cancellation);
         lock (_lock)
         {
-            if (!_cache.TryGetValue(key, out known))
-                Remember(key, known = new Known<TList>(), 0);
+            if (_loads.Count < MaximumLoads && !_loads.ContainsKey(known))
+                _loads[known] = LoadAsync(visit, known);
         }
 
-        await known!.Turn.WaitAsync(visit.Cancellation);
+        return null;
+    }
+
+    public void Dispose() => _cache.Dispose();
+
+    // Where an operator has accepted a loss, nothing from before it counts.
+    private static (SubscriberId, Guid, CollectionKind) KeyOf(Visit visit, CollectionKind kind) => (visit.Subscriber.Id, visit.Info.Epoch, kind);
+
+    private Known<TList> Find<TList>(Visit visit)
+        where TList : class, IDigestList<TList>
+    {
+        lock (_lock)
+        {
+            if (!_cache.TryGetValue(KeyOf(visit, TList.Kind), out Known<TList>? known))
+                Remember(KeyOf(visit, TList.Kind), known = new Known<TList>(), 0);
+            return known!;
+        }
+    }
+
+    private async Task<TList> ReadAsync<TList>(Visit visit, Known<TList> known, CancellationToken cancellationToken)
+        where TList : class, IDigestList<TList>
+    {
+        await known.Turn.WaitAsync(cancellationToken);
         try
         {
-            await known.CatchUpAsync(visit);
-            return known.List ??= TList.Arrange(known.Digests);
+            await known.CatchUpAsync(visit, cancellationToken);
+            return known.Arrange();
         }
         finally
         {
             // Also what was read before a browser gave up: it goes on from there.
             if (known.TakeSize() is { } size)
-                Remember(key, known, size);
+                Remember(KeyOf(visit, TList.Kind), known, size);
             known.Turn.Release();
         }
     }
 
-    public void Dispose() => _cache.Dispose();
+    // It outlives the request, so it must not touch the visit's HttpContext.
+    private async Task LoadAsync<TList>(Visit visit, Known<TList> known)
+        where TList : class, IDigestList<TList>
+    {
+        await Task.Yield();
+        try
+        {
+            using var timeout = new CancellationTokenSource(LoadTimeout, time);
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, host.ApplicationStopping);
+            await ReadAsync(visit, known, end.Token);
+        }
+        catch (Exception exception) when (!host.ApplicationStopping.IsCancellationRequested)
+        {
+            // The boundary of the host: no request is left to fail.
+            known.HasFailed = true;
+            LogLoadFailed(exception.Message);
+        }
+        finally
+        {
+            lock (_lock)
+                _loads.Remove(known);
+        }
+    }
+
+    [LoggerMessage(4045, LogLevel.Warning, "A list of the portal could not be loaded in the background; the next page reads it again: {Reason}")]
+    private partial void LogLoadFailed(string reason);
 
     private void Remember(object key, object known, long size) =>
         _cache.Set(key, known, new MemoryCacheEntryOptions { Size = size + EmptyListBytes, SlidingExpiration = Idle });
@@ -89,20 +151,36 @@ internal sealed class DigestCache(IOptions<GatewayOptions> options) : IDisposabl
         private readonly Dictionary<CollectionId, CollectionDigests> _collections = [];
         private long _sequence;
         private bool _isChanged;
+        private volatile int _count;
+        private volatile bool _hasFailed;
 
-        /// <summary>One request at a time uses all other members.</summary>
+        /// <summary>One request at a time calls the methods.</summary>
         public SemaphoreSlim Turn { get; } = new(1);
 
-        public TList? List { get; set; }
+        /// <summary>The number of items in the last complete list.</summary>
+        public int Count => _count;
 
-        public IEnumerable<ItemDigest> Digests => _collections.Values.SelectMany(collection => collection.Digests);
+        /// <summary>Whether loading in the background has failed since the last complete list.</summary>
+        public bool HasFailed { get => _hasFailed; set => _hasFailed = value; }
+
+        private TList? List { get; set; }
+
+        private IEnumerable<ItemDigest> Digests => _collections.Values.SelectMany(collection => collection.Digests);
+
+        /// <summary>The list, after it has caught up.</summary>
+        public TList Arrange()
+        {
+            List ??= TList.Arrange(Digests);
+            (_count, _hasFailed) = (_collections.Values.Sum(collection => collection.Count), false);
+            return List;
+        }
 
         /// <summary>Its size, if that has changed since it was last taken.</summary>
         public long? TakeSize() => Interlocked.Exchange(ref _isChanged, false) ? Digests.Sum(digest => (long)digest.Size) : null;
 
-        public async Task CatchUpAsync(Visit visit)
+        public async Task CatchUpAsync(Visit visit, CancellationToken cancellationToken)
         {
-            var info = visit.Info.Sequence >= _sequence ? visit.Info : await AskAgainAsync(visit);
+            var info = visit.Info.Sequence >= _sequence ? visit.Info : await AskAgainAsync(visit, cancellationToken);
             _sequence = info.Sequence;
             var now = info.Collections.Concat(visit.OtherCollections)
                 .Where(collection => collection.Id.Kind == TList.Kind && collection.ItemCount > 0).ToDictionary(collection => collection.Id);
@@ -119,20 +197,20 @@ internal sealed class DigestCache(IOptions<GatewayOptions> options) : IDisposabl
                 if (digests.IsAt(collection.Sequence))
                     continue;
                 (List, _isChanged) = (null, true);
-                await digests.SyncAsync(visit, collection.Origin is null ? info.Sequence : 0);
+                await digests.SyncAsync(visit, collection.Origin is null ? info.Sequence : 0, cancellationToken);
             }
         }
 
         /// <summary>Mostly a later request has had its turn first. Otherwise the ledger went back in time: what was seen here holds the subscriber, as a phone's token does.</summary>
-        private async Task<SubscriberInfo> AskAgainAsync(Visit visit)
+        private async Task<SubscriberInfo> AskAgainAsync(Visit visit, CancellationToken cancellationToken)
         {
-            var info = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation);
+            var info = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, cancellationToken);
             if (info.Epoch == visit.Info.Epoch && info.Sequence >= _sequence)
                 return info;
             if (info.Epoch == visit.Info.Epoch)
             {
                 var token = new SyncRequest { Collection = CollectionId.Contacts, Since = _sequence, Epoch = info.Epoch, Device = visit.Device };
-                await visit.Subscriber.SyncAsync(token, visit.Cancellation);
+                await visit.Subscriber.SyncAsync(token, cancellationToken);
             }
 
             throw new UnavailableException("The portal has already shown newer data for this subscriber than the ledger now contains.");

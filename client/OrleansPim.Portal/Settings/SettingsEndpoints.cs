@@ -12,8 +12,8 @@ using OrleansPim.Portal.SignIn;
 namespace OrleansPim.Portal.Settings;
 
 /// <summary>The account itself: who its owner is, the ways back in, taking everything along, and deleting it.</summary>
-internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessions sessions, ExportEndpoint export, IOptions<GatewayOptions> options)
-    : IPortalArea
+internal sealed class SettingsEndpoints(
+    BasicAuthenticator authenticator, Sessions sessions, ExportEndpoint export, EmailEndpoints email, IOptions<GatewayOptions> options) : IPortalArea
 {
     private const string Address = "/settings";
 
@@ -52,7 +52,9 @@ internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessio
         if (profile != before && await visit.Subscriber.GetProfileAsync(visit.Cancellation) == before)
             return visit.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before");
         var undo = new Undo(Address, ProfileForm.Of(before).ToFields().Concat(ProfileForm.Of(profile).ToFormerFields()).ToDictionary());
-        return visit.Done(Address, visit.Session.WordsOf(visit, profile)["settings.saved"], profile == before ? null : undo);
+        var words = visit.Session.WordsOf(visit, profile);
+        var mailed = profile.Email == before.Email ? null : await email.SendAsync(visit, profile.Email, words);
+        return visit.Done(SeeOther.Local(visit.Field("back"), Address), words["settings.saved"], profile == before ? null : undo, mailed?.Text);
     }
 
     private Task<IResult> ExportAsync(Visit visit)
@@ -64,7 +66,7 @@ internal sealed class SettingsEndpoints(BasicAuthenticator authenticator, Sessio
     // By way of a link, whose page gives the same password to a second click: with the first one, who asks here stops owning the account.
     private static async Task<IResult> MakePasswordAsync(Visit visit) =>
         (await visit.Access().MakeLinkAsync(new LinkRequest(LinkPurpose.Account, visit.Device), visit.Cancellation)).Link is { } link
-            ? new SeeOther($"{link.Path}?lang={visit.Words.Language.Code}")
+            ? LinkEndpoints.Open(visit, link, remembers: visit.Session.FindBrowser(visit.Info)?.Device == visit.Device)
             : visit.Trouble(StatusCodes.Status403Forbidden, "trouble.refused");
 
     private static async Task<IResult> MakeCodesAsync(Visit visit) =>

@@ -2,16 +2,24 @@ using System.Text.Json.Serialization;
 using NodaTime;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Items;
 
 namespace OrleansPim.Portal.SignIn;
 
 /// <summary>Who is signed in: a cookie that counts for as long as its device does. No gateway remembers anything.</summary>
+/// <remarks>
+/// A remembered browser has a second, lasting cookie, which counts only while the ledger lists the browser. It keeps its own device, so an owner's password
+/// that is entered for one action does not give the browser an owner's rights for months.
+/// </remarks>
 internal sealed class Sessions(PimClient client, PageSupplies supplies)
 {
+    /// <summary>The box that asks to remember the browser.</summary>
+    public const string RememberField = "remember";
+
     /// <summary>How long somebody stays signed in.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(12);
 
-    private const string Purpose = "session";
+    private static readonly Cookie SessionCookie = new("pim", "session", Lifetime), BrowserCookie = new("pim-browser", "browser", RememberedBrowser.Lifetime);
 
     /// <summary>Signs a browser in with a password that was found right a moment ago.</summary>
     /// <param name="guest">Who gets the cookie.</param>
@@ -27,45 +35,126 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         var label = (await subscriber.AuthenticateAsync(password, guest.Cancellation)).Device;
 
         // A device with that label would act with the rights of staff.
-        if (label == DeviceId.Administration || info.Devices.FirstOrDefault(one => one.Id == label) is not { } device)
-            return null;
-        var session = new Session(id.Value, device.Id.Value, device.CreatedAt, device.Stamp, guest.Words.Now, isTyped)
-        {
-            Language = Language.Find(guest.Query("lang"))?.Code ?? Read(guest)?.Language,
-            Zone = (await ReaderZone.FindAsync(subscriber, info, guest.Cancellation))?.Id,
-        };
-        guest.Http.Response.Cookies.Append(NameOf(guest.Http), supplies.Envelope.Close(Purpose, session), OptionsOf(guest.Http));
-        return new Visit(guest, subscriber, session, info);
+        return label != DeviceId.Administration && info.Devices.FirstOrDefault(one => one.Id == label) is { } device
+            ? await BeginAsync(guest, info, device, isTyped)
+            : null;
     }
 
-    public static void End(HttpContext http) => http.Response.Cookies.Delete(NameOf(http), OptionsOf(http));
+    /// <summary>Signs a browser in as the device that a sign-in link has named. That counts as entering its password.</summary>
+    /// <returns><see langword="null"/> if the device has ended since.</returns>
+    public async Task<Visit?> BeginAsync(Guest guest, SubscriberId id, DeviceInfo owner)
+    {
+        var info = await client.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, guest.Cancellation);
+        return info.Devices.Any(device => device.Id == owner.Id && device.Stamp == owner.Stamp) ? await BeginAsync(guest, info, owner, isTyped: true) : null;
+    }
 
-    /// <summary>What the cookie says, whether or not it still counts.</summary>
-    public Session? Read(Guest guest) => supplies.Envelope.Open<Session>(Purpose, guest.Http.Request.Cookies[NameOf(guest.Http)]);
+    /// <summary>Deletes the cookies, and then revokes a remembered browser, so that no copy of them works either.</summary>
+    /// <exception cref="PimException">The cookies are deleted, but the ledger may still list the browser.</exception>
+    public async Task EndAsync(Guest guest)
+    {
+        SessionCookie.Delete(guest.Http);
+        BrowserCookie.Delete(guest.Http);
+        if ((Read(guest, BrowserCookie) ?? Read(guest, SessionCookie)) is not { Browser: { } browser } session)
+            return;
 
-    /// <summary>Asks the subscriber's grain whether the cookie's device still stands.</summary>
+        // A second click aborts this request after the cookies are gone.
+        var subscriber = client.Subscriber(SubscriberId.Parse(session.Subscriber));
+        if ((await FindInfoAsync(subscriber, CancellationToken.None))?.SignIn is not null)
+            await subscriber.Access.ForgetBrowserAsync(new RequestId(browser), new DeviceId(session.Device), CancellationToken.None);
+    }
+
+    /// <summary>What the cookies say, whether or not they still count.</summary>
+    public Session? Read(Guest guest) => Read(guest, SessionCookie) ?? Read(guest, BrowserCookie);
+
+    /// <summary>Asks the subscriber's grain whether a cookie's device, and its remembered browser, still stand.</summary>
     /// <returns>No visit if nobody is signed in; and whether that is because the account was deleted.</returns>
     /// <exception cref="PimException">It cannot be told now.</exception>
     public async Task<(Visit? Visit, bool IsDeleted)> FindAsync(Guest guest)
     {
-        if (Read(guest) is not { } session || guest.Words.Now >= session.Until)
-            return default;
-        var subscriber = client.Subscriber(SubscriberId.Parse(session.Subscriber));
+        var isDeleted = false;
+        foreach (var cookie in (Cookie[])[SessionCookie, BrowserCookie])
+        {
+            if (ReadUnexpired(guest, cookie) is not { } session)
+                continue;
+            var subscriber = client.Subscriber(SubscriberId.Parse(session.Subscriber));
+            if (await FindInfoAsync(subscriber, guest.Cancellation) is not { } info)
+                continue;
+            if (Stands(cookie, session, info))
+                return (new Visit(guest, subscriber, session, info), false);
+            isDeleted |= info.DeletedAt is not null;
+        }
+
+        return (null, isDeleted);
+    }
+
+    // An older silo lists no browsers. A session then counts as an ordinary one, and the lasting cookie does not count.
+    private static bool Stands(Cookie cookie, Session session, SubscriberInfo info) => info.Devices.Any(session.IsOf)
+        && (session.FindBrowser(info) is not null || (cookie == SessionCookie && (session.Browser is null || info.SignIn is null)));
+
+    private static async Task<SubscriberInfo?> FindInfoAsync(SubscriberClient subscriber, CancellationToken cancellationToken)
+    {
         try
         {
-            var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, guest.Cancellation);
-            return (info.Devices.Any(session.IsOf) ? new Visit(guest, subscriber, session, info) : null, info.DeletedAt is not null);
+            return await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
         {
-            return default;
+            return null;
         }
     }
 
-    // Browsers take a cookie of this prefix from this very host alone, and only over HTTPS.
-    private static string NameOf(HttpContext http) => http.Request.IsHttps ? "__Host-pim" : "pim";
+    private async Task<Visit?> BeginAsync(Guest guest, SubscriberInfo info, DeviceInfo device, bool isTyped)
+    {
+        var subscriber = client.Subscriber(info.Id);
+        var remembered = ReadUnexpired(guest, BrowserCookie);
+        var session = new Session(info.Id.Value, device.Id.Value, device.CreatedAt, device.Stamp, guest.Words.Now, isTyped)
+        {
+            Language = Language.Find(guest.Query("lang"))?.Code ?? Read(guest)?.Language,
+            Zone = (await ReaderZone.FindAsync(subscriber, info, guest.Cancellation))?.Id,
+            Browser = remembered is not null && remembered.Subscriber == info.Id.Value && Stands(BrowserCookie, remembered, info) ? remembered.Browser : null,
+        };
+        if (guest.Field(RememberField).Length > 0 && info.SignIn is not null)
+        {
+            // Two clicks remember one browser, and another device's password cannot bring a revoked id back.
+            var browser = ItemWriter.IntentionOf(guest.Request, FormattableString.Invariant($"browser {device.Stamp}"));
+            if (session.Browser is { } former && former != browser.Value)
+                await subscriber.Access.ForgetBrowserAsync(new RequestId(former), device.Id, guest.Cancellation);
+            var name = BrowserName.Of(guest.Http.Request.Headers.UserAgent.ToString());
+            if (!await subscriber.Access.RememberBrowserAsync(browser, device.Id, device.Stamp, name, guest.Cancellation))
+                return null;
+            session = session with { Browser = browser.Value };
+            Write(guest, BrowserCookie, session with { IsTyped = false });
+        }
+        else if (session.Browser is null && remembered is not null)
+        {
+            BrowserCookie.Delete(guest.Http);
+        }
 
-    private static CookieOptions OptionsOf(HttpContext http) => new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = http.Request.IsHttps };
+        Write(guest, SessionCookie, session);
+        return new Visit(guest, subscriber, session, info);
+    }
+
+    private Session? Read(Guest guest, Cookie cookie) => supplies.Envelope.Open<Session>(cookie.Purpose, guest.Http.Request.Cookies[cookie.NameIn(guest.Http)]);
+
+    private Session? ReadUnexpired(Guest guest, Cookie cookie) =>
+        Read(guest, cookie) is { } session && guest.Words.Now < session.Since + cookie.Validity ? session : null;
+
+    private void Write(Guest guest, Cookie cookie, Session session)
+    {
+        var options = Cookie.OptionsOf(guest.Http);
+        options.MaxAge = cookie == BrowserCookie ? cookie.Validity : null;
+        guest.Http.Response.Cookies.Append(cookie.NameIn(guest.Http), supplies.Envelope.Close(cookie.Purpose, session), options);
+    }
+
+    private sealed record Cookie(string Name, string Purpose, TimeSpan Validity)
+    {
+        public static CookieOptions OptionsOf(HttpContext http) => new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = http.Request.IsHttps };
+
+        // Browsers take a cookie of this prefix from this very host alone, and only over HTTPS.
+        public string NameIn(HttpContext http) => http.Request.IsHttps ? $"__Host-{Name}" : Name;
+
+        public void Delete(HttpContext http) => http.Response.Cookies.Delete(NameIn(http), OptionsOf(http));
+    }
 }
 
 /// <summary>What a cookie says.</summary>
@@ -83,8 +172,14 @@ internal sealed record Session(string Subscriber, string Device, DateTimeOffset 
     /// <summary>The reader's zone as it was known or guessed then.</summary>
     public string? Zone { get; init; }
 
+    /// <summary>The id of the remembered browser, whose revocation ends this session too.</summary>
+    public Guid? Browser { get; init; }
+
+    /// <summary>When it ends, unless the browser is remembered.</summary>
     [JsonIgnore]
     public DateTimeOffset Until => Since + Sessions.Lifetime;
+
+    public RememberedBrowser? FindBrowser(SubscriberInfo info) => info.SignIn?.Browsers.FirstOrDefault(browser => browser.Id.Value == Browser);
 
     /// <summary>Whether this is its device, and no other of the same label. A silo of an older release tells no stamp.</summary>
     public bool IsOf(DeviceInfo device) => device.Id.Value == Device && device.CreatedAt == CreatedAt && (device.Stamp == Stamp || device.Stamp == 0 || Stamp == 0);

@@ -14,10 +14,10 @@ internal sealed class SignInEndpoints(PimClient client, SignInGate gate, Session
         routes.PostOpen("/sign-in", guest => gate.SignInAsync(
             guest, new SignInForm(SignInReason.First, guest.Field("user")), _ => Task.FromResult<IResult>(new SeeOther($"/signed-in{guest.Http.Request.QueryString}"))));
         routes.GetOpen("/signed-in", guest => Task.FromResult(Arrive(guest)));
-        routes.PostOpen("/sign-out", guest =>
+        routes.PostOpen("/sign-out", async guest =>
         {
-            Sessions.End(guest.Http);
-            return Task.FromResult<IResult>(new SeeOther("/sign-in"));
+            await sessions.EndAsync(guest);
+            return new SeeOther("/sign-in");
         });
         routes.GetOpen("/recover", guest => Task.FromResult(guest.Show<RecoveryPage>(new RecoveryForm(string.Empty, null))));
         routes.PostOpen("/recover", RecoverAsync);

@@ -1,6 +1,8 @@
 using OrleansPim.Client.Sharing;
+using OrleansPim.Pages;
 using OrleansPim.Portal.Agenda;
 using OrleansPim.Portal.Contacts;
+using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 using OrleansPim.Portal.Photos;
@@ -20,22 +22,51 @@ internal sealed record TodayView(
     IReadOnlyList<TaskDigest> Tasks,
     IReadOnlyList<AgendaEntry> Birthdays,
     IReadOnlyList<PhotoDigest> Photos,
-    IReadOnlyList<ReceivedShare> Invitations);
+    IReadOnlyList<ReceivedShare> Invitations)
+{
+    /// <summary>The kinds whose lists are still loading. Their parts are unknown, not empty.</summary>
+    public required IReadOnlyList<CollectionKind> Loading { get; init; }
+}
 
 /// <summary>The first page.</summary>
 internal sealed class TodayEndpoints(DigestCache digests) : IPortalArea
 {
+    /// <summary>The form that dismisses the welcome, or shows it again.</summary>
+    public const string WelcomeAddress = "/welcome";
+
+    /// <summary>The parameter that makes the page wait for all lists.</summary>
+    public const string WaitParameter = "wait";
+
     private const int EventDays = 3, TaskDays = 7, BirthdayDays = 14;
     private const int MaximumEvents = 30, MaximumRows = 5, MaximumPhotos = 4;
 
-    public void Map(PortalRoutes routes) => routes.Get("/", ShowAsync);
+    public void Map(PortalRoutes routes)
+    {
+        routes.Get("/", ShowAsync);
+        routes.Post(WelcomeAddress, DismissWelcomeAsync);
+    }
+
+    private static async Task<IResult> DismissWelcomeAsync(Visit visit)
+    {
+        var isDismissed = visit.Field("dismiss").Length > 0;
+        await visit.SignInAccess().DismissWelcomeAsync(isDismissed, visit.Device, visit.Cancellation);
+        var undo = new Undo(WelcomeAddress, new Dictionary<string, string>());
+        return isDismissed ? visit.Done("/", visit.Words["welcome.dismissed"], undo, visit.Words["welcome.dismissed.text"]) : new SeeOther("/");
+    }
+
+    /// <returns><see langword="null"/> if the list is still loading.</returns>
+    private async Task<TList?> ReadAsync<TList>(Visit visit)
+        where TList : class, IDigestList<TList> =>
+        visit.Query(WaitParameter).Length > 0 ? await digests.ReadAsync<TList>(visit) : await digests.ReadOrStartLoadingAsync<TList>(visit);
 
     private async Task<IResult> ShowAsync(Visit visit)
     {
-        var (readCalendars, readContacts, readPhotos) = (digests.ReadAsync<CalendarList>(visit), digests.ReadAsync<ContactList>(visit), digests.ReadAsync<PhotoList>(visit));
+        var (readCalendars, readContacts, readPhotos) = (ReadAsync<CalendarList>(visit), ReadAsync<ContactList>(visit), ReadAsync<PhotoList>(visit));
         var readInvitations = visit.ListSharesAsync(link => link.State == ShareState.Invited);
         await Task.WhenAll(readCalendars, readContacts, readPhotos, readInvitations);
         var (calendars, contacts, photos) = (await readCalendars, await readContacts, await readPhotos);
+        (CollectionKind Kind, object? List)[] lists = [(CalendarList.Kind, calendars), (ContactList.Kind, contacts), (PhotoList.Kind, photos)];
+        (calendars, contacts, photos) = (calendars ?? CalendarList.Arrange([]), contacts ?? ContactList.Arrange([]), photos ?? PhotoList.Arrange([]));
         var (today, zone) = (visit.Words.Today, visit.Words.Zone);
         var reader = new AgendaReader(calendars, zone, _ => true);
         var (lastEvent, lastBirthday) = (today.PlusDays(EventDays - 1), today.PlusDays(BirthdayDays - 1));
@@ -46,6 +77,9 @@ internal sealed class TodayEndpoints(DigestCache digests) : IPortalArea
             [.. calendars.OpenTasks(zone).Take(MaximumRows).Where(task => task.Due?.In(zone).Date < today.PlusDays(TaskDays))],
             [.. AgendaReader.ByDay(AgendaReader.Birthdays(contacts, today, lastBirthday), today, lastBirthday).Take(MaximumRows)],
             [.. photos.All.Where(photo => photo.IsPicture).Take(MaximumPhotos)],
-            await readInvitations));
+            await readInvitations)
+        {
+            Loading = [.. lists.Where(one => one.List is null).Select(one => one.Kind)],
+        });
     }
 }

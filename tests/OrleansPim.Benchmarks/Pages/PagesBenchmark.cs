@@ -59,7 +59,6 @@ internal static class PagesBenchmark
         }
 
         AnsiConsole.Write(table);
-        AnsiConsole.WriteLine($"The first page at a gateway, with signing in: small {readers[0].First.TotalMilliseconds:0} ms, large {readers[1].First.TotalMilliseconds:0} ms.");
         readers.ForEach(reader => reader.Dispose());
     }
 
@@ -73,7 +72,14 @@ internal static class PagesBenchmark
         await phone.ImportAsync(archive, cancellationToken);
         var startedAt = TimeProvider.System.GetTimestamp();
         var first = await browser.SignInAsync(size.Name, password);
-        return first is { Status: 200, Address: "/" } ? new Reader(size, phone, browser, TimeProvider.System.GetElapsedTime(startedAt)) : throw new InvalidOperationException(first.Text);
+        var firstTime = TimeProvider.System.GetElapsedTime(startedAt);
+        if (first is not { Status: 200, Address: "/" })
+            throw new InvalidOperationException(first.Text);
+        await browser.Http.GetByteArrayAsync("/?wait=1", cancellationToken);
+        var completeTime = TimeProvider.System.GetElapsedTime(startedAt);
+        AnsiConsole.WriteLine(
+            $"First page of {size.Name}, with signing in: response {firstTime.TotalMilliseconds:0} ms, complete {completeTime.TotalMilliseconds:0} ms.");
+        return new Reader(size, phone, browser);
     }
 
     private static async Task<(TimeSpan Time, int Length)> OpenAsync(Reader reader, Page page, int round, CancellationToken cancellationToken)
@@ -90,7 +96,7 @@ internal static class PagesBenchmark
 
     private sealed record Page(string Name, Func<int, string> AddressOf, bool ChangesContact = false, bool ChangesEvent = false);
 
-    private sealed record Reader(SubscriberSize Size, SubscriberPhone Phone, FormClient Browser, TimeSpan First) : IDisposable
+    private sealed record Reader(SubscriberSize Size, SubscriberPhone Phone, FormClient Browser) : IDisposable
     {
         public void Dispose()
         {

@@ -15,7 +15,7 @@ public sealed class SharedChromium(ChromiumProcess process) : IAsyncDisposable
     }
 
     /// <summary>Opens an empty page with its own cookies, or skips the test if Chromium is not installed.</summary>
-    internal async Task<IPage> OpenAsync(Screen screen, bool runsScripts = true)
+    internal async Task<IPage> OpenAsync(Screen screen, bool runsScripts = true, string timeZone = "UTC")
     {
         var context = await (await process.GetAsync()).NewContextAsync(new()
         {
@@ -23,6 +23,9 @@ public sealed class SharedChromium(ChromiumProcess process) : IAsyncDisposable
             HasTouch = screen.HasTouch,
             IsMobile = screen.IsMobile,
             JavaScriptEnabled = runsScripts,
+
+            // Not the machine's zone: in any other zone than UTC, the welcome saves it and so loads another page.
+            TimezoneId = timeZone,
         });
         _contexts.Add(context);
         context.SetDefaultTimeout(ChromiumProcess.Timeout);

@@ -17,7 +17,17 @@ namespace OrleansPim.Tests.Browser;
 [Collection(BrowserNodeCollection.Name)]
 public sealed class RouteLayoutTests(DeskNode desk, SharedChromium chromium) : IClassFixture<SharedChromium>
 {
-    private static readonly PageCase[] SignedOut = [new("/sign-in"), new("/recover"), new("/desk/", Status: 401)];
+    private static readonly PageCase[] SignedOut =
+    [
+        new("/sign-in"),
+        new("/sign-in/mail"),
+        new("/recover"),
+        new("/desk/", Status: 401),
+
+        // FirstVisitTests inspects these two pages with valid links.
+        new("/sign-in/link/{token}", "/sign-in/link/expired", Status: 410),
+        new("/settings/confirm/{token}", "/settings/confirm/expired", Status: 410),
+    ];
 
     private static readonly PageCase[] SignedIn =
     [

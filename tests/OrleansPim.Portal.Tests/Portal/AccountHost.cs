@@ -2,13 +2,16 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.Extensions.DependencyInjection;
+using MimeKit;
 using OrleansPim.Client;
 using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
+using OrleansPim.Portal.Messages;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Mail;
 
@@ -18,10 +21,16 @@ namespace OrleansPim.Tests.Portal;
 public sealed class AccountHost : IAsyncLifetime
 {
     private readonly LateClock _clock = new();
+    private readonly Proxy _proxy = new();
 
     public GatewayHost Gateway { get; private set; } = null!;
 
     internal MailServer Mail { get; private set; } = null!;
+
+    internal IServiceProvider Services => _proxy.Services;
+
+    /// <summary>Runs before each grain call. It can delay the call, or fail it with a <see cref="PimException"/>.</summary>
+    internal Func<IIncomingGrainCallContext, Task>? BeforeCall { get; set; }
 
     public async ValueTask InitializeAsync()
     {
@@ -30,7 +39,8 @@ public sealed class AccountHost : IAsyncLifetime
         {
             Configure = services => services
                 .AddSingleton(new PageSupplies(new Vocabulary(typeof(PageSupplies).Assembly), new Envelope(new byte[32]), _clock))
-                .AddSingleton<IStartupFilter, Proxy>()
+                .AddSingleton<IStartupFilter>(_proxy)
+                .AddSingleton<IIncomingGrainCallFilter>(new CallFilter(this))
                 .Configure<MailOptions>(Mail.Configure)
                 .Configure<GatewayOptions>(gateway => (gateway.MassDeletionPause, gateway.DenialWindow) = (TimeSpan.Zero, TimeSpan.FromHours(1))),
         };
@@ -48,11 +58,40 @@ public sealed class AccountHost : IAsyncLifetime
 
     public SubscriberClient Of(Phone phone) => Gateway.Client.Subscriber(phone.Subscriber);
 
+    /// <summary>Waits for the next mail that has no link for signing in or confirming: other tests leave those unread.</summary>
+    internal Task<MimeMessage> ReadNoticeAsync() => ReadMailAsync(mail =>
+        !mail.TextBody!.Contains(LinkMail.ConfirmationPath, StringComparison.Ordinal)
+        && !mail.TextBody.Contains(LinkMail.SignInPath, StringComparison.Ordinal));
+
+    /// <summary>Waits for the next mail to an address, and returns the path of its link, which must start with the configured URL.</summary>
+    internal async Task<string> ReadLinkAsync(string to)
+    {
+        var mail = await ReadMailAsync(one => one.To.Mailboxes.Single().Address == to);
+        var link = new Uri(mail.TextBody!.Split('\n', StringSplitOptions.TrimEntries).Single(line => line.StartsWith("http", StringComparison.Ordinal)));
+        Assert.Equal("https://pim.example.org", link.GetLeftPart(UriPartial.Authority));
+        return link.PathAndQuery;
+    }
+
     /// <summary>A further device that came by a link of the first.</summary>
     public async Task<Phone> AddAsync(Phone first, string name, LinkPurpose purpose = LinkPurpose.Phone)
     {
         var made = await Of(first).Access.MakeLinkAsync(new LinkRequest(purpose, new DeviceId("phone")) { Name = name }, CancellationToken.None);
         return first.With((await Of(first).Access.RedeemAsync(made.Link!.Secret, new RequestIdSource().Next(), CancellationToken.None)).Credential!.Password);
+    }
+
+    private async Task<MimeMessage> ReadMailAsync(Func<MimeMessage, bool> isWanted)
+    {
+        var mail = await Mail.ReadAsync();
+        return isWanted(mail) ? mail : await ReadMailAsync(isWanted);
+    }
+
+    private sealed class CallFilter(AccountHost host) : IIncomingGrainCallFilter
+    {
+        public async Task Invoke(IIncomingGrainCallContext context)
+        {
+            await (host.BeforeCall?.Invoke(context) ?? Task.CompletedTask);
+            await context.Invoke();
+        }
     }
 
     private sealed class LateClock : TimeProvider
@@ -64,7 +103,13 @@ public sealed class AccountHost : IAsyncLifetime
 
     private sealed class Proxy : IStartupFilter
     {
-        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
-            application => next(application.UseForwardedHeaders(new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.XForwardedProto }));
+        public IServiceProvider Services { get; private set; } = null!;
+
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
+        {
+            Services = application.ApplicationServices;
+            var headers = ForwardedHeaders.XForwardedProto | ForwardedHeaders.XForwardedFor;
+            next(application.UseForwardedHeaders(new ForwardedHeadersOptions { ForwardedHeaders = headers }));
+        };
     }
 }

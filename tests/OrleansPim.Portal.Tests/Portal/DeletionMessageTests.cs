@@ -31,7 +31,7 @@ public sealed class DeletionMessageTests(AccountHost host)
         var old = await host.AddAsync(first, "Altes Telefon");
 
         await WipeAsync(old, CollectionId.Contacts);
-        var mail = await host.Mail.ReadAsync();
+        var mail = await host.ReadNoticeAsync();
         Assert.Equal(("ann@example.org", "„Altes Telefon“ hat 25 Kontakte gelöscht"), (mail.To.Mailboxes.Single().Address, mail.Subject));
         Assert.Contains("25 in „Kontakte“.", mail.TextBody, StringComparison.Ordinal);
         Assert.Contains("https://pim.example.org/", mail.TextBody, StringComparison.Ordinal);
@@ -54,7 +54,7 @@ public sealed class DeletionMessageTests(AccountHost host)
 
         await WipeAsync(phone, CollectionId.Contacts);
 
-        Assert.Equal("“phone” deleted 25 contacts", (await host.Mail.ReadAsync()).Subject);
+        Assert.Equal("“phone” deleted 25 contacts", (await host.ReadNoticeAsync()).Subject);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class DeletionMessageTests(AccountHost host)
 
         await family.Other.SendAsync("POST", Family.Api(family.Other) + "/changes", JsonSerializer.Serialize(new { requestId = new RequestIdSource().Next().Value, changes }), Family.Json);
 
-        var mail = await host.Mail.ReadAsync();
+        var mail = await host.ReadNoticeAsync();
         Assert.Equal(("owner@example.org", $"“{family.Other.Subscriber}” deleted 25 contacts"), (mail.To.Mailboxes.Single().Address, mail.Subject));
     }
 
@@ -186,7 +186,7 @@ public sealed class DeletionMessageTests(AccountHost host)
         for (var turn = 0; turn < 2; turn++)
         {
             await WipeAsync(await NewPhoneAsync(new SubscriberProfile { Email = "later@example.org" }, CollectionId.Contacts, Many), CollectionId.Contacts);
-            Assert.Equal("later@example.org", (await host.Mail.ReadAsync()).To.Mailboxes.Single().Address);
+            Assert.Equal("later@example.org", (await host.ReadNoticeAsync()).To.Mailboxes.Single().Address);
         }
     }
 

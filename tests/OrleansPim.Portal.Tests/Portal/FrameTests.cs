@@ -25,6 +25,20 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
     }
 
     [Fact]
+    public async Task Page_says_who_is_signed_in_has_an_icon_and_offers_no_link_by_mail_without_a_mail_server()
+    {
+        var phone = await host.NewPhoneAsync("nora.lindgren");
+        using var browser = await host.SignInAsync(phone);
+
+        var page = await browser.GetAsync("/");
+
+        Assert.Matches("Signed in as <strong[^>]*>nora.lindgren<", page.Html);
+        Assert.Contains("href=\"data:image/svg", page.Html, StringComparison.Ordinal);
+        Assert.DoesNotContain("mail", page.Text + (await browser.GetAsync("/sign-in")).Text, StringComparison.OrdinalIgnoreCase);
+        Assert.Equal(404, (await browser.PostAsync("/sign-in/mail", ("user", phone.Subscriber.Value))).Status);
+    }
+
+    [Fact]
     public async Task Page_runs_no_script_but_our_own_and_is_kept_nowhere()
     {
         using var browser = await host.SignInAsync(await host.NewPhoneAsync());

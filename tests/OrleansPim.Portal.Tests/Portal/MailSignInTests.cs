@@ -1,0 +1,170 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Portal.SignIn;
+using OrleansPim.TestKit.Browser;
+using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.Mail;
+
+namespace OrleansPim.Tests.Portal;
+
+/// <summary>Goal: only the reader of a confirmed address gets in by mail, and strangers learn nothing. Method: a whole gateway and an SMTP server.</summary>
+[Collection(nameof(AccountPages))]
+public sealed class MailSignInTests
+{
+    private readonly AccountHost _host;
+
+    public MailSignInTests(AccountHost host)
+    {
+        _host = host;
+        host.Pass(SignInMailer.Window);
+    }
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Link_survives_previews_signs_one_browser_in_by_two_clicks_and_changes_no_password()
+    {
+        var phone = await ConfirmedAsync();
+        using FormClient browser = NewBrowser(), other = NewBrowser(), asker = NewBrowser();
+        asker.Http.DefaultRequestHeaders.Host = "other.example";
+        await RequestAsync(asker, phone.Subscriber.Value.ToUpperInvariant());
+        var link = await _host.ReadLinkAsync(AddressOf(phone));
+        var (preview, form) = (await other.GetAsync(link), await browser.GetAsync(link));
+        Assert.StartsWith("/sign-in", (await other.GetAsync("/")).Address, StringComparison.Ordinal);
+
+        for (var click = 0; click < 2; click++)
+            Assert.Equal("/", (await browser.PressAsync(form, "Sign in", ("remember", "on"))).Address);
+
+        Assert.Equal((410, 410), ((await other.GetAsync(link)).Status, (await other.PressAsync(preview, "Sign in")).Status));
+        Assert.StartsWith("Recovery codes", (await browser.PressAsync(await browser.GetAsync("/settings"), "Make codes")).Text, StringComparison.Ordinal);
+        var info = await InfoAsync(phone);
+        Assert.Equal((1, 1, true), (info.Devices.Count, info.SignIn!.Browsers.Count, await AccountPages.WorksAsync(phone)));
+    }
+
+    [Fact]
+    public async Task Subscriber_who_forgot_the_password_gets_a_new_one_and_the_address_stays_confirmed()
+    {
+        var phone = await ConfirmedAsync();
+        var forgotten = await _host.AddAsync(phone, "Own", LinkPurpose.Account);
+        using var browser = NewBrowser();
+        await RequestAsync(browser, phone.Subscriber.Value);
+
+        var form = await browser.PressAsync(await browser.GetAsync(await _host.ReadLinkAsync(AddressOf(phone))), "Get a new password");
+        var renewed = phone.With(AccountPages.PasswordOn(await browser.PressAsync(form, "Show my new password")));
+
+        Assert.Equal((true, false), (await AccountPages.WorksAsync(renewed), await AccountPages.WorksAsync(forgotten)));
+        Assert.Contains($"{AddressOf(phone)} is confirmed", (await browser.GetAsync("/settings")).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Answer_is_the_same_for_every_name_and_waits_for_no_lookup()
+    {
+        var (confirmed, unconfirmed) = (await ConfirmedAsync(), await _host.Gateway.NewPhoneAsync());
+        await _host.Of(unconfirmed).SetProfileAsync(new RequestId(Guid.NewGuid()), new DeviceId("phone"), new() { Email = AddressOf(unconfirmed) }, Stop);
+        using var browser = NewBrowser();
+        var (lookups, pages) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new List<WebPage>());
+        _host.BeforeCall = call => call.MethodName == nameof(ISubscriberGrain.GetInfoAsync) ? lookups.Task : Task.CompletedTask;
+        try
+        {
+            foreach (var user in (string[])[confirmed.Subscriber.Value, unconfirmed.Subscriber.Value, "nobody", "no name at all"])
+                pages.Add(await RequestAsync(browser, user));
+        }
+        finally
+        {
+            _host.BeforeCall = null;
+            lookups.SetResult();
+        }
+
+        var answer = Assert.Single(pages.Select(page => (page.Status, page.Address, page.Text)).Distinct());
+        Assert.StartsWith("Check your mail", answer.Text, StringComparison.Ordinal);
+        Assert.Equal((1, 0), (await CountLinksAsync(confirmed), await CountLinksAsync(unconfirmed)));
+    }
+
+    [Fact]
+    public async Task Requests_are_limited_for_each_client_and_mails_for_each_account()
+    {
+        var phone = await ConfirmedAsync();
+        using FormClient first = NewBrowser("2001:db8::1"), neighbour = NewBrowser("2001:db8::2"), other = NewBrowser("2001:db8:1::1");
+        var before = (await InfoAsync(phone)).Sequence;
+
+        for (var count = 0; count < SignInMailer.MaximumRequests; count++)
+            Assert.Equal(200, (await RequestAsync(first, phone.Subscriber.Value)).Status);
+
+        Assert.Equal((429, 200), ((await RequestAsync(neighbour, "nobody")).Status, (await RequestAsync(other, phone.Subscriber.Value)).Status));
+        Assert.Equal((3, before + 3), (await CountLinksAsync(phone), (await InfoAsync(phone)).Sequence));
+    }
+
+    [Fact]
+    public async Task Confirmation_link_alone_or_with_a_phones_password_confirms_nothing()
+    {
+        var first = await _host.Gateway.NewPhoneAsync();
+        var tablet = await _host.AddAsync(first, "Tablet");
+        using FormClient owner = await _host.Gateway.SignInAsync(first), stranger = NewBrowser();
+        await owner.PressAsync(await owner.GetAsync("/settings"), "Save", ("mail", AddressOf(first)));
+        var link = await _host.ReadLinkAsync(AddressOf(first));
+
+        var asked = await stranger.PressAsync(await stranger.GetAsync(link), "Confirm the address");
+        var again = await stranger.PressAsync(asked, "Sign in and go on", ("password", tablet.Password));
+
+        Assert.StartsWith("This needs your account’s own password", again.Text, StringComparison.Ordinal);
+        Assert.Equal(410, (await stranger.GetAsync(link.Replace("/settings/confirm/", "/sign-in/link/", StringComparison.Ordinal))).Status);
+        Assert.Equal(410, (await stranger.GetAsync(link.Replace("/settings/confirm/", "/add/", StringComparison.Ordinal))).Status);
+        Assert.False((await InfoAsync(first)).SignIn!.IsEmailConfirmed);
+        var done = await stranger.PressAsync(again, "Sign in and go on", ("password", first.Password));
+        Assert.StartsWith("Your e-mail address is confirmed", done.Notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Address_that_the_mail_server_refuses_is_saved_unconfirmed_and_the_page_says_so()
+    {
+        var phone = await ConfirmedAsync();
+        using var browser = await _host.Gateway.SignInAsync(phone);
+
+        var page = await browser.PressAsync(await browser.GetAsync("/settings"), "Save", ("mail", MailServer.Unknown));
+
+        Assert.Contains($"We could not send a link to {MailServer.Unknown}", page.Notice, StringComparison.Ordinal);
+        Assert.Contains($"{MailServer.Unknown} is not confirmed yet", page.Text, StringComparison.Ordinal);
+        Assert.StartsWith("No mail was sent", (await browser.PressAsync(page, "Confirm by mail")).Notice, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("/sign-in/link/x"), InlineData("/sign-in/link/0123456789abcdefghjkmnpqrstvwxyzbm9ib2R5"), InlineData("/settings/confirm/%01")]
+    public async Task Link_that_is_cut_or_for_an_unknown_account_is_refused_in_words(string address)
+    {
+        using var browser = NewBrowser();
+
+        Assert.StartsWith("This link no longer works", (await browser.GetAsync(address)).Text, StringComparison.Ordinal);
+        Assert.InRange((await browser.PostAsync(address, ("request", new string('a', 32)))).Status, 403, 410);
+    }
+
+    private static string AddressOf(Phone phone) => phone.Subscriber.Value;
+
+    private static async Task<WebPage> RequestAsync(FormClient browser, string user) =>
+        await browser.PressAsync(await browser.FollowAsync(await browser.GetAsync("/sign-in"), "Mail me a link"), "Send the link", ("user", user));
+
+    private FormClient NewBrowser(string address = "127.0.0.1")
+    {
+        var browser = new FormClient(_host.Gateway.Address);
+        browser.Http.DefaultRequestHeaders.Add("X-Forwarded-For", address);
+        return browser;
+    }
+
+    private Task<SubscriberInfo> InfoAsync(Phone phone) => _host.Of(phone).GetInfoAsync(ReadConsistency.Linearizable, Stop);
+
+    private async Task<int> CountLinksAsync(Phone phone)
+    {
+        await AccountPages.UntilAsync(() => Task.FromResult(_host.Services.GetRequiredService<SignInMailer>().Pending == 0));
+        return (await _host.Of(phone).Access.GetAsync(Stop)).Links.Count;
+    }
+
+    private async Task<Phone> ConfirmedAsync()
+    {
+        var phone = await _host.Gateway.NewPhoneAsync();
+        using var browser = await _host.Gateway.SignInAsync(phone);
+        await browser.PressAsync(await browser.GetAsync("/settings"), "Save", ("mail", AddressOf(phone)));
+        var done = await browser.PressAsync(await browser.GetAsync(await _host.ReadLinkAsync(AddressOf(phone))), "Confirm the address");
+        Assert.StartsWith("Your e-mail address is confirmed", done.Notice, StringComparison.Ordinal);
+        return phone;
+    }
+}
