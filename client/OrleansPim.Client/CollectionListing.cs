@@ -20,5 +20,6 @@ internal static class CollectionListing
     }
 
     /// <summary>Says that there is nothing to list, which is not the same as an empty list.</summary>
-    public static InvalidException NoCollection(CollectionId collection) => new(InvalidReason.CollectionMissing, $"Collection {collection} does not exist.");
+    public static InvalidException NoCollection(CollectionId collection) =>
+        new(InvalidReason.CollectionMissing, $"The collection {collection.ToPath()} does not exist.");
 }

@@ -43,13 +43,13 @@ public sealed partial class SubscriberClient
 
     /// <inheritdoc/>
     public async Task<Item?> ReadItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) =>
-        await GetItemAsync(collection, name, cancellationToken).ConfigureAwait(false) is { } item
+        await FindItemAsync(collection, name, cancellationToken).ConfigureAwait(false) is { } item
             ? item with { Body = await ReadBodyAsync(item.Body, item.Info.Content, cancellationToken).ConfigureAwait(false) }
             : null;
 
     /// <inheritdoc/>
     public async Task<ItemStream?> OpenItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) =>
-        await GetItemAsync(collection, name, cancellationToken).ConfigureAwait(false) is { } item ? new ItemStream(this, item) : null;
+        await FindItemAsync(collection, name, cancellationToken).ConfigureAwait(false) is { } item ? new ItemStream(this, item) : null;
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<ChangePage> CatchUpAsync(
@@ -74,4 +74,11 @@ public sealed partial class SubscriberClient
         await foreach (var page in WatchAsync(positions.ToRequest(position, device), cancellationToken).ConfigureAwait(false))
             yield return positions.ToPage(page);
     }
+
+    // A share's items are in its owner's ledger, so their absence from this one proves nothing.
+    private async Task<Item?> FindItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) =>
+        await GetItemAsync(collection, name, cancellationToken).ConfigureAwait(false)
+        ?? (ShareId.Of(collection) is null || SourceOf(collection) is not null
+            ? null
+            : throw new InvalidException(InvalidReason.CollectionMissing, $"{collection.ToPath()} is a share. Open it with SubscriberShares.OpenAsync."));
 }

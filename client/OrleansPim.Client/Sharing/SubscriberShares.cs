@@ -97,12 +97,15 @@ public sealed class SubscriberShares
     }
 
     /// <summary>Returns a client that reads, writes and syncs a received share. Use it for one request, and only for that collection.</summary>
-    /// <param name="address">The share's <see cref="ShareLink.Address"/>. The collection exists only if the share was accepted.</param>
+    /// <param name="address">The share's <see cref="ShareLink.Address"/>.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidException"><see cref="InvalidReason.CollectionMissing"/>: the subscriber has not accepted a share with this address.</exception>
     public async Task<ISubscriberClient> OpenAsync(CollectionId address, CancellationToken cancellationToken)
     {
         var info = await _own.GetInfoAsync(ReadConsistency.Bounded, cancellationToken).ConfigureAwait(false);
-        return _own.With(info, Open(info, address));
+        return Open(info, address) is SharedCollection shared
+            ? _own.With(info, shared)
+            : throw new InvalidException(InvalidReason.CollectionMissing, $"{address.ToPath()} is not an accepted share. Accept it with AnswerAsync.");
     }
 
     /// <summary>

@@ -183,6 +183,25 @@ public sealed class WholeItemTests : IAsyncDisposable
         Assert.NotNull(await ann.Access.GetAsync(Stop));
     }
 
+    [Fact]
+    public async Task Item_of_a_share_that_is_not_accepted_or_not_opened_is_never_reported_as_absent()
+    {
+        var (ann, eve) = (await _pim.AddAsync("ann"), await _pim.AddAsync("eve"));
+        await ann.WriteItemAsync(Bob, Card("bob", 1_000), Stop);
+        await _pim.Client.Shares(ann.Id).GiveAsync(NewId(), Phone, new GiveShare(CollectionId.Contacts, eve.Id, ShareAccess.ReadWrite), Stop);
+        var shares = _pim.Client.Shares(eve.Id);
+        var link = Assert.Single(await shares.ListAsync(Stop)).Link;
+
+        var invited = await Assert.ThrowsAsync<InvalidException>(() => shares.OpenAsync(link.Address, Stop));
+        await shares.AnswerAsync(NewId(), Phone, link.Id, ShareState.Accepted, Stop);
+        var read = await Assert.ThrowsAsync<InvalidException>(() => eve.ReadItemAsync(link.Address, Bob.Name, Stop));
+        var opened = await Assert.ThrowsAsync<InvalidException>(() => eve.OpenItemAsync(link.Address, Bob.Name, Stop));
+
+        Assert.All([invited, read, opened], failure => Assert.Equal(InvalidReason.CollectionMissing, failure.Reason));
+        Assert.All([invited, read, opened], failure => Assert.StartsWith(link.Address.ToPath(), failure.Message, StringComparison.Ordinal));
+        Assert.Null(await (await shares.OpenAsync(link.Address, Stop)).ReadItemAsync(link.Address, new ItemName("nobody.vcf"), Stop));
+    }
+
     public ValueTask DisposeAsync() => _pim.DisposeAsync();
 
     private static RequestId NewId() => new(Guid.NewGuid());
