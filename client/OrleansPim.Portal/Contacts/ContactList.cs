@@ -166,11 +166,16 @@ internal sealed class ContactList : IDigestList<ContactList>
     // A copy that a relative names is not deleted, nor is one that was declared to be different from another contact.
     private List<ContactDigest[]> FindIdentical()
     {
+        // This runs after every change, and most address books have no two contacts with one hash.
+        var seen = new HashSet<int>(All.Count);
+        var repeated = All.Where(contact => contact.Hash is { } hash && !seen.Add(hash)).Select(contact => contact.Hash).ToHashSet();
+        if (repeated.Count == 0)
+            return [];
         var named = All.SelectMany(contact => contact.References).ToHashSet(StringComparer.OrdinalIgnoreCase);
         var marked = All.SelectMany(contact => contact.Key.Others.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToHashSet(StringComparer.Ordinal);
         return
         [
-            .. All.Where(contact => contact.Hash is not null && contact.Key.Others.Length == 0 && !marked.Contains(contact.Key.Mark))
+            .. All.Where(contact => repeated.Contains(contact.Hash) && contact.Key.Others.Length == 0 && !marked.Contains(contact.Key.Mark))
                 .GroupBy(contact => (contact.Collection, contact.Hash, contact.Title)).Where(set => set.Count() > 1 && ShareId.Of(set.Key.Collection) is null)
                 .Select(set => set.OrderBy(contact => !named.Contains(contact.Uid)).ThenBy(contact => contact.Sequence)
                     .Where((contact, index) => index == 0 || !named.Contains(contact.Uid)).ToArray())
