@@ -9,6 +9,8 @@ namespace OrleansPim.Sample;
 /// <summary>The device behind a request, authenticated by the subscriber id and the device's password (HTTP Basic).</summary>
 internal sealed record Caller(ISubscriberClient Subscriber, DeviceId Device)
 {
+    private string Password { get; init; } = string.Empty;
+
     public static async ValueTask<Caller?> BindAsync(HttpContext http)
     {
         if (!AuthenticationHeaderValue.TryParse(http.Request.Headers.Authorization, out var header)
@@ -21,6 +23,10 @@ internal sealed record Caller(ISubscriberClient Subscriber, DeviceId Device)
 
         var subscriber = http.RequestServices.GetRequiredService<IPimClient>().Subscriber(id);
         var result = await subscriber.AuthenticateAsync(password, http.RequestAborted);
-        return new Caller(subscriber, result.Device ?? throw new UnauthorizedAccessException("The subscriber id or the password is wrong."));
+        var device = result.Device ?? throw new UnauthorizedAccessException("The subscriber id or the password is wrong.");
+        return new Caller(subscriber, device) { Password = password };
     }
+
+    /// <summary>Checks the password again, because the device may be revoked during a long request.</summary>
+    public async ValueTask<bool> IsSignedInAsync(CancellationToken stop) => (await Subscriber.AuthenticateAsync(Password, stop)).Device == Device;
 }

@@ -56,7 +56,8 @@ public static class FrontEnd
     private static async Task FollowAsync(Caller caller, CollectionId collection, string? position, HttpContext http, IHostApplicationLifetime host)
     {
         using var stopping = host.ApplicationStopping.Register(http.Abort);
-        var pages = caller.Subscriber.FollowAsync(collection, position, caller.Device, http.RequestAborted);
+        var pages = caller.Subscriber.FollowAsync(collection, position, caller.Device, http.RequestAborted)
+            .TakeWhile((_, stop) => caller.IsSignedInAsync(stop));
         await TypedResults.ServerSentEvents(pages.Select(page => new SseItem<ChangePage>(page))).ExecuteAsync(http);
     }
 

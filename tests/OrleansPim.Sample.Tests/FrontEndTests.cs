@@ -172,6 +172,21 @@ public sealed class FrontEndTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Revoked_device_follows_no_further_change()
+    {
+        var ann = _pim.Client.Subscriber(Ann);
+        await PutAsync("a");
+        await using var stream = await _phone.GetStreamAsync($"/events?{Contacts}", Stop);
+        await using var events = SseParser.Create(stream).EnumerateAsync(Stop).GetAsyncEnumerator(Stop);
+        Assert.True(await events.MoveNextAsync());
+
+        await ann.RevokeDeviceAsync(Phone, Stop);
+        await ann.WriteItemAsync(new ItemWrite(CollectionId.Contacts, new ItemName("b.vcf"), DeviceId.Administration), Card("b", ""), Stop);
+
+        Assert.False(await events.MoveNextAsync());
+    }
+
+    [Fact]
     public async Task Bad_input_is_400_and_a_wrong_password_401()
     {
         Assert.Equal(HttpStatusCode.BadRequest, (await _phone.PutAsync($"/items/a.vcf?{Contacts}", new StringContent("hello"), Stop)).StatusCode);
