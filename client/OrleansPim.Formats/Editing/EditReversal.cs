@@ -1,3 +1,4 @@
+using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
 
 namespace OrleansPim.Formats.Editing;
@@ -37,7 +38,18 @@ internal static class EditReversal
                 Reset(edit, part, [.. was[field]], [.. became[field]], [.. isNow[field]], Lists.Contains(field));
         }
 
-        return roots[2].Name == "VCARD" ? edit.ToArray() : AlignAlarms(edit.ToArray(), old, present);
+        return roots[2].Name == "VCARD" ? RemoveStaleLabels(edit.ToArray(), roots[0], roots[2]) : AlignAlarms(edit.ToArray(), old, present);
+    }
+
+    /// <summary>Addresses and labels are reset independently, and phones would show the label of an address that the card no longer has.</summary>
+    private static byte[] RemoveStaleLabels(byte[] body, Component old, Component present)
+    {
+        var (card, edit) = (ComponentReader.Read(body), new BodyEdit(body));
+        var addresses = card.Lines.Where(line => line.Name == "ADR").Select(line => line.Value).ToHashSet(StringComparer.Ordinal);
+        var stale = AddressLabels.Pair(old.Lines).Concat(AddressLabels.Pair(present.Lines)).GroupBy(pair => pair.Label.Value)
+            .Where(same => !same.Any(pair => addresses.Contains(pair.Address.Value))).Select(same => same.Key).ToHashSet(StringComparer.Ordinal);
+        card.Lines.FindAll(line => line.Name == "LABEL" && stale.Contains(line.Value)).ForEach(edit.Remove);
+        return edit.ToArray();
     }
 
     /// <summary>Times and alarms are reset independently, so each absolute alarm moves from the time of the version that it comes from.</summary>
@@ -101,6 +113,8 @@ internal static class EditReversal
     {
         "DTEND" or "DURATION" or "DUE" or "RRULE" or "RDATE" or "EXDATE" => Time,
         "N" => "FN",
+        "X-APPLE-STRUCTURED-LOCATION" => "LOCATION",
+        "X-ALT-DESC" => "DESCRIPTION",
         "COMPLETED" or "PERCENT-COMPLETE" => "STATUS",
         var name => name,
     };

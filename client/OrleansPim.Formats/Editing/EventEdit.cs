@@ -110,12 +110,14 @@ internal sealed class EventEdit
             SetWithCopy(component, "LOCATION", _wanted.Place, "X-APPLE-STRUCTURED-LOCATION");
         if (IsToSet(fields => fields.Note))
             SetWithCopy(component, "DESCRIPTION", _wanted.Note, "X-ALT-DESC");
-        if (common is null || common.Reminders.SequenceEqual(now.Reminders))
-            ReminderEdit.Apply(_edit, component, _shown, _wanted);
         foreach (var line in component.Lines.Where(line => line.Name == "ATTENDEE" && _removedGuests.Contains(EventFields.GuestOf(line))))
             _edit.Remove(line);
         foreach (var guest in _addedGuests.Except(now.Guests))
             _edit.Add(component, $"ATTENDEE:mailto:{guest}");
+
+        // New alarms must follow all new properties (RFC 5545 section 3.6.1).
+        if (common is null || common.Reminders.SequenceEqual(now.Reminders))
+            ReminderEdit.Apply(_edit, component, _shown, _wanted);
 
         bool IsToSet<T>(Func<EventFields, T> field) =>
             !Equals(field(_wanted), field(_shown)) && !Equals(field(_wanted), field(now)) && (common is null || Equals(field(common), field(now)));

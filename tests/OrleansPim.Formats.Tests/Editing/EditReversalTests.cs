@@ -28,6 +28,23 @@ public sealed class EditReversalTests
     public void Times_of_an_event_go_back_together_and_a_private_event_stays_private(string before, string after, string now, string expected) =>
         Assert.Equal(Event(expected), Reverse(Event(before), Event(after), Event(now)));
 
+    [Theory]
+    [InlineData("ADR:;;a LABEL:a", "ADR:;;b", "ADR:;;c", "ADR:;;c")]
+    [InlineData("x.ADR:;;a LABEL:a", "x.ADR:;;b", "x.ADR:;;c", "x.ADR:;;c")]
+    [InlineData("ADR:;;a", "ADR:;;b", "ADR:;;b LABEL:b", "ADR:;;a")]
+    [InlineData("ADR:;;a LABEL:a", "ADR:;;b", "ADR:;;b NOTE:n", "ADR:;;a NOTE:n LABEL:a")]
+    public void Label_stays_only_with_the_address_that_it_formats(string before, string after, string now, string expected) =>
+        Assert.Equal(Card(expected), Reverse(Card(before), Card(after), Card(now)));
+
+    [Theory, InlineData("LOCATION", "X-APPLE-STRUCTURED-LOCATION"), InlineData("DESCRIPTION", "X-ALT-DESC")]
+    public void Clients_copy_of_a_text_goes_back_only_with_that_text(string name, string copy)
+    {
+        var (before, after) = (Event($"{name}:a {copy}:a"), Event($"{name}:b"));
+
+        Assert.Equal(Event($"{name}:c"), Reverse(before, after, Event($"{name}:c")));
+        Assert.Equal(Event($"{name}:a {copy}:a SUMMARY:s"), Reverse(before, after, Event($"{name}:b SUMMARY:s")));
+    }
+
     private static string Card(string lines) => $"BEGIN:VCARD VERSION:3.0 {lines} END:VCARD ".Replace(" ", "\r\n", StringComparison.Ordinal);
 
     private static string Event(string lines) =>

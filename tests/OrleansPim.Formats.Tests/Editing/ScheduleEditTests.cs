@@ -112,6 +112,11 @@ public sealed class ScheduleEditTests
         Assert.Equal(Event($"{Start} {Placeholder} BEGIN:VALARM ACTION:EMAIL TRIGGER:-PT5M END:VALARM {WhenDue}"), edited);
     }
 
+    [Fact]
+    public void New_guest_is_written_before_a_new_alarm() => Assert.Equal(
+        Event($"{Start} SUMMARY:s ATTENDEE:mailto:bo@example.org BEGIN:VALARM ACTION:DISPLAY DESCRIPTION:s TRIGGER:-PT5M END:VALARM"),
+        All(Event($"{Start} SUMMARY:s"), null, fields => fields with { Guests = ["bo@example.org"], Reminders = [new(TimeSpan.FromMinutes(5))] }));
+
     [Theory]
     [InlineData("DTSTAMP:20261201T080000Z SEQUENCE:2 LAST-MODIFIED:1", "DTSTAMP:20310101T000000Z SEQUENCE:3 LAST-MODIFIED:20310101T000000Z")]
     [InlineData("DTSTAMP:20310101T000000Z", "DTSTAMP:20310101T000001Z SEQUENCE:1")]
