@@ -38,9 +38,11 @@ internal sealed class ContactBatch(Visit visit, ItemWriter writer)
     }
 
     /// <summary>The change that replaces exactly this version of a contact. With the same body, it only checks that the version is still there.</summary>
-    public async Task<PutItem> NewPutAsync(WholeItem item, byte[] body) => (body.AsSpan().SequenceEqual(item.Body)
-        ? ItemWriter.PutOf(item)
-        : await writer.NewPutAsync(visit, item.Info.Collection, item.Info.Name, body)) with { IfMatch = item.Info.ETag };
+    public async Task<PutItem> NewPutAsync(WholeItem item, byte[] body)
+    {
+        var put = body.AsSpan().SequenceEqual(item.Body) ? ItemWriter.PutOf(item) : await writer.NewPutAsync(visit, item.Info.Collection, item.Info.Name, body);
+        return put with { IfMatch = item.Info.ETag };
+    }
 
     /// <summary>Adds changes that must be committed together. They must fit into one request.</summary>
     public async Task AddAsync(params IReadOnlyList<Change> together)

@@ -42,6 +42,7 @@ internal static class ChangeAction
 
     private static string? OfContact(Edit edit, ContactFields before, ContactFields after) =>
         edit.Find(ContactActions)
+        ?? (edit.IsWithinKeys("fact.line.PHOTO") ? "portrait-removed" : edit.IsWithinKeys("fact.line.CATEGORIES") ? "groups" : null)
         ?? OfValues(edit, "number", new() { Phones = before.Phones }, new() { Phones = after.Phones })
         ?? OfValues(edit, "mail", new() { Mails = before.Mails }, new() { Mails = after.Mails });
 
@@ -59,6 +60,8 @@ internal static class ChangeAction
     {
         if (edit.IsWithinKeys("fact.state"))
             return after.IsCancelled ? "cancelled" : after.IsDone ? "done" : after.IsTask ? "reopened" : "uncancelled";
+        if (edit.IsWithinKeys("fact.visibility"))
+            return after.IsPrivate ? "private" : "not-private";
         if (after.IsTask && before.End != after.End && edit.IsWithinKeys("fact.start", "fact.due", "fact.reminder"))
             return after.End is null ? "date-removed" : before.End is null ? "date-added" : "date";
         if (!after.IsTask && before.Start != after.Start && edit.IsWithinKeys("fact.start", "fact.end", "fact.reminder"))

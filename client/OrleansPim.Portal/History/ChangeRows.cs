@@ -31,6 +31,13 @@ internal sealed record ChangeRow(HistoryEvent Event, string By, IReadOnlyList<Na
     /// <summary>Whether it is a restore or undo with several kinds of effect, which the title must all name.</summary>
     public bool IsMixedRestore => Event.IsRestore && ChangeWords.Sum(Event.Counts).DistinctBy(sum => sum.Change).Count() > 1;
 
+    /// <summary>The one collection that it deleted or restored together with its items, and with nothing else; otherwise <see langword="null"/>.</summary>
+    public ChangeCount? Whole => Event.Counts.Where(count => count.Kind == ItemKind.Collection).ToList() is [var only]
+        && only.Change == (Event.IsRestore ? ChangeKind.Added : ChangeKind.Removed) && Event.Counts.Count > 1
+        && Event.Counts.All(count => count.Collection == only.Collection && count.Change == only.Change)
+            ? only
+            : null;
+
     /// <summary>How many items it removed.</summary>
     public int Removed => Event.Counts.Where(count => count is { Change: ChangeKind.Removed, Kind: not ItemKind.Collection }).Sum(count => count.Count);
 }

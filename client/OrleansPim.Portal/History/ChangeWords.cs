@@ -19,6 +19,9 @@ internal static class ChangeWords
     public static string Things(Words words, IEnumerable<(ItemKind Kind, int Count)> things) =>
         words.List([.. things.GroupBy(thing => thing.Kind, (kind, same) => words.Count($"history.things.{Key(kind)}", same.Sum(thing => thing.Count)))]);
 
+    /// <summary>The items of some counts: 46 contacts and 3 events.</summary>
+    public static string Things(Words words, IEnumerable<ChangeCount> counts) => Things(words, Sum([.. counts]).Select(sum => (sum.Kind, sum.Count)));
+
     /// <summary>One sentence for each kind of change: Deleted: 46 contacts and 3 events.</summary>
     /// <param name="words">The reader's.</param>
     /// <param name="tense">What the sentences say: <c>did</c>, what a restore <c>undid</c>, or what it <c>would</c>.</param>

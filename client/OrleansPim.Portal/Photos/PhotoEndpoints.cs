@@ -38,6 +38,9 @@ internal sealed record PhotoView(CollectionId Folder, IReadOnlyList<PhotoDigest>
 /// <param name="Error">Why they were not.</param>
 internal sealed record ChosenView(CollectionId Folder, IReadOnlyList<ChosenPhoto> Photos, IReadOnlyList<PhotoDigest> Shown, bool IsMove, string? Error)
 {
+    /// <summary>Form fields from the viewer: its own address, and the address that it continues with after a deletion.</summary>
+    public const string ViewedField = "viewed", NeighbourField = "neighbour";
+
     /// <summary>The page on which photos were ticked, which a form's address names.</summary>
     public static string BackOf(Visit visit, CollectionId folder) => FolderView.AddressOf(folder, visit.Skip(int.MaxValue, FolderView.PageSize));
 }
@@ -110,8 +113,9 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
         var result = await writer.CommitAsync(
             visit, ItemWriter.IntentionOf(visit),
             [.. chosen.Select(photo => new DeleteItem { Collection = photo.Path.Folder, Name = photo.Path.Name, IfMatch = photo.Version })]);
+        var next = SeeOther.Local(visit.Field(ChosenView.NeighbourField), ChosenView.BackOf(visit, folder));
         return result.IsCommitted
-            ? visit.Done(ChosenView.BackOf(visit, folder), visit.Words.Count("photo.deleted", chosen.Count), Undo.Of(visit, result.Sequence))
+            ? visit.Done(next, visit.Words.Count("photo.deleted", chosen.Count), Undo.Of(visit, result.Sequence))
             : Refuse(visit, folder, "photo.changed");
     }
 

@@ -21,6 +21,18 @@
   if (!stage) return;
   const follow = key => [...document.querySelectorAll('[data-key]')].find(link => link.dataset.key === key)?.click();
 
+  // A browser that lacks the codec fails, or plays only the sound.
+  const video = stage.querySelector('video');
+  const explain = () => {
+    if (!video.error && (video.readyState === 0 || video.videoWidth > 0)) return;
+    video.remove();
+    document.getElementById('unplayable').hidden = false;
+  };
+  if (video) {
+    for (const name of ['error', 'loadedmetadata']) video.addEventListener(name, explain);
+    explain();
+  }
+
   // A video that has the focus seeks with the arrow keys.
   document.addEventListener('keydown', event => {
     if (!event.altKey && !event.ctrlKey && !event.metaKey && !event.shiftKey && event.target.localName !== 'video') follow(event.key);

@@ -54,7 +54,11 @@ internal sealed class SettingsEndpoints(
         var undo = new Undo(Address, ProfileForm.Of(before).ToFields().Concat(ProfileForm.Of(profile).ToFormerFields()).ToDictionary());
         var words = visit.Session.WordsOf(visit, profile);
         var mailed = profile.Email == before.Email ? null : await email.SendAsync(visit, profile.Email, words);
-        return visit.Done(SeeOther.Local(visit.Field("back"), Address), words["settings.saved"], profile == before ? null : undo, mailed?.Text);
+
+        // The welcome saves the browser's time zone by itself, so the message has to say what was saved.
+        var isFirstZone = before.TimeZone is null && profile.TimeZone is not null && profile == before with { TimeZone = profile.TimeZone };
+        var title = isFirstZone ? words["settings.zone-saved", ProfileForm.TownOf(profile.TimeZone!)] : words["settings.saved"];
+        return visit.Done(SeeOther.Local(visit.Field("back"), Address), title, profile == before ? null : undo, mailed?.Text);
     }
 
     private Task<IResult> ExportAsync(Visit visit)

@@ -34,6 +34,7 @@ public sealed record HistoryRequest
     public bool OnlyRemovals { get; init; }
 
     /// <summary>Gets the text that an item's name or title must contain, ignoring case. Each matching change is returned as a separate event.</summary>
+    /// <remarks>A deleted collection whose name contains the text is returned as one event with its items.</remarks>
     [Id(5)]
     public string? Text { get; init; }
 

@@ -10,7 +10,7 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;
 
-/// <summary>Finds the changes of items in whose name a text stands. It is done here so that no history has to travel for it.</summary>
+/// <summary>Finds the changes of items, and the deletions of collections, whose name contains a text. It runs in the grain, so no history is sent.</summary>
 internal sealed partial class NameSearch(string text, ContentChunks chunks)
 {
     /// <summary>The most changes of one entry that are told, such as the photos of a folder that was deleted.</summary>
@@ -29,11 +29,22 @@ internal sealed partial class NameSearch(string text, ContentChunks chunks)
             await Task.WhenAll(group.Select(hash => ReadAsync(hash, cancellationToken)));
         return [.. found.Where(one => Matches(one.Samples[0])).GroupBy(one => one.Span.Last).SelectMany(same => same.Take(MaximumPerEntry))];
 
-        void Follow(EntryChanges entry) => found.AddRange(entry.List().Where(Matches).Select(change => StoredEvent.Of(entry, [change])));
+        void Follow(EntryChanges entry)
+        {
+            // A deleted collection is one event with all that its entry deleted, so that an undo brings its items back too.
+            var changes = entry.List();
+            if (changes.FirstOrDefault(IsDeletedCollection) is { } collection)
+                found.Add(StoredEvent.Of(entry, [collection, .. changes.Where(change => change.Id != collection.Id)]));
+            else
+                found.AddRange(changes.Where(Matches).Select(change => StoredEvent.Of(entry, [change])));
+        }
     }
 
+    private bool IsDeletedCollection(StoredChange change) => change is { Before: { Item: null } before, After: null }
+        && (before.DisplayName ?? before.Place.Collection.Name).Contains(text, StringComparison.OrdinalIgnoreCase);
+
     // Both are looked at, so that the contents of both get read.
-    private bool Matches(StoredChange change) => Matches(change.Before) | Matches(change.After);
+    private bool Matches(StoredChange change) => IsDeletedCollection(change) | Matches(change.Before) | Matches(change.After);
 
     /// <summary>What has not been read yet matches for now.</summary>
     private bool Matches(StoredVersion? version)

@@ -85,6 +85,24 @@ public sealed class CollectionPagesTests(GatewayHost host)
         Assert.Equal(("a.ics", 200), (await Family.NamesAsync(family.Other, family.Link), (await owner.Browser.GetAsync(link)).Status));
     }
 
+    [Theory]
+    [InlineData("/history", "choir was deleted, with 1 event")]
+    [InlineData("/history/deleted", "choir, with 1 event")]
+    public async Task Deleted_calendar_is_found_by_its_name_and_comes_back_with_its_events(string address, string title)
+    {
+        using var owner = await NewChoirAsync();
+        var path = new Family(host, owner.Phone, owner.Phone, new CollectionId(CollectionKind.Calendar, "choir")).Own;
+        var items = await owner.ReadAllAsync(path);
+        await owner.PressAsync(Choir, "Delete choir");
+
+        var found = await owner.Browser.GetAsync($"{address}?q=CHOI");
+        await owner.Browser.PressAsync(found, "Bring back");
+
+        Assert.Contains(title, found.Text, StringComparison.Ordinal);
+        Assert.Equal(Assert.Single(items), Assert.Single(await owner.ReadAllAsync(path)));
+        Assert.Contains("choir is back, with 1 event", (await owner.Browser.GetAsync("/history")).Text, StringComparison.Ordinal);
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task Collection_that_got_an_item_or_a_link_since_it_was_shown_is_not_deleted(bool isItem)
     {

@@ -18,6 +18,8 @@ public sealed class ActionTitleTests(GatewayHost host)
     [InlineData("VCARD", "ADR:;;Old Lane 4;;;;", "ADR:;;New Street 8;;;;", "Sam has a new address")]
     [InlineData("VCARD", "TEL:1|EMAIL:s@example.org", "TEL:2", "Sam was changed")]
     [InlineData("VCARD", "TEL:1|NOTE:Alto", "TEL:1", "Sam was changed")]
+    [InlineData("VCARD", "TEL:1|CATEGORIES:Choir", "TEL:1", "The groups of Sam were changed")]
+    [InlineData("VEVENT", Monday, $"{Monday}|CLASS:PRIVATE", "Sam is private now")]
     [InlineData("VEVENT", Monday, Tuesday, "Sam was moved")]
     [InlineData("VEVENT", Monday, $"{Tuesday}|LOCATION:Hall", "Sam was changed")]
     [InlineData("VEVENT", Monday, "DTSTART:20270104T090000Z|DTEND:20270104T110000Z", "Sam ends at another time")]

@@ -156,7 +156,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
         await ChangeAsync(phone, [named, .. Enumerable.Range(0, 10).Select(number => Put(number) with { Collection = choir })]);
         await ChangeAsync(phone, new DeleteCollection { Collection = choir });
         using var browser = await host.SignInAsync(phone);
-        Assert.Matches("10 contacts were deleted .*phone, in Chor <3", (await browser.GetAsync("/history")).Text);
+        Assert.Matches("Chor <3 was deleted, with 10 contacts .*phone", (await browser.GetAsync("/history")).Text);
 
         var found = await browser.PressAsync(await browser.GetAsync("/history/deleted"), "Show", ("q", "carin sjö"));
         var done = await browser.PressAsync(found, "Bring back");

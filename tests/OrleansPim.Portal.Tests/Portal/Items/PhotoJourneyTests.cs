@@ -28,6 +28,11 @@ public sealed class PhotoJourneyTests(GatewayHost host, SharedChromium chromium)
         Assert.Equal("IMG_4122.jpg", await page.Locator("h1").InnerTextAsync());
         Assert.Equal(width, (int)(await page.Locator(".stage img").BoundingBoxAsync())!.Width);
         await InspectAsync("viewer");
+        await FollowAsync(AriaRole.Button, "Delete…");
+        await FollowAsync(AriaRole.Button, "Delete 1 photo");
+        Assert.Equal("IMG_4121.jpg", await page.Locator("h1").InnerTextAsync());
+        await InspectAsync("viewer-deleted");
+        await FollowAsync(AriaRole.Button, "Undo");
         await FollowAsync(AriaRole.Link, "Back to Photos");
 
         Assert.False(await page.Locator("#chosen").IsVisibleAsync());

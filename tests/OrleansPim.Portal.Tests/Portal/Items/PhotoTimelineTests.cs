@@ -54,13 +54,30 @@ public sealed partial class PhotoTimelineTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Viewer_keeps_its_place_when_a_deletion_is_cancelled_confirmed_or_undone()
+    {
+        using var owner = await FillAsync();
+        var viewer = await owner.Browser.GetAsync("/photos?photo=late.mov");
+
+        var question = await owner.Browser.PressAsync(viewer, "Delete…");
+        var done = await owner.Browser.PressAsync(question, "Delete 1 photo");
+        var undone = await owner.Browser.PressAsync(done, "Undo");
+
+        Assert.Equal(viewer.Address, question.Link("Cancel"));
+        Assert.All([done, undone], page => Assert.StartsWith($"{viewer.Link("Next photo")}&done=", page.Address, StringComparison.Ordinal));
+        Assert.Matches("1 of 3.*1 photo is deleted", done.Text);
+        Assert.Matches("2 of 4.*1 photo is back", undone.Text);
+    }
+
+    [Fact]
     public async Task Deletion_on_a_later_page_returns_to_it_and_months_lead_into_the_timeline()
     {
         using var owner = await FillAsync();
         await owner.Phone.ImportAsync(Imports.Archive([.. Enumerable.Range(0, 60).Select(number => ($"new{number}.jpg", $"{number}"))]));
 
         var page = await owner.Browser.GetAsync("/photos");
-        var done = await owner.Browser.PressAsync(await owner.PressAsync("/photos?photo=a.jpg", "Delete…"), "Delete 1 photo");
+        var ticked = await owner.Browser.FollowAsync(await owner.Browser.GetAsync("/photos?skip=60"), "Tick all: Tuesday");
+        var done = await owner.Browser.PressAsync(await owner.Browser.PressAsync(ticked, "Delete…"), "Delete 2 photos");
 
         Assert.Contains("<option value=\"60\">March 2021", page.Html, StringComparison.Ordinal);
         Assert.Equal("/photos?skip=60", page.Link("Older"));
