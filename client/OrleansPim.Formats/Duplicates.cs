@@ -33,7 +33,7 @@ internal static class Duplicates
     {
         // Those who share a name, a number or an address form a chain, from the last one back.
         var (last, links) = (new Dictionary<string, int>(4 * contacts.Count, StringComparer.Ordinal), new List<(int Contact, int Earlier)>(4 * contacts.Count));
-        var pairs = new List<(int First, int Second)>();
+        var (pairs, initials) = (new List<(int First, int Second)>(), contacts.Select(contact => InitialsOf(contact.Name)).ToArray());
         for (var index = 0; index < contacts.Count; index++)
         {
             var (contact, start) = (contacts[index], pairs.Count);
@@ -56,7 +56,10 @@ internal static class Duplicates
             for (var compared = 0; link >= 0 && compared < MaximumCompared; link = links[link].Earlier, compared++)
             {
                 var other = links[link].Contact;
-                if (other != index && AreSimilar(contacts[other], contacts[index]) && pairs.IndexOf((other, index), start) < 0)
+                var common = initials[other] & initials[index];
+                if (other == index || (common != initials[other] && common != initials[index]))
+                    continue;
+                if (AreSimilar(contacts[other], contacts[index]) && pairs.IndexOf((other, index), start) < 0)
                     pairs.Add((other, index));
             }
         }
@@ -74,6 +77,21 @@ internal static class Duplicates
         return one.Name.Length > 0 && one.Name == other.Name && (hasSameDay || !isContradicted);
     }
 
+    /// <summary>A bit for the first letter of each word. Of two similar names, one has all the bits of the other, which rules out most pairs cheaply.</summary>
+    private static ulong InitialsOf(string name)
+    {
+        if (IsNumber(name))
+            return 0;
+        Span<Range> words = stackalloc Range[MaximumWords];
+        var bits = 0UL;
+        foreach (var word in words[..name.AsSpan().Split(words, ' ', StringSplitOptions.RemoveEmptyEntries)])
+            bits |= 1UL << (name[word.Start] % 64);
+        return bits;
+    }
+
+    // A phone shows the number of a contact that has no name.
+    private static bool IsNumber(string name) => !name.AsSpan().ContainsAnyExceptInRange(' ', '9');
+
     private static bool AreDifferent(ContactKey one, ContactKey other) =>
         one.Others.Contains(other.Mark, StringComparison.Ordinal) || other.Others.Contains(one.Mark, StringComparison.Ordinal)
         || (one.Birthday is { } day && other.Birthday is { } otherDay
@@ -82,8 +100,7 @@ internal static class Duplicates
     /// <summary>Whether each word of a name begins another word of the other, as "Sami H." does of "Samira Haddad".</summary>
     private static bool IsShortFor(string name, string whole)
     {
-        // A phone calls by the number whom nobody has given a name.
-        if (!name.AsSpan().ContainsAnyExceptInRange(' ', '9'))
+        if (IsNumber(name))
             return true;
         Span<Range> parts = stackalloc Range[MaximumWords];
         Span<Range> words = stackalloc Range[MaximumWords];
