@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.Primitives;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
@@ -12,13 +13,18 @@ using OrleansPim.Portal.Items;
 namespace OrleansPim.Portal.Contacts;
 
 /// <summary>Serves, sets and removes the portraits of contacts.</summary>
-internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter writer) : IPortalArea
+internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter writer) : IPortalArea, IDisposable
 {
     private const string Address = "/contacts/{collection}/{item}/portrait";
     private const CollectionKind Kind = CollectionKind.AddressBook;
 
     /// <summary>The longer edge, in pixels, of a portrait on a page and of one that is stored.</summary>
     private const int ShownSize = 128, StoredSize = 512;
+
+    /// <summary>Limits the concurrent uploads, because each holds its picture in memory.</summary>
+    public ConcurrencyLimiter Uploads { get; } = new(new ConcurrencyLimiterOptions { PermitLimit = 4 });
+
+    public void Dispose() => Uploads.Dispose();
 
     public void Map(PortalRoutes routes)
     {
@@ -61,6 +67,9 @@ internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter wr
 
     private async Task<IResult> UploadAsync(Visit visit)
     {
+        using var lease = Uploads.AttemptAcquire();
+        if (!lease.IsAcquired)
+            throw new UnavailableException("Too many portraits are being uploaded at once.");
         var form = new FileForm(visit);
         if (await form.ReadFileAsync() is not { } file)
             return Refuse(visit, "portrait.no-file");

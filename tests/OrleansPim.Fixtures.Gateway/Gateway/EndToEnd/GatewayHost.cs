@@ -56,6 +56,8 @@ public sealed class GatewayHost : IAsyncLifetime
     /// <summary>Calls on subscribers, past the gateway.</summary>
     public PimClient Client => _application!.Services.GetRequiredService<PimClient>();
 
+    public IServiceProvider Services => _application!.Services;
+
     public async ValueTask InitializeAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();

@@ -1,4 +1,7 @@
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Portal.Contacts;
+using OrleansPim.Portal.Frame;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Photos;
@@ -71,6 +74,19 @@ public sealed partial class PortraitTests(GatewayHost host)
         var late = await UploadAsync(owner, page, Pictures.Quarters(8, 8, SKEncodedImageFormat.Png));
         Assert.Contains("changed somewhere else", late.Notice, StringComparison.Ordinal);
         Assert.Equal([Owner.Card("a", "FN:Anna")], await owner.ReadAllAsync(owner.Phone.Contacts));
+    }
+
+    [Fact]
+    public async Task Upload_is_postponed_while_four_others_hold_their_pictures_in_memory()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutCardAsync("a", "FN:Ann");
+        var (page, picture) = (await owner.Browser.GetAsync(Page), Pictures.Quarters(8, 8, SKEncodedImageFormat.Png));
+
+        using (var others = host.Services.GetServices<IPortalArea>().OfType<PortraitEndpoints>().Single().Uploads.AttemptAcquire(4))
+            Assert.Equal((true, 503), (others.IsAcquired, (await UploadAsync(owner, page, picture)).Status));
+
+        Assert.Equal("“Ann” is saved Undo", (await UploadAsync(owner, page, picture)).Notice);
     }
 
     [Fact]
