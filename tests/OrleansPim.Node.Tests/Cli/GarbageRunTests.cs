@@ -24,7 +24,7 @@ public sealed class GarbageRunTests
         await node.StopAsync();
         await node.StartAsync();
         await node.AwaitReadyAsync();
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
 
         Assert.Equal((HttpStatusCode.BadRequest, 2, "bob"), (refused.StatusCode, first.Examined, first.After));
         Assert.Equal((3, 3), await RunAsync(node));

@@ -67,7 +67,7 @@ public sealed class HeldGarbageTests
         using var phone = NewPhone(node, account);
         using var content = new ByteArrayContent(new byte[100_000]);
         Assert.True((await phone.PutAsync(new Uri(Photo, UriKind.Relative), content, TestContext.Current.CancellationToken)).IsSuccessStatusCode);
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
 
         // The answer came from a quorum: the head may still be on its way to the third region.
         await node.AwaitAsync("/admin/subscribers/held/verification", static (_, body) => body.Contains("\"sound\":true", StringComparison.Ordinal));

@@ -14,7 +14,7 @@ public sealed class LostPhotoTests
         await node.InitializeAsync();
         var phone = await CommandLine.AddPhoneAsync(node, "ann");
         Assert.Equal(201, (await phone.SendAsync("PUT", phone.Photos + "a.jpg", new ByteArrayContent(new byte[300_000]))).Code);
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
 
         Assert.True(await LostBlobs.DeleteEverywhereAsync(node, "content/ann/") > 0);
         var (scrub, impact, status) = (

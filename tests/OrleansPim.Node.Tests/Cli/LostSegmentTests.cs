@@ -21,7 +21,7 @@ public sealed class LostSegmentTests
         for (var number = 0; number < Contacts; number++)
             Assert.Equal(201, (await phone.PutCardAsync($"{number}.vcf", Samples.Card($"{number}", $"N\r\nNOTE:{new string('x', 1_000)}"))).Code);
         var token = (await phone.SyncAsync(phone.Contacts, "")).SyncToken;
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
 
         // The first restart finishes the ledger's upkeep, which would otherwise write a snapshot that covers the loss.
         await RestartAsync(node);

@@ -24,7 +24,7 @@ public sealed class NewerRegionsTests
         using (var phone = NewPhone(node, account))
         using (var content = new ByteArrayContent(new byte[100_000]))
             Assert.True((await phone.PutAsync(Photo, content, TestContext.Current.CancellationToken)).IsSuccessStatusCode);
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
         await node.StopAsync();
 
         Directory.Move(regions, newer);

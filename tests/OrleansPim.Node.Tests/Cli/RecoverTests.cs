@@ -20,7 +20,7 @@ public sealed class RecoverTests
         await node.InitializeAsync();
         var phone = await AddAsync(node, "ann");
         Assert.Equal(201, (await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code);
-        await node.AwaitAsync("/admin/regions", IsHealthy);
+        await node.AwaitHealthyAsync();
         await node.StopAsync();
         Directory.Delete(node.RegionPath("alpha"), recursive: true);
         Directory.Delete(node.RegionPath("beta"), recursive: true);
@@ -29,7 +29,7 @@ public sealed class RecoverTests
         var needed = await CommandLine.RunAsync(node, "recover");
         Assert.Equal(503, (await ListAsync(node, phone)).Code);
         var begun = await CommandLine.RunAsync(node, "recover", "begin");
-        await node.AwaitAsync("/admin/regions", IsHealthy);
+        await node.AwaitHealthyAsync();
         var list = await ListAsync(node, phone);
 
         Assert.Equal(1, needed.ExitCode);
@@ -64,7 +64,7 @@ public sealed class RecoverTests
         await node.StartAsync();
         var before = await ListAsync(node, phone);
         var begun = await CommandLine.RunAsync(node, "recover", "begin");
-        await node.AwaitAsync("/admin/regions", IsHealthy);
+        await node.AwaitHealthyAsync();
         var released = await CommandLine.RunAsync(node, "recover", "--all");
 
         Assert.Equal(503, before.Code);
@@ -133,14 +133,14 @@ public sealed class RecoverTests
         await using var node = new RunningNode();
         await node.InitializeAsync();
         var phone = await AddAsync(node, "ann");
-        await node.AwaitAsync("/admin/regions", IsHealthy);
+        await node.AwaitHealthyAsync();
         await node.StopAsync();
         Directory.Delete(node.RegionPath("alpha"), recursive: true);
         Directory.Delete(node.RegionPath("beta"), recursive: true);
         File.Delete(Path.Combine(node.DataPath, "witness"));
         await node.StartAsync();
         Assert.Equal(0, (await CommandLine.RunAsync(node, "recover", "begin")).ExitCode);
-        await node.AwaitAsync("/admin/regions", IsHealthy);
+        await node.AwaitHealthyAsync();
         using var operators = node.NewAdministrationClient();
         var recovery = JsonDocument.Parse(await operators.GetStringAsync(new Uri("/admin/recovery", UriKind.Relative), Stop)).RootElement.GetProperty("id").GetGuid();
 
@@ -154,8 +154,6 @@ public sealed class RecoverTests
         Assert.True(released.ExitCode == 0, released.Output + released.Error);
         Assert.Equal(207, (await ListAsync(node, phone)).Code);
     }
-
-    private static bool IsHealthy(HttpResponseMessage response, string body) => body.Contains("\"healthy\":true", StringComparison.Ordinal);
 
     private static int Number(JsonDocument document, string name) => document.RootElement.GetProperty(name).GetInt32();
 

@@ -61,7 +61,7 @@ public sealed class RepairCommandTests(RunningNode node)
         Assert.Contains("2 of 3 regions have a vote", rebuilt.Output, StringComparison.Ordinal);
         using var report = JsonDocument.Parse(admitted.Output);
         Assert.Equal(3, report.RootElement.GetProperty("voting").GetInt32());
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
     }
 
     [Fact]

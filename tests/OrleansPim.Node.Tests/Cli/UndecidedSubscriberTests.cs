@@ -23,7 +23,7 @@ public sealed class UndecidedSubscriberTests
         await node.InitializeAsync();
         var (ann, bob) = (await CommandLine.AddPhoneAsync(node, "ann"), await CommandLine.AddPhoneAsync(node, "bob"));
         Assert.Equal((201, 201), ((await ann.PutCardAsync("a.vcf", Samples.Card("a"))).Code, (await bob.PutCardAsync("b.vcf", Samples.Card("b"))).Code));
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
         await node.StopAsync();
         await FlipBitAsync(node.RegionPath("beta"), "heads/ann");
         Directory.Delete(node.RegionPath("alpha"), recursive: true);

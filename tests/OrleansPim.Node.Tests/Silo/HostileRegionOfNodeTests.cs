@@ -29,7 +29,7 @@ public sealed class HostileRegionOfNodeTests
         for (var number = 0; number < 60; number++)
             Assert.Equal(201, (await phone.PutCardAsync($"{number}.vcf", Samples.Card($"{number}", $"N\r\nNOTE:{new string('x', 1_000)}"))).Code);
         Assert.Equal(201, (await phone.SendAsync("PUT", phone.Photos + "a.jpg", new ByteArrayContent(new byte[300_000]))).Code);
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
         var regions = node.Node.Services.GetRequiredService<RegionSet>().Regions;
         var before = await CountAsync(regions);
 
@@ -37,7 +37,7 @@ public sealed class HostileRegionOfNodeTests
             Assert.True(attempt < 10, "The node keeps writing the head.");
         for (var number = 0; number < 3; number++)
             await phone.PutCardAsync($"new{number}.vcf", Samples.Card($"new{number}"));
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
         var impact = await CommandLine.RunAsync(node, "impact");
         var (first, second) = (await CommandLine.RunAsync(node, "gc", "--grace", "0"), await CommandLine.RunAsync(node, "gc", "--grace", "0"));
         var after = await CountAsync(regions);

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Text.Json;
 using OrleansPim.Silo.Hosting;
 
 namespace OrleansPim.Tests.Silo;
@@ -37,7 +38,7 @@ public sealed class RunningNode : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await StartAsync();
-        await AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await AwaitHealthyAsync();
     }
 
     /// <summary>The arguments of a node on free ports, with this data folder.</summary>
@@ -84,6 +85,11 @@ public sealed class RunningNode : IAsyncLifetime
             await timer.WaitForNextTickAsync(limit.Token);
         }
     }
+
+    /// <summary>Waits until all regions vote and are complete.</summary>
+    /// <remarks>The response is parsed, because the vault's part of it also has a member called <c>healthy</c>.</remarks>
+    public Task AwaitHealthyAsync(TimeSpan? patience = null) => AwaitAsync(
+        "/admin/regions", static (response, body) => response.IsSuccessStatusCode && JsonElement.Parse(body).GetProperty("healthy").GetBoolean(), patience);
 
     /// <summary>Stops it as an operator would.</summary>
     public async Task StopAsync()

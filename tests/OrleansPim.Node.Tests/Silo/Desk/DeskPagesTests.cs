@@ -161,7 +161,7 @@ public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
     private static async Task LoseHeadAsync(DeskNode own, string id)
     {
         var key = new BlobKey($"heads/{id}");
-        await own.Node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await own.Node.AwaitHealthyAsync();
         foreach (var region in own.Get<RegionSet>().Regions)
             Assert.True(await region.Store.TryDeleteAsync(key, (await region.Store.ReadAsync(key, Stop))!.Value.Version, Stop));
         await own.Node.StopAsync();

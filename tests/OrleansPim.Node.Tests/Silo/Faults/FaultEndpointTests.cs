@@ -59,7 +59,7 @@ public sealed class FaultEndpointTests(RunningNode node)
 
         using var asked = await client.PostAsync(new Uri("/admin/scrub", UriKind.Relative), null, Stop);
         await node.AwaitAsync("/admin/replicas", static (_, body) => body.Contains("\"different\":0", StringComparison.Ordinal));
-        await node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await node.AwaitHealthyAsync();
 
         Assert.Equal(HttpStatusCode.OK, asked.StatusCode);
     }

@@ -82,7 +82,7 @@ public sealed class PimNodeTests : IAsyncLifetime
         Directory.Delete(_node.RegionPath("beta"), recursive: true);
 
         await _node.StartAsync();
-        await _node.AwaitAsync("/admin/regions", static (_, body) => body.Contains("\"healthy\":true", StringComparison.Ordinal));
+        await _node.AwaitHealthyAsync();
 
         Assert.True(Directory.Exists(_node.RegionPath("beta")));
     }
