@@ -27,7 +27,9 @@ internal sealed class NodeProcess : IAsyncDisposable
     {
         _settings = [.. settings];
         Gateway = new Uri($"http://127.0.0.1:{_ports.Gateway}/");
-        _http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_ports.Administration}/") };
+
+        // One call may run a whole backup, which takes minutes on a busy machine.
+        _http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_ports.Administration}/"), Timeout = TimeSpan.FromMinutes(5) };
         Administration = new AdministrationClient(_http, Token);
     }
 

@@ -27,6 +27,14 @@ public sealed class S3ProbeTests(S3Fixture s3)
         for (var process = 0; process < 2; process++)
         {
             using var store = new S3RegionStore(options);
+
+            // A probe whose request times out has no verdict, and the next write repeats it.
+            for (var attempt = 0; attempt < 10; attempt++)
+            {
+                if ((await FailureOfAsync(() => store.TryWriteAsync(Key, Content, null, Stop).AsTask())).Reason != RegionFailure.Unreachable)
+                    break;
+            }
+
             await AssertRefusedAsync(store, "replace absent");
         }
 

@@ -15,6 +15,9 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
 {
     private const int Lanes = 4;
 
+    /// <summary>One failed scrape of a busy node says nothing about its evictions or refusals. Prometheus would scrape again too.</summary>
+    private const int MaximumScrapes = 4;
+
     /// <summary>Under overload the phones ignore <c>Retry-After</c>, and only pause this long.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
@@ -25,12 +28,13 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
     private readonly ConcurrentQueue<PhoneRequest> _flood = new();
     private Task _running = Task.CompletedTask;
     private MetricSamples _metrics = new("");
+    private string? _scrapeFailure = "The drill ended before the scrape.";
     private volatile bool _ends;
     private bool _isSlowed;
 
     public IReadOnlyList<string> Targets => [target.Silos.All[0].Name];
 
-    public InjectionFindings Findings => new(0, 0, false, [CheckFailures(), .. IsOverload ? CheckOverload() : CheckHeap()]);
+    public InjectionFindings Findings => new(0, 0, false, [CheckFailures(), CheckMetrics(), .. IsOverload ? CheckOverload() : CheckHeap()]);
 
     public IEnumerable<PhoneRequest> PhoneRequests => _flood;
 
@@ -49,13 +53,20 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
         using var http = new HttpClient { Timeout = MetricsTimeout };
-        try
+        for (var attempt = 0; attempt < MaximumScrapes; attempt++)
         {
-            _metrics = await MetricSamples.ReadAsync(http, target.Node!.Administration, time, cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
-        {
-            // The node has died or hangs. Without metrics, the checks fail.
+            try
+            {
+                _metrics = await MetricSamples.ReadAsync(http, target.Node!.Administration, time, cancellationToken).ConfigureAwait(false);
+                _scrapeFailure = _metrics.Sum("pim_memory_budget_bytes") > 0 ? null : "The response has no memory metrics.";
+            }
+            catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            {
+                _scrapeFailure = exception.Message;
+            }
+
+            if (_scrapeFailure is null)
+                return;
         }
     }
 
@@ -142,6 +153,8 @@ internal sealed class CrowdInjection(DrillInjection injection, IReadOnlyList<str
             failed.Count == 0,
             $"{failed.Count} of {_turns.Count} failed. {failed.FirstOrDefault()?.Failure!.Message}".TrimEnd());
     }
+
+    private DrillCheck CheckMetrics() => new("the node's metrics can be read", _scrapeFailure is null, _scrapeFailure ?? "read");
 
     private DrillCheck[] CheckHeap()
     {
