@@ -39,6 +39,12 @@ internal sealed class VaultRestoreCommand
         HelpName = "NAME",
     };
 
+    private readonly Option<string> _shard = new("--shard")
+    {
+        Description = "With --all: restore only one share of the subscribers, so that several processes can work at once. Eight processes use 0/8 to 7/8.",
+        HelpName = "INDEX/COUNT",
+    };
+
     private readonly Option<string> _program = NodeProgramPath.NewOption();
 
     private readonly Command _command = new(
@@ -61,7 +67,12 @@ internal sealed class VaultRestoreCommand
     public static Command Create(CommandContext context)
     {
         var parts = new VaultRestoreCommand(context);
-        foreach (var option in new Option[] { parts._to, parts._onlyMissing, parts._dryRun, parts._all, parts._vault, parts._key, parts._data, parts._direct, parts._recreate, parts._program })
+        Option[] options =
+        [
+            parts._to, parts._onlyMissing, parts._dryRun, parts._all, parts._vault, parts._key, parts._data, parts._direct, parts._recreate, parts._shard,
+            parts._program,
+        ];
+        foreach (var option in options)
             parts._command.Options.Add(option);
         parts._command.SetAction(parts.RunAsync);
         return parts._command;
@@ -71,7 +82,7 @@ internal sealed class VaultRestoreCommand
     private void Refuse(ParseResult parsed)
     {
         var isAll = parsed.GetValue(_all);
-        Option[] strangers = isAll ? [_to, _onlyMissing, _dryRun, _direct] : [_recreate];
+        Option[] strangers = isAll ? [_to, _onlyMissing, _dryRun, _direct] : [_recreate, _shard];
         if (Array.Find(strangers, option => parsed.GetResult(option) is { Implicit: false }) is { } stranger)
             throw new CliException(
                 ExitCode.Usage, isAll
@@ -87,13 +98,17 @@ internal sealed class VaultRestoreCommand
 
     private Task<int> ChooseAsync(ParseResult parsed, CancellationToken cancellationToken) => (parsed.GetValue(_all), _subscribers.IsGiven(parsed.CommandResult)) switch
     {
-        (true, false) => RunHereAsync(parsed, (parsed.GetValue(_recreate) ?? []).Select((name, index) => ($"Pim__Recreate__{index}", name)), cancellationToken),
+        (true, false) => RunHereAsync(parsed, SettingsOfAll(parsed), cancellationToken),
         (false, true) when _subscribers.FindSingle(parsed) is { } id =>
             parsed.GetValue(_direct) ? RunHereAsync(parsed, SettingsOf(id, parsed), cancellationToken) : RestoreAsync(id, parsed, cancellationToken),
         (false, true) when parsed.GetValue(_direct) => throw new CliException(ExitCode.Usage, "--direct restores one subscriber at a time."),
         (false, true) => RestoreListAsync(parsed, cancellationToken),
         _ => throw new CliException(ExitCode.Usage, "Specify subscriber ids, a list with --from FILE, or --all for a full restore."),
     };
+
+    private IEnumerable<(string Name, string Value)> SettingsOfAll(ParseResult parsed) =>
+        (parsed.GetValue(_recreate) ?? []).Select((name, index) => ($"Pim__Recreate__{index}", name))
+            .Concat(parsed.GetValue(_shard) is { } shard ? [("Pim__Restore__Shard", shard)] : []);
 
     private IEnumerable<(string Name, string Value)> SettingsOf(string id, ParseResult parsed) =>
     [

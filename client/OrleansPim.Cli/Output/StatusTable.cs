@@ -118,10 +118,7 @@ internal static class StatusTable
     };
 
     /// <summary>How far the restore of everybody is.</summary>
-    public static string Describe(RestoreProgress restoring) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"RESTORING from the vault: {restoring.Back:N0} of {restoring.Total:N0} subscribers are served; the others get 503 until they are restored. "
-        + $"pim impact lists them.");
+    public static string Describe(RestoreProgress restoring) => $"RESTORING from the vault: {restoring.Describe()}";
 
     private static Text Judged(bool isGood, string good, string bad) =>
         isGood ? new Text(good, new Style(Color.Green)) : new Text(bad, new Style(Color.Red, decoration: Decoration.Bold));

@@ -26,6 +26,13 @@ internal static class VaultText
         ? $"Every pack was verified or written within the last {Duration(age)}; the target is {Duration(report.SecondsOfVerificationInterval)}."
         : "The verification of packs has not been reported yet.";
 
+    /// <summary>Describes how long a full restore would take.</summary>
+    public static string RestoreTime(VaultReport report) => report.SecondsToRestore is { } seconds
+        ? string.Create(CultureInfo.InvariantCulture, $"A full restore on {report.RestoreCores} cores would serve all phones after about ")
+            + $"{RestoreProgress.Describe(TimeSpan.FromSeconds(seconds))}; the objective is {Duration(report.SecondsOfRestoreObjective)}."
+            + (seconds > report.SecondsOfRestoreObjective ? " THAT IS TOO SLOW: see the runbook PimVaultRestoreTooSlow." : string.Empty)
+        : "The time of a full restore has not been estimated yet.";
+
     /// <summary>A duration in its largest unit.</summary>
     public static string Duration(double seconds) => seconds switch
     {

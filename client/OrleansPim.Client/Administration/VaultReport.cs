@@ -49,6 +49,18 @@ public sealed record VaultReport(
     public double SecondsOfVerificationInterval { get; init; }
 
     /// <summary>
+    /// Gets the estimated seconds until a full restore would serve all phones, or <see langword="null"/> before the first restore test and from versions
+    /// before 0.4.0.
+    /// </summary>
+    public double? SecondsToRestore { get; init; }
+
+    /// <summary>Gets the configured seconds within which a full restore is to serve all phones.</summary>
+    public double SecondsOfRestoreObjective { get; init; }
+
+    /// <summary>Gets the number of cores for which <see cref="SecondsToRestore"/> is estimated.</summary>
+    public int RestoreCores { get; init; }
+
+    /// <summary>
     /// Gets the subscribers whose restore from the vault would differ from the regions, each with a sentence fragment that describes the problem.
     /// </summary>
     public IReadOnlyDictionary<string, string> Differing { get; init; } = new Dictionary<string, string>();

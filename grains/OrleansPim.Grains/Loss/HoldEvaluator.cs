@@ -3,6 +3,7 @@ using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Loss;
 
@@ -57,13 +58,16 @@ internal sealed class HoldEvaluator(SubscriberId id, LedgerSettings settings, Gr
             HoldOn(HeldReason.Recovering, hold.Sequence, seen, device, hold.Detail);
     }
 
-    /// <summary>Holds who has no head, and should have one. While everybody comes back from a vault, who has none yet has lost nothing.</summary>
-    public UnavailableException HoldMissing(List<LedgerSighting> recalled)
+    /// <summary>Puts a subscriber without a head on hold. During a full restore, that subscriber has lost nothing, and is restored next.</summary>
+    /// <param name="recalled">What was seen before the head was read.</param>
+    /// <param name="recovery">The recovery that was in progress before the head was read.</param>
+    public UnavailableException HoldMissing(List<LedgerSighting> recalled, ClusterRecovery? recovery)
     {
         var seen = recalled.Select(sighting => (LedgerSighting?)sighting).FirstOrDefault();
-        return settings.Regions.Recovery is { IsFromVault: true }
-            ? HoldOn(HeldReason.Recovering, seen: seen, detail: "Not yet restored from the vault.")
-            : HoldOn(HeldReason.Lost, seen: seen);
+        if (recovery is not { IsFromVault: true })
+            return HoldOn(HeldReason.Lost, seen: seen);
+        settings.Regions.Waiting.Add(id.Value);
+        return HoldOn(HeldReason.Recovering, seen: seen, detail: "Not yet restored from the vault.");
     }
 
     /// <summary>Holds the subscriber, or adds to what is known of the hold.</summary>

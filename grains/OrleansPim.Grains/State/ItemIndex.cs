@@ -20,6 +20,9 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
     public IReadOnlyCollection<StoredItem> Items =>
         packed.Count == 0 ? trees.Items : new ItemList(After(null), packed.Count - hidden.Count + trees.Items.Count);
 
+    /// <summary>The items whose body is stored as content. Such items are never packed, so a partial state has them all.</summary>
+    public IEnumerable<StoredItem> WithContent => trees.Items.Where(item => item.Content is not null);
+
     /// <summary>Names of deleted items, with the sequences that deleted them.</summary>
     public IReadOnlyDictionary<string, long> Tombstones => trees.Tombstones;
 

@@ -88,7 +88,10 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
         EntryContent.Parser.ParseFrom(entry.Content).Mutations.SelectMany(mutation => ChunksOf(mutation.ItemPut?.Item?.Content));
 
     /// <summary>All content that the items of this state name.</summary>
-    public IEnumerable<BlobHash> Chunks() => Collections.Values.SelectMany(collection => collection.Items.Items).SelectMany(item => ChunksOf(item.Content));
+    public IEnumerable<BlobHash> Chunks() => Collections.Values.SelectMany(ChunksOf);
+
+    /// <summary>The content that the items of a collection name.</summary>
+    public static IEnumerable<BlobHash> ChunksOf(CollectionState collection) => collection.Items.WithContent.SelectMany(item => ChunksOf(item.Content));
 
     /// <summary>The content that an item names.</summary>
     public static IEnumerable<BlobHash> ChunksOf(StoredContent? stored) => stored?.Chunks.Select(BlobHash.Of) ?? [];

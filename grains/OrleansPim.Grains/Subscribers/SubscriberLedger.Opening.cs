@@ -5,6 +5,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
+using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Subscribers;
 
@@ -106,6 +107,8 @@ internal sealed partial class SubscriberLedger
         SubscriberLog.IsCalled(settings.Logger, id, _ledgerId);
         if (admission is not null && earlier is null)
             await admission.BeforeHeadAsync();
+        // Before the reads: a full restore may write this ledger and end while the regions answer.
+        var recovery = settings.Regions.Recovery;
         var ledger = await TryReadAsync(opening);
 
         // A ledger without a head is new only if nobody ever said that it exists; and a creation that broke off acknowledged nothing. That it exists is
@@ -115,8 +118,10 @@ internal sealed partial class SubscriberLedger
             ledger = await TryReadAsync(new LedgerOpening<SubscriberState> { BeforeLoad = opening.BeforeLoad });
         if (ledger is not null)
             await ReleaseAsync(ledger, recalled);
-        else if (isActive || recalled.Count > 0)
-            throw _holds.HoldMissing(recalled);
+        else if (isActive || recalled.Count > 0 || recovery?.Cause == RecoveryCause.Restored)
+            throw _holds.HoldMissing(recalled, recovery);
+        else if (Hold is { Reason: HeldReason.Recovering, Sequence: null })
+            _holds.Release(); // The full restore did not have this id.
 
         // Provisioned by this activation meanwhile.
         if (_ledger is { IsDropped: false } adopted)

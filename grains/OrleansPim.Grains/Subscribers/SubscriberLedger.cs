@@ -53,8 +53,8 @@ internal sealed partial class SubscriberLedger(
     /// <summary>The memory of the open ledger, or what is reserved for the one that is being opened, in bytes.</summary>
     public long EstimatedMemory => (_admission?.Reserved ?? 0) + (_ledger is { } ledger ? ledger.Committed.EstimatedMemory + (2L * ledger.Head.TailLength) : 0);
 
-    /// <summary>Whether a summary may answer: the ledger is not in memory, and neither a hold nor a recovery has to be examined.</summary>
-    public bool MayUseSummary => _ledger is null && Hold is null && settings.Regions.Recovery is null;
+    /// <summary>Whether a summary may answer: the ledger is not in memory, and no hold has to be examined, and no recovery but a full restore.</summary>
+    public bool MayUseSummary => _ledger is null && Hold is null && settings.Regions.Recovery is null or { IsFromVault: true };
 
     /// <summary>Whether the ledger is being opened.</summary>
     public bool IsOpening => _opening is { IsCompleted: false };

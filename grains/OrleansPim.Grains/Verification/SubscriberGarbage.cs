@@ -160,6 +160,9 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
 
     private async Task<IReadOnlySet<BlobKey>> FindNamedAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
     {
+        // A deletion would race with the restore, which writes blobs before a head references them.
+        if (settings.Regions.Recovery is { IsFromVault: true })
+            throw new QuorumUnavailableException("Garbage is not collected while a full restore from the vault is in progress.");
         var findings = new VerificationFindings();
         var replicas = new ReplicaVerification(settings, findings) { ReadsOneCopy = ReadsOneCopy };
         var content = new HashSet<BlobHash>();

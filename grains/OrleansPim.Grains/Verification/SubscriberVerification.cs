@@ -16,6 +16,7 @@ internal sealed class SubscriberVerification(LedgerSettings settings)
     /// <exception cref="InvalidException">No such subscriber was ever provisioned.</exception>
     public async Task<VerificationFindings> RunAsync(SubscriberId id, CancellationToken cancellationToken)
     {
+        var isRestoring = settings.Regions.Recovery is { IsFromVault: true };
         var findings = new VerificationFindings();
         var replicas = new ReplicaVerification(settings, findings);
         var ledger = new LedgerVerification<SubscriberState>(new LedgerId(id.Value), findings, replicas);
@@ -25,6 +26,8 @@ internal sealed class SubscriberVerification(LedgerSettings settings)
         var keys = new LedgerKeys(new LedgerId(id.Value));
         foreach (var chunk in state?.Chunks() ?? [])
             await replicas.ReadAsync("content", keys.Content(chunk), chunk, cancellationToken);
+        if (findings.ProblemCount > 0 && isRestoring)
+            throw new UnavailableException("A full restore from the vault is in progress, so some blobs may not be restored yet. Verify again when it has ended.");
         if (findings.ProblemCount > 0 && ledger.Head is { } head)
             await EnsureNothingWasCollectedAsync(keys, head, cancellationToken);
         return findings;

@@ -131,9 +131,11 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     /// <summary>Reads a blob that may never have been written.</summary>
     /// <returns>The blob, verified; <see langword="null"/> if every region answered and none holds it.</returns>
     /// <exception cref="CorruptReplicasException">Every region answered, and those that hold it hold it damaged.</exception>
-    /// <exception cref="QuorumUnavailableException">No region that answered holds it intact; another may.</exception>
+    /// <exception cref="QuorumUnavailableException">No region that answered holds it intact; another may, or a full restore may still write it.</exception>
     public async Task<ReadOnlyMemory<byte>?> TryReadAsync(BlobKey key, BlobHash hash, CancellationToken cancellationToken)
     {
+        // Before the read: the restore may write the blob and end while the regions answer.
+        var isRestoring = regions.Recovery is { IsFromVault: true };
         var read = new BlobRead(regions, options, time, key, hash);
         var content = await read.RunAsync(cancellationToken);
         if (content is { } good)
@@ -145,6 +147,12 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
 
         if (read.Unavailable.Count > 0)
             throw new QuorumUnavailableException(Describe($"Blob {key} is not in the regions that answered", read.Unavailable));
+        if (isRestoring && read.Holes.All(hole => hole.Version is null))
+        {
+            regions.Waiting.Add(key.Value.Split('/')[1]);
+            throw new QuorumUnavailableException($"Blob {key} is not restored yet: a full restore from the vault is in progress.");
+        }
+
         return read.Holes.Any(hole => hole.Version is not null)
             ? throw new CorruptReplicasException($"Blob {key} is lost: every copy is damaged.")
             : null;

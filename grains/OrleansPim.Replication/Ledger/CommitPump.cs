@@ -241,9 +241,7 @@ internal sealed class CommitPump<TState>(
     }
 
     // Entries come first: a head without a summary only makes the next poll open the ledger.
-    private ByteString? Summarize(TState after, int room) => after.Summarize(Math.Min(
-        room - LedgerHead.SummaryOverhead,
-        settings.Regions.IsUpgradeFinalized ? LedgerHead.MaximumSummaryLength : LedgerHead.MaximumSummaryLengthBeforeFinalizing));
+    private ByteString? Summarize(TState after, int room) => after.Summarize(LedgerHead.SummaryRoomOf(room, settings.Regions));
 
     private async Task FoldNowAsync()
     {

@@ -3,6 +3,7 @@ using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Ledger.Upkeep;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger;
@@ -187,6 +188,10 @@ internal sealed class LedgerHead
     /// <summary>How many bytes of entries and summary the next head has room for.</summary>
     public int CalculateRoom() => MaximumLength - Reserve - CalculateLength() + (_record.Summary?.Content.Length ?? 0);
 
+    /// <summary>How long a summary may be, given the room that a head has left.</summary>
+    public static int SummaryRoomOf(int room, RegionSet regions) =>
+        Math.Min(room - SummaryOverhead, regions.IsUpgradeFinalized ? MaximumSummaryLength : MaximumSummaryLengthBeforeFinalizing);
+
     /// <summary>This head with newer entries, written by <paramref name="writerRelease"/>, and with the summary of the state after them.</summary>
     public LedgerHead With(IReadOnlyList<Entry> entries, string writerRelease, ByteString? summary = null)
     {
@@ -288,6 +293,14 @@ internal sealed class LedgerHead
         next.Snapshots.AddRange(snapshots);
         next.Moments.Clear();
         next.Moments.AddRange(moments.TakeLast(MaximumMoments));
+        return new LedgerHead(next);
+    }
+
+    /// <summary>This head with another index of its older segments.</summary>
+    public LedgerHead WithIndex(SegmentIndexReference? index)
+    {
+        var next = _record.Share();
+        next.Index = index;
         return new LedgerHead(next);
     }
 

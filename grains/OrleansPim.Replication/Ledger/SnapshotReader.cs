@@ -15,11 +15,17 @@ internal static class SnapshotReader
 
     /// <summary>The same, on request without its deferred records.</summary>
     /// <exception cref="CorruptReplicasException">Lost, or not what the reference names.</exception>
-    public static async Task<TState> ReadAsync<TState>(LedgerBlobs blobs, SnapshotReference reference, bool mayBePartial, CancellationToken cancellationToken)
+    public static Task<TState> ReadAsync<TState>(LedgerBlobs blobs, SnapshotReference reference, bool mayBePartial, CancellationToken cancellationToken)
+        where TState : class, ILedgerState<TState> =>
+        ReadAsync<TState>(hash => blobs.Blobs.ReadAsync(blobs.Keys.Snapshot(hash), hash, cancellationToken), reference, mayBePartial);
+
+    /// <summary>Reads a snapshot from any source of blobs.</summary>
+    /// <exception cref="CorruptReplicasException">Lost, or not what the reference names.</exception>
+    public static async Task<TState> ReadAsync<TState>(Func<BlobHash, Task<ReadOnlyMemory<byte>>> readAsync, SnapshotReference reference, bool mayBePartial)
         where TState : class, ILedgerState<TState>
     {
         var hash = BlobHash.Of(reference.Sha256);
-        var blob = await blobs.Blobs.ReadAsync(blobs.Keys.Snapshot(hash), hash, cancellationToken);
+        var blob = await readAsync(hash);
         var snapshot = BlobFrame.Read(BlobKind.Snapshot, SnapshotRecord.Parser, blob);
         if (snapshot.Sequence != reference.Sequence || snapshot.LastHash != reference.LastHash)
             throw new CorruptReplicasException(
@@ -32,7 +38,7 @@ internal static class SnapshotReader
         Add(builder, snapshot.Records);
         foreach (var run in snapshot.Chunks.SkipLast(skipped).Chunk(LedgerBlobs.ReadConcurrency))
         {
-            foreach (var chunk in await Task.WhenAll(run.Select(name => ReadChunkAsync(blobs, BlobHash.Of(name), cancellationToken))))
+            foreach (var chunk in await Task.WhenAll(run.Select(name => ReadChunkAsync(readAsync(BlobHash.Of(name))))))
             {
                 Add(builder, chunk.Records);
                 await Task.Yield();
@@ -48,9 +54,6 @@ internal static class SnapshotReader
             builder.Add(record.Memory);
     }
 
-    private static async Task<SnapshotChunkRecord> ReadChunkAsync(LedgerBlobs blobs, BlobHash hash, CancellationToken cancellationToken)
-    {
-        var blob = await blobs.Blobs.ReadAsync(blobs.Keys.Snapshot(hash), hash, cancellationToken);
-        return BlobFrame.Read(BlobKind.SnapshotChunk, SnapshotChunkRecord.Parser, blob);
-    }
+    private static async Task<SnapshotChunkRecord> ReadChunkAsync(Task<ReadOnlyMemory<byte>> reading) =>
+        BlobFrame.Read(BlobKind.SnapshotChunk, SnapshotChunkRecord.Parser, await reading);
 }

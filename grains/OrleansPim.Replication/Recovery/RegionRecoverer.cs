@@ -105,19 +105,31 @@ public sealed class RegionRecoverer
             RecoveryLog.Ended(_context.Logger, id);
     }
 
-    /// <summary>Everybody whom a vault knows is known to exist: from now on processes start, and whoever is back is served.</summary>
+    /// <summary>Records the progress of a full restore. The first call lets silos start.</summary>
     /// <param name="id">The restore.</param>
-    /// <param name="back">How many are back.</param>
-    /// <param name="total">How many are to come back.</param>
+    /// <param name="areAllServed">Whether the first phase has ended. From then on, an id without an existence record is unknown.</param>
+    /// <param name="back">How many subscribers are served.</param>
+    /// <param name="total">How many are to be restored.</param>
+    /// <param name="outlook">The remaining figures.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="ReplicationException">It was not noted down, or it cannot be told.</exception>
-    internal Task ServeReturnedAsync(Guid id, long back, long total, CancellationToken cancellationToken) => VersionAfterLoss.ChangeAsync(
-        _regions,
-        _context,
-        before => before.Recovery is { IsUnderWay: true, IsFromVault: true } recovery && recovery.Id == id
-            ? before with { Recovery = recovery with { Cause = RecoveryCause.Returning, Back = Math.Max(recovery.Back, back), Total = total } }
-            : before,
-        cancellationToken);
+    /// <exception cref="ReplicationException">It was not recorded, or the outcome is unknown.</exception>
+    internal Task ReportRestoreAsync(Guid id, bool areAllServed, long back, long total, RestoreOutlook outlook, CancellationToken cancellationToken) =>
+        VersionAfterLoss.ChangeAsync(
+            _regions,
+            _context,
+            before => before.Recovery is { IsUnderWay: true, IsFromVault: true } recovery && recovery.Id == id
+                ? before with
+                {
+                    Recovery = recovery with
+                    {
+                        Cause = areAllServed ? RecoveryCause.Returning : recovery.Cause,
+                        Back = Math.Max(recovery.Back, back),
+                        Total = Math.Max(1, total),
+                        Outlook = outlook,
+                    },
+                }
+                : before,
+            cancellationToken);
 
     private string? UnderWay() => _regions.Recovery is { } recovery ? $"A recovery has been in progress since {recovery.Since:u}." : null;
 

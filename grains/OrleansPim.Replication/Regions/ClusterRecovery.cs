@@ -25,7 +25,7 @@ public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCaus
     public long Back { get; init; }
 
     /// <summary>
-    /// Gets the number of subscribers to restore from the backup vault. It is 0 for a recovery without a vault, and until they are known to exist.
+    /// Gets the number of subscribers to restore from the backup vault. It is 0 for a recovery without a vault, and until silos may start.
     /// </summary>
     public long Total { get; init; }
 
@@ -37,6 +37,12 @@ public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCaus
     /// </summary>
     public bool IsFromVault => Cause is RecoveryCause.Restored or RecoveryCause.Returning;
 
+    /// <summary>The further progress of a full restore; <see langword="null"/> for other recoveries, and for a restore by a version before 0.4.0.</summary>
+    internal RestoreOutlook? Outlook { get; init; }
+
+    /// <summary>Whether a full restore has yet to bring back the operators and the audit log, before which no silo may start.</summary>
+    internal bool IsPreparing => Cause == RecoveryCause.Restored && Total == 0;
+
     internal void WriteTo(ConfigurationMessage message)
     {
         message.RecoveryId = ByteString.CopyFrom(Id.ToByteArray());
@@ -44,6 +50,7 @@ public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCaus
         message.RecoveryCause = (int)Cause;
         message.RecoveryEndedUnixMs = EndedAt?.ToUnixTimeMilliseconds() ?? 0;
         (message.RecoveryBack, message.RecoveryTotal) = (Back, Total);
+        message.RecoveryOutlook = Outlook?.ToMessage();
     }
 
     /// <exception cref="CorruptReplicasException">What is said of a recovery makes no sense.</exception>
@@ -59,6 +66,7 @@ public sealed record ClusterRecovery(Guid Id, DateTimeOffset Since, RecoveryCaus
             EndedAt = message.RecoveryEndedUnixMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(message.RecoveryEndedUnixMs),
             Back = message.RecoveryBack,
             Total = message.RecoveryTotal,
+            Outlook = message.RecoveryOutlook is { } outlook ? RestoreOutlook.Read(outlook) : null,
         };
     }
 

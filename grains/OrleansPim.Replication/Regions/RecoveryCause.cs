@@ -13,10 +13,11 @@ public enum RecoveryCause
     GoneOn = 3,
 
     /// <summary>
-    /// All regions were lost, and a full restore from the backup vault is in progress. Silos and gateways wait until all subscribers are known to exist.
+    /// All regions were lost, and the first phase of a full restore from the backup vault is in progress. Not every subscriber is known to exist yet,
+    /// so an id without a ledger is on hold instead of unknown. Silos and gateways before version 0.4.0 wait for the end of this phase.
     /// </summary>
     Restored = 4,
 
-    /// <summary>The second phase of a full restore: all subscribers are known to exist, and each is served once restored.</summary>
+    /// <summary>The second phase of a full restore: all subscribers are known to exist, and their history and photos are being restored.</summary>
     Returning = 5,
 }

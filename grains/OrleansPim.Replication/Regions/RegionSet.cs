@@ -72,6 +72,9 @@ public sealed class RegionSet
     /// <summary>The version above which leaders of this process begin (rule B6).</summary>
     internal long Outranking => Volatile.Read(ref _outranking);
 
+    /// <summary>The ledgers whose requests wait for a full restore.</summary>
+    internal WaitingLedgers Waiting { get; } = new();
+
     /// <summary>Whoever chooses a version because of a loss takes a turn.</summary>
     internal AsyncLock Losses { get; } = new();
 

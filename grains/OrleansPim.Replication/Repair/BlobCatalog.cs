@@ -21,7 +21,7 @@ internal static class BlobCatalog
 
     /// <summary>Where registers lie that are no ledger's, and how many parts a name has behind it at most.</summary>
     private static readonly (string Prefix, int Parts)[] Documents =
-        [("states/", 4), ("moves/", 2), ("membership/", 1), ("heartbeats/", 2), ("reminders/", 2), ("trust/", 3)];
+        [("states/", 4), ("moves/", 2), ("membership/", 1), ("heartbeats/", 2), ("reminders/", 2), ("trust/", 3), ("restore/", 1)];
 
     private static readonly SearchValues<char> PartCharacters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.@+=~");

@@ -65,6 +65,22 @@ internal sealed class PackLists
         return new PackLists(store, lists, only);
     }
 
+    /// <summary>Finds the newest pack that an authentic list names.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public static async Task<(string List, PackName Pack)?> FindNewestAsync(IVaultStore store, VaultSeals seals, CancellationToken cancellationToken)
+    {
+        foreach (var file in (await store.ListAsync(Folder, cancellationToken)).Reverse())
+        {
+            if (await TryReadTableAsync(store, file, cancellationToken) is { } bytes && seals.Prove(file.Name, bytes)
+                && VaultJson.TryRead<ListTable>(bytes) is { Packs: [.., var last] } && PackName.TryParse(last.Name, out var name))
+            {
+                return (file.Name, name);
+            }
+        }
+
+        return null;
+    }
+
     /// <summary>The number of the part that has a subscriber's pieces, in every list.</summary>
     public static int PartOf(string subscriber) => BlobHash.Of(System.Text.Encoding.UTF8.GetBytes(subscriber)).ToByteString()[0] % Parts;
 

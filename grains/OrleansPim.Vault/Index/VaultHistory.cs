@@ -1,6 +1,7 @@
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Sorted.Format;
 
 namespace OrleansPim.Vault.Index;
 
@@ -54,6 +55,28 @@ internal sealed class VaultHistory(LedgerId subscriber)
     /// <summary>Content chunks by their names.</summary>
     public IReadOnlyDictionary<BlobHash, StoredPiece> Content => _content;
 
+    /// <summary>The verified state that stands for all pieces before <see cref="Pieces"/>; <see langword="null"/> if none is left out.</summary>
+    public BaseState? Base { get; private set; }
+
+    /// <summary>Whether there is anything to restore.</summary>
+    public bool HasData => Base is not null || _pieces.Count > 0 || Detached.Count > 0;
+
+    /// <summary>The history that a base describes, to which the later pieces can be added.</summary>
+    public static VaultHistory Resume(LedgerId subscriber, BaseRecord record, IEnumerable<StoredPiece> content)
+    {
+        var tip = new EntryChain(record.Sequence, BlobHash.Of(record.LastHash));
+        return new VaultHistory(subscriber)
+        {
+            Tip = tip,
+            Base = record.IsEnded ? null : new BaseState(tip, record.Key, record.Snapshot.Memory),
+            IsEnded = record.IsEnded,
+            EndedKeys = [.. record.EndedKeys],
+            DeletedAt = record.HasDeletedAt ? new DateTimeOffset(record.DeletedAt, TimeSpan.Zero) : null,
+            Acceptance = record.HasAcceptedAt ? new ForkAcceptance(new DateTimeOffset(record.AcceptedAt, TimeSpan.Zero), record.AcceptedReason) : null,
+            _content = content.ToDictionary(stored => stored.Piece.Sha256),
+        };
+    }
+
     /// <summary>Adds the next piece.</summary>
     public void Add(StoredPiece stored)
     {
@@ -99,7 +122,7 @@ internal sealed class VaultHistory(LedgerId subscriber)
             Former = Former,
             Acceptance = Acceptance,
         };
-        (_pieces, _others, ForkTip) = ([stored], [], null);
+        (_pieces, _others, ForkTip, Base) = ([stored], [], null, null);
         _forks.Clear();
         Tip = new EntryChain(stored.Piece.Last, stored.Piece.LastHash ?? default);
         Acceptance = new ForkAcceptance(stored.Pack.Footer.WrittenAt, stored.Piece.Reason ?? string.Empty);
@@ -111,7 +134,7 @@ internal sealed class VaultHistory(LedgerId subscriber)
     {
         if (piece.Last < Tip.Sequence)
             return;
-        (_pieces, _others, _content, ForkTip, Former, Acceptance) = ([], [], [], null, null, null);
+        (_pieces, _others, _content, ForkTip, Former, Acceptance, Base) = ([], [], [], null, null, null, null);
         _forks.Clear();
         Tip = new EntryChain(piece.Last, piece.LastHash ?? default);
         IsEnded = true;
@@ -136,8 +159,11 @@ internal sealed class VaultHistory(LedgerId subscriber)
     }
 }
 
-/// <summary>A piece, and the pack that it lies in.</summary>
-internal readonly record struct StoredPiece(Pack Pack, PackPiece Piece);
+/// <summary>A subscriber's state in a base.</summary>
+/// <param name="Chain">The entry after which it was taken.</param>
+/// <param name="Key">The id of the subscriber's key that encrypts it.</param>
+/// <param name="Encrypted">A <see cref="BaseSnapshot"/>.</param>
+internal sealed record BaseState(EntryChain Chain, string Key, ReadOnlyMemory<byte> Encrypted);
 
 /// <summary>That an operator has declared what the regions have to be history, although it contradicted the vault.</summary>
 /// <param name="At">When.</param>

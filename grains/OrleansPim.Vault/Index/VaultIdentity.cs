@@ -38,6 +38,11 @@ internal sealed record VaultIdentity(int Format, Guid Deployment, DateTimeOffset
         }
     }
 
+    /// <summary>The same for a vault that must exist.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public static async Task<VaultIdentity> RequireAsync(IVaultStore store, CancellationToken cancellationToken) =>
+        await ReadAsync(store, cancellationToken) ?? throw new VaultRefusedException($"{store.Place} is not a backup vault: it has no vault.json.");
+
     private static async Task<VaultIdentity?> FindAsync(IVaultStore store, CancellationToken cancellationToken)
     {
         var (reader, files) = (new PackReader(store), await store.ListAsync(PackName.Folder, cancellationToken));

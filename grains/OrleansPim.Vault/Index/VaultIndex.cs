@@ -40,9 +40,6 @@ internal sealed class VaultIndex
     /// <summary>Packs that are whole and that the vault's own process did not write: what they say does not count.</summary>
     public IReadOnlyList<string> Unsealed { get; private set; } = [];
 
-    /// <summary>Those among them that claim to have newer changes of somebody than all that counts: a former release may have written them.</summary>
-    public IReadOnlyList<string> Newer { get; private set; } = [];
-
     /// <summary>The names of packs that others name and that are gone.</summary>
     public IReadOnlyList<string> Missing { get; private set; } = [];
 
@@ -84,8 +81,7 @@ internal sealed class VaultIndex
     public static async Task<VaultIndex> ReadScopeAsync(
         IVaultStore store, IReadOnlyCollection<DamagedPackException> known, IndexScope scope, CancellationToken cancellationToken)
     {
-        var identity = await VaultIdentity.ReadAsync(store, cancellationToken)
-            ?? throw new VaultRefusedException($"{store.Place} is not a backup vault: it has no vault.json.");
+        var identity = await VaultIdentity.RequireAsync(store, cancellationToken);
         var seals = await VaultSeals.ReadAsync(store, cancellationToken);
         var (index, damaged) = (new VaultIndex(identity, seals, scope), new List<DamagedPackException>(known));
         var files = await (scope.Via ?? store).ListAsync(PackName.Folder, cancellationToken);
@@ -95,7 +91,6 @@ internal sealed class VaultIndex
         // What was replaced may be gone, and nobody misses it.
         index.Damaged = [.. damaged.Where(damage => damage.Claims is null && !index.Replaced.Contains(damage.Pack))];
         index.Unsealed = [.. damaged.Where(damage => damage.Claims is not null).Select(damage => damage.Pack)];
-        index.Newer = [.. damaged.Where(damage => damage.Claims?.Pieces.Any(index.IsNewer) == true).Select(damage => damage.Pack)];
         var absent = index._gaps.Except(index.Replaced, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
         absent.ExceptWith(files.Select(file => file.Name[(PackName.Folder.Length + 1)..]));
         index.Missing = [.. index._gaps.Where(absent.Contains)];
@@ -152,7 +147,7 @@ internal sealed class VaultIndex
         var reader = new PackReader(store);
         var twins = files.GroupBy(file => SealFiles.PlaceOf(file.Name), StringComparer.Ordinal).Where(same => same.Count() > 1).SelectMany(same => same)
             .ToLookup(file => SealFiles.PlaceOf(file.Name), StringComparer.Ordinal);
-        var lists = await PackLists.OpenAsync(store, Seals, _scope.Only, cancellationToken);
+        var lists = await PackLists.OpenAsync(new CheckedReads(store), Seals, _scope.Only, cancellationToken);
         var uncovered = _scope.Tips is null ? lists : lists.For(only: null);
         foreach (var group in VaultFile.InGroups(files.Where(file => !excluded.Contains(file.Name)), ReadLength))
         {
@@ -174,9 +169,6 @@ internal sealed class VaultIndex
     private bool NeedsLostKey(PackPiece piece) =>
         piece is { Key: { } key, Kind: not PieceKind.Ended } && _scope.LostKeys?.Contains((piece.Subscriber, key)) == true;
 
-    private bool IsNewer(PackPiece piece) =>
-        piece.Kind is PieceKind.Entries or PieceKind.State && piece.Last > (_subscribers.TryGetValue(piece.Subscriber, out var history) ? history.Tip.Sequence : 0);
-
     private async Task<(Pack? Pack, bool IsListed, DamagedPackException? Damage)> TryOpenAsync(
         PackLists lists, PackReader reader, VaultFile file, IEnumerable<VaultFile> sameTime, CancellationToken cancellationToken)
     {
@@ -184,13 +176,10 @@ internal sealed class VaultIndex
         {
             var listed = await lists.FindAsync(file, cancellationToken);
             var pack = listed ?? await reader.OpenAsync(file, Seals, cancellationToken);
-            if (Seals.AreThere && await reader.IsCopyAsync(pack, [.. sameTime.Where(other => other != file)], cancellationToken))
-                throw new DamagedPackException(pack.Name.ToString(), "it has the footer of another pack", []) { Claims = pack.Footer };
+            await reader.CheckAsync(pack, [.. sameTime.Where(other => other != file)], Seals, Identity.Deployment, cancellationToken);
             if (_scope.LostKeys is not null && pack.Footer.Pieces.Any(NeedsLostKey))
                 throw LostKeys.Describe(pack.Name, pack.Footer.Pieces.Where(NeedsLostKey).Select(piece => piece.Subscriber));
-            return pack.Footer.Deployment == Identity.Deployment
-                ? (pack, listed is not null, null)
-                : (null, false, new DamagedPackException(pack.Name.ToString(), "it belongs to another deployment", []));
+            return (pack, listed is not null, null);
         }
         catch (DamagedPackException exception)
         {

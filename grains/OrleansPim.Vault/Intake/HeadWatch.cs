@@ -55,6 +55,13 @@ internal sealed class HeadWatch
         }
     }
 
+    /// <summary>Has a ledger count as changed.</summary>
+    public void Forget(LedgerId ledger)
+    {
+        foreach (var heads in _taken.Values)
+            heads.Remove(ledger.Value);
+    }
+
     // Page by page: all heads at once would be garbage that has lived long enough to cost a commit its time.
     private async Task FindAsync(
         LedgerSettings settings, Region region, Dictionary<string, List<KeyValuePair<RegionName, BlobVersion>>> changes, CancellationToken cancellationToken)

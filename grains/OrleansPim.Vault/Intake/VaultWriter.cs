@@ -5,7 +5,9 @@ using OrleansPim.Vault.Forks;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Pruning;
 using OrleansPim.Vault.Rehearsing;
+using OrleansPim.Vault.Runs;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;
@@ -15,7 +17,7 @@ namespace OrleansPim.Vault.Intake;
 
 /// <summary>Brings a vault up to date with the regions, which it only reads.</summary>
 /// <remarks>One at a time in all processes: whoever makes one sees to that. Every call on one scheduler, as a grain's, and one after the other.</remarks>
-internal sealed class VaultWriter
+internal sealed class VaultWriter : IAsyncDisposable
 {
     private const int Concurrency = 8;
 
@@ -30,6 +32,11 @@ internal sealed class VaultWriter
     private readonly RehearsalRound _rehearsals;
     private HeadWatch _heads = new();
     private readonly SortedSet<string> _forked = new(StringComparer.Ordinal);
+    private readonly PruningMarks _prunings;
+    private HashSet<string> _postponed = [];
+
+    // The subscribers of whom a restore test found data missing: true until the next run has taken it again.
+    private readonly Dictionary<LedgerId, bool> _missing = [];
     private bool _isThorough;
     private DateTimeOffset _lookedAt = DateTimeOffset.MinValue;
 
@@ -39,10 +46,10 @@ internal sealed class VaultWriter
     // Whether the daily listing lacked a pack of the index.
     private bool _lacksPacks;
 
-    private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, TipsCache cache, VaultIndex index, PackRound round)
+    private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, TipsCache cache, VaultIndex index, PackRound round, PruningMarks prunings)
     {
         (_settings, _store, _keys, _cache, Index, _round, _excluded) = (settings, store, keys, cache, index, round, round.Damaged.Count);
-        _rehearsals = new RehearsalRound(store, keys, settings.Time);
+        (_rehearsals, _prunings) = (new RehearsalRound(store, keys, settings.Time), prunings);
         _isThorough = _excluded > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack));
     }
 
@@ -54,6 +61,9 @@ internal sealed class VaultWriter
 
     /// <summary>The average number of vault reads a day that <see cref="RehearseAsync"/> may use.</summary>
     public double RestoreTestReadsPerDay { get; set; } = double.PositiveInfinity;
+
+    /// <summary>The restore tests.</summary>
+    public RehearsalRound Rehearsals => _rehearsals;
 
     /// <summary>The time since which every pack has been verified or written.</summary>
     public DateTimeOffset VerifiedSince => _round.FindVerifiedSince(Index.Packs);
@@ -81,17 +91,18 @@ internal sealed class VaultWriter
         var keys = new KeyRing(store);
         await keys.SealAsync(settings.Time.GetUtcNow(), cancellationToken);
         var round = await PackRound.OpenAsync(store, keys.Seals, settings.Time, cancellationToken);
-        var cache = new TipsCache(store, keys, settings.Time);
+        var (cache, prunings) = (new TipsCache(store, keys, settings.Time), new PruningMarks(store));
+        await prunings.HasNewAsync(keys.Seals, cancellationToken);
         var index = await cache.OpenAsync(round.Damaged, cancellationToken);
         keys.Forget(index.Tips.EndedKeys);
-        return new VaultWriter(settings, store, keys, cache, index, round);
+        return new VaultWriter(settings, store, keys, cache, index, round, prunings);
     }
 
     /// <summary>Whether the vault still lies where it was opened: a disk may be gone, or somebody may have deleted the folder.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<bool> IsThereAsync(CancellationToken cancellationToken) =>
         (await VaultIdentity.ReadAsync(_store, cancellationToken))?.Deployment == Index.Identity.Deployment
-        && (Index.Newest is not { } newest || await _store.ReadAsync(newest.Name.Path, 0, 1, cancellationToken) is not null);
+        && (Index.Newest is not { } newest || await ExistsAsync(newest, cancellationToken));
 
     /// <summary>Takes everything that a quorum of regions has and the vault has not.</summary>
     /// <param name="secrets">The service's own files that a restore needs, by name.</param>
@@ -105,8 +116,8 @@ internal sealed class VaultWriter
         await ServiceSecrets.KeepAsync(_store, _keys.Seals, secrets, startedAt, cancellationToken);
         await _keys.RefreshAsync(cancellationToken);
 
-        // Tips become inexact when new packs close a gap. A pruner deletes the oldest pack first.
-        if (!Index.Tips.IsExact || (Index.Packs is [var oldest, ..] && await _store.ReadAsync(oldest.Name.Path, 0, 1, cancellationToken) is null))
+        // Tips become inexact when new packs close a gap. A pruning that was interrupted, or ran in an older version, leaves no mark.
+        if (await _prunings.HasNewAsync(_keys.Seals, cancellationToken) || !Index.Tips.IsExact || await IsOldestGoneAsync(cancellationToken))
             await RenewAsync(cancellationToken);
         var regions = ReadOnlyRegions.Of(_settings);
         var sink = new PackSink(_store, Index, _keys, _settings.Time, _rehearsals.Add);
@@ -129,6 +140,9 @@ internal sealed class VaultWriter
         foreach (var change in changes.Where(change => !postponed.ContainsKey(change.Ledger.Value)))
             _heads.Take(change);
         _isThorough &= postponed.Count > 0;
+        _postponed = [.. postponed.Keys];
+        foreach (var change in changes.Where(change => _missing.ContainsKey(change.Ledger) && !postponed.ContainsKey(change.Ledger.Value)))
+            _missing[change.Ledger] = false;
         await Index.ListAsync(_store, cancellationToken);
         await _cache.SaveAsync(Index, cancellationToken);
         if ((startedAt - _lookedAt).Duration() >= LookInterval)
@@ -153,8 +167,29 @@ internal sealed class VaultWriter
     /// <param name="interval">The time until the next call.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="VaultUnavailableException">The vault cannot be read or written.</exception>
-    public Task<RehearsalNote> RehearseAsync(TimeSpan interval, CancellationToken cancellationToken) =>
-        _rehearsals.GoOnAsync(ReadOnlyRegions.Of(_settings), Index, interval, RestoreTestReadsPerDay, cancellationToken);
+    /// <remarks>The next run, or the one that follows the next <see cref="VerifyAsync"/>, backs up again what a test finds missing.</remarks>
+    public async Task<RehearsalNote> RehearseAsync(TimeSpan interval, CancellationToken cancellationToken)
+    {
+        var (note, step) = await _rehearsals.GoOnAsync(ReadOnlyRegions.Of(_settings), Index, _postponed, interval, RestoreTestReadsPerDay, cancellationToken);
+        foreach (var pack in step?.Suspects ?? [])
+            await _round.VerifyAsync(pack, cancellationToken);
+        foreach (var healed in _missing.Keys.Where(ledger => !note.Differing.ContainsKey(ledger.Value)).ToList())
+            _missing.Remove(healed);
+
+        // Once for each finding: data that the regions lack too stays missing.
+        List<LedgerId> found = [.. (step?.Missing ?? []).Where(ledger => note.Differing.ContainsKey(ledger.Value) && _missing.TryAdd(ledger, true))];
+        found.ForEach(_heads.Forget);
+        if (found.Count > 0)
+        {
+            var listing = await PackListing.ReadAsync(_store, cancellationToken);
+            _lacksPacks |= Index.Packs.Any(pack => !listing.Contains(pack.Name.ToString()));
+        }
+
+        return note;
+    }
+
+    /// <summary>Deletes the scratch files of the restore tests.</summary>
+    public ValueTask DisposeAsync() => _rehearsals.DisposeAsync();
 
     /// <summary>Finds where the regions and the vault part.</summary>
     /// <returns><see langword="null"/> if the subscriber's ledger continues what the vault has.</returns>
@@ -209,9 +244,25 @@ internal sealed class VaultWriter
 
         // A round may take a month, but a listing shows a deleted pack at once.
         _lacksPacks = Index.Packs.ExceptBy(index.Packs.Select(pack => pack.Name.Sha256), pack => pack.Name.Sha256).Any();
-        Unsealed = await VaultInventory.FindUnsealedAsync(_store, index, cancellationToken);
+        Unsealed = await VaultInventory.FindUnsealedAsync(_store, index.Seals, index.Unsealed, cancellationToken);
         await AdoptAsync(await ServiceSecrets.FindKnownAsync(_store, _keys.Seals, Unsealed, cancellationToken), cancellationToken);
         _lookedAt = now;
+    }
+
+    private async Task<bool> IsOldestGoneAsync(CancellationToken cancellationToken) =>
+        Index.Packs is [var oldest, ..] && !await ExistsAsync(oldest, cancellationToken);
+
+    // An unreadable pack exists, and must not stop the backups.
+    private async Task<bool> ExistsAsync(Pack pack, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await new CheckedReads(_store).ReadAsync(pack.Name.Path, 0, 1, cancellationToken) is not null;
+        }
+        catch (InvalidDataException)
+        {
+            return true;
+        }
     }
 
     // What is missing then is taken again.
@@ -227,7 +278,7 @@ internal sealed class VaultWriter
     {
         try
         {
-            if (await intake.RunAsync(_isThorough, cancellationToken))
+            if (await intake.RunAsync(_isThorough || _missing.GetValueOrDefault(ledger), cancellationToken))
                 _forked.Remove(ledger.Value);
             else
                 _forked.Add(ledger.Value);

@@ -150,6 +150,14 @@ internal sealed class KeyRing(IVaultStore store)
             Set(subscriber, secrets);
     }
 
+    /// <summary>The same for the keys of one subscriber.</summary>
+    public void Forget(string subscriber, IReadOnlyList<string> ids)
+    {
+        _ended.UnionWith(ids);
+        if (ids.Count > 0 && _keys.TryGetValue(subscriber, out var secrets))
+            Set(subscriber, secrets);
+    }
+
     /// <summary>Writes all keys together, but those that ended.</summary>
     /// <exception cref="VaultUnavailableException">The sheets that there were go on to count.</exception>
     public Task RenewAsync(DateTimeOffset now, CancellationToken cancellationToken) => TakeTurnAsync(

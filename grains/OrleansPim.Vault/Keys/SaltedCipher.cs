@@ -28,15 +28,15 @@ internal static class SaltedCipher
 
     /// <summary>Decrypts.</summary>
     /// <returns><see langword="null"/> if it was not encrypted so, or mostly if the secret is another one.</returns>
-    public static byte[]? TryDecrypt(string secret, byte[] bytes)
+    public static byte[]? TryDecrypt(string secret, ReadOnlySpan<byte> bytes)
     {
         var start = Magic.Length + SaltLength;
-        if (bytes.Length < start + BlockLength || !bytes.AsSpan().StartsWith(Magic))
+        if (bytes.Length < start + BlockLength || !bytes.StartsWith(Magic))
             return null;
         using var aes = Open(secret, bytes, out var vector);
         try
         {
-            return aes.DecryptCbc(bytes.AsSpan(start), vector);
+            return aes.DecryptCbc(bytes[start..], vector);
         }
         catch (CryptographicException)
         {
@@ -44,10 +44,10 @@ internal static class SaltedCipher
         }
     }
 
-    private static Aes Open(string secret, byte[] bytes, out byte[] vector)
+    private static Aes Open(string secret, ReadOnlySpan<byte> bytes, out byte[] vector)
     {
         Span<byte> derived = stackalloc byte[KeyLength + BlockLength];
-        Rfc2898DeriveBytes.Pbkdf2(secret, bytes.AsSpan(Magic.Length, SaltLength), derived, iterations: 1, HashAlgorithmName.SHA256);
+        Rfc2898DeriveBytes.Pbkdf2(secret, bytes.Slice(Magic.Length, SaltLength), derived, iterations: 1, HashAlgorithmName.SHA256);
         vector = derived[KeyLength..].ToArray();
         var aes = Aes.Create();
         aes.SetKey(derived[..KeyLength]);

@@ -14,6 +14,9 @@ internal sealed class DamagedPackException(string pack, string reason, IReadOnly
     /// <summary>Who is in it; empty if its end cannot be read either.</summary>
     public IReadOnlyList<string> Subscribers { get; } = subscribers;
 
+    /// <summary>Whether the file was listed, and is no longer there.</summary>
+    public bool IsGone { get; init; }
+
     /// <summary>What it says of itself if it is whole, and the vault's own process did not write it.</summary>
     public PackFooter? Claims { get; init; }
 }

@@ -4,7 +4,7 @@ using OrleansPim.Replication.Blobs;
 namespace OrleansPim.Vault.Packs;
 
 /// <summary>The name of a pack: when it was written, so that names are in the order of writing, and the SHA-256 of all its bytes.</summary>
-internal readonly record struct PackName(DateTimeOffset Time, BlobHash Sha256)
+internal readonly record struct PackName(DateTimeOffset Time, BlobHash Sha256) : IComparable<PackName>
 {
     /// <summary>The folder of all packs.</summary>
     public const string Folder = "packs";
@@ -21,13 +21,17 @@ internal readonly record struct PackName(DateTimeOffset Time, BlobHash Sha256)
     /// <summary>Formats a time for a file name, so that names sort by time.</summary>
     public static string TextOf(DateTimeOffset time) => time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
 
+    /// <summary>Reads a time that <see cref="TextOf"/> formatted.</summary>
+    public static bool TryParseTime(string text, out DateTimeOffset time) =>
+        DateTimeOffset.TryParseExact(text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time);
+
     /// <summary>Reads the name of a file, without its folder.</summary>
     public static bool TryParse(string? text, out PackName name)
     {
         name = default;
         if (text?.Split('-') is not [var time, var rest] || !rest.EndsWith(Suffix, StringComparison.Ordinal)
             || !BlobHash.TryParse(rest[..^Suffix.Length], out var hash)
-            || !DateTimeOffset.TryParseExact(time, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at))
+            || !TryParseTime(time, out var at))
         {
             return false;
         }
@@ -35,6 +39,9 @@ internal readonly record struct PackName(DateTimeOffset Time, BlobHash Sha256)
         name = new PackName(at, hash);
         return true;
     }
+
+    /// <summary>Compares in the order of the names' text.</summary>
+    public int CompareTo(PackName other) => (Time, Sha256.First, Sha256.Second).CompareTo((other.Time, other.Sha256.First, other.Sha256.Second));
 
     public override string ToString() => $"{TextOf(Time)}-{Sha256}{Suffix}";
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Vault.Keys;
@@ -10,7 +11,7 @@ namespace OrleansPim.Vault.Packs;
 /// <summary>Reads packs, and proves whatever it returns.</summary>
 /// <param name="store">Where the vault lies.</param>
 /// <param name="keys">The subscribers' keys; <see langword="null"/> for one that reads them itself once it needs them.</param>
-/// <remarks>Thread-safe.</remarks>
+/// <remarks>A pack that is <see cref="CheckedReads">unreadable</see> while the storage answers counts as damaged. Thread-safe.</remarks>
 internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
 {
     /// <summary>The length of the number at the very end.</summary>
@@ -22,9 +23,14 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     /// <summary>Most footers are read together with the trailer.</summary>
     private const int FirstReadLength = 16 * 1024;
 
-    private const int SliceLength = 4 * 1024 * 1024;
+    /// <summary>Pieces with at most this many other bytes between them are read with one request.</summary>
+    private const int MaximumGap = 256 * 1024;
 
     private readonly KeyRing _keys = keys ?? new KeyRing(store);
+    private readonly CheckedReads _store = store as CheckedReads ?? new CheckedReads(store);
+
+    /// <summary>The most bytes of one request, unless a single piece or footer is longer.</summary>
+    public int SliceLength { get; init; } = 4 * 1024 * 1024;
 
     /// <summary>What every pack begins with.</summary>
     public static ReadOnlySpan<byte> Magic => "PIMVAULT1\n"u8;
@@ -36,23 +42,29 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     /// <exception cref="DamagedPackException">It is cut off or damaged, or has no seal.</exception>
     /// <exception cref="Index.VaultRefusedException">A newer release wrote it.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task<Pack> OpenAsync(VaultFile file, VaultSeals seals, CancellationToken cancellationToken)
+    public async Task<Pack> OpenAsync(VaultFile file, VaultSeals seals, CancellationToken cancellationToken) =>
+        (await OpenAsync(file, seals, FirstReadLength, cancellationToken)).Pack;
+
+    /// <summary>The same, and returns the pack's last bytes: at least as many as asked for, or the whole pack.</summary>
+    /// <inheritdoc cref="OpenAsync(VaultFile, VaultSeals, CancellationToken)"/>
+    public async Task<(Pack Pack, byte[] End)> OpenAsync(VaultFile file, VaultSeals seals, int endLength, CancellationToken cancellationToken)
     {
         var text = file.Name[(file.Name.LastIndexOf('/') + 1)..];
         if (!PackName.TryParse(text, out var name))
             throw new DamagedPackException(text, "its name is not a valid pack name", []);
         try
         {
-            var (footer, isSealed) = PackFooter.Read(name, await ReadFooterAsync(file, cancellationToken), seals);
+            var (bytes, end) = await ReadFooterAsync(file, Math.Max(endLength, FirstReadLength), cancellationToken);
+            var (footer, isSealed) = PackFooter.Read(name, bytes, seals);
             if (!isSealed)
                 throw new DamagedPackException(text, "it has no valid MAC (seal) of this vault", []) { Claims = footer };
             return footer.Pieces.All(piece => piece.Offset >= Magic.Length && piece.Length >= 0 && piece.Offset + piece.Length <= file.Length)
-                ? new Pack(name, file.Length, footer)
+                ? (new Pack(name, file.Length, footer), end)
                 : throw new InvalidDataException("it lists pieces beyond its end");
         }
         catch (InvalidDataException exception)
         {
-            throw new DamagedPackException(text, exception.Message, []);
+            throw new DamagedPackException(text, exception.Message, []) { IsGone = exception.InnerException is FileNotFoundException };
         }
     }
 
@@ -61,19 +73,53 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     /// <exception cref="VaultUnavailableException">The storage failed, or the pack is gone, although its end was read: what a pruning needed of it lies in a new one.</exception>
     public async Task<byte[]> ReadAsync(Pack pack, PackPiece piece, CancellationToken cancellationToken)
     {
-        var content = await store.ReadAsync(pack.Name.Path, piece.Offset, piece.Length, cancellationToken)
-            ?? throw new VaultUnavailableException($"Pack {pack.Name} is no longer in the vault {store.Place}: 'pim vault prune' may have replaced it.");
-        if (piece.Key is { } id)
+        byte[]? bytes;
+        try
         {
-            var key = await _keys.FindAsync(piece.Subscriber, id, cancellationToken)
-                ?? throw new DamagedPackException(pack.Name.ToString(),
-                    $"part of it is encrypted with key {id}, which is on no intact key sheet", [piece.Subscriber]);
-            content = SaltedCipher.TryDecrypt(key.Secret, content);
+            bytes = await _store.ReadAsync(pack.Name.Path, piece.Offset, piece.Length, cancellationToken);
+        }
+        catch (InvalidDataException exception)
+        {
+            throw Damaged(pack, exception.Message);
         }
 
-        return content is not null && BlobHash.Of(content) == piece.Sha256
-            ? content
-            : throw Damaged(pack, $"its {piece.Length} bytes at offset {piece.Offset} are damaged");
+        if (bytes is null)
+            throw Gone($"{pack.Name}");
+        return await TryDecodeAsync(pack, piece, bytes, cancellationToken)
+            ?? throw Damaged(pack, $"its {piece.Length} bytes at offset {piece.Offset} are damaged");
+    }
+
+    /// <summary>The failure of a reader whose listing is out of date. What a pruning needed of the pack is in a newer one.</summary>
+    public VaultUnavailableException Gone(string pack) =>
+        new($"Pack {pack} is no longer in the vault {store.Place}: 'pim vault prune' may have replaced it.");
+
+    /// <summary>Proves the copy of a piece, and reads the pack if there is no intact copy.</summary>
+    /// <inheritdoc cref="ReadAsync(Pack, PackPiece, CancellationToken)"/>
+    public async ValueTask<byte[]> ReadAsync(StoredPiece stored, CancellationToken cancellationToken) =>
+        (stored.Copy.IsEmpty ? null : await TryDecodeAsync(stored.Pack, stored.Piece, stored.Copy, cancellationToken))
+        ?? await ReadAsync(stored.Pack, stored.Piece, cancellationToken);
+
+    /// <summary>Adds copies to pieces, with one request for neighbours in a pack. Only one request's bytes are read ahead.</summary>
+    /// <returns>All pieces, by pack and offset. A piece that cannot be read has no copy, so that reading it reports the reason.</returns>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async IAsyncEnumerable<IReadOnlyList<StoredPiece>> FetchAsync(
+        IEnumerable<StoredPiece> pieces, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var group = new List<StoredPiece>();
+        foreach (var stored in pieces.OrderBy(stored => stored.Pack.Name).ThenBy(stored => stored.Piece.Offset))
+        {
+            if (group is [var first, ..] && (first.Pack.Name != stored.Pack.Name || stored.End - first.Piece.Offset > SliceLength
+                || stored.Piece.Offset - group[^1].End > MaximumGap))
+            {
+                yield return await CopyAsync(group, cancellationToken);
+                group = [];
+            }
+
+            group.Add(stored);
+        }
+
+        if (group.Count > 0)
+            yield return await CopyAsync(group, cancellationToken);
     }
 
     /// <summary>Reads all of a pack and compares it with its name.</summary>
@@ -81,8 +127,31 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task VerifyAsync(Pack pack, CancellationToken cancellationToken)
     {
-        if ((await HashAsync(pack.Name.Path, pack.Length, cancellationToken) ?? throw Damaged(pack, "it is missing")) != pack.Name.Sha256)
-            throw Damaged(pack, "its content does not match the hash in its name");
+        try
+        {
+            if ((await HashAsync(pack.Name.Path, pack.Length, cancellationToken) ?? throw Damaged(pack, "it is missing")) != pack.Name.Sha256)
+                throw Damaged(pack, "its content does not match the hash in its name");
+        }
+        catch (InvalidDataException exception)
+        {
+            throw Damaged(pack, exception.Message);
+        }
+    }
+
+    /// <summary>Refuses a pack of another deployment, and one that has the footer of another pack.</summary>
+    /// <param name="pack">A pack whose footer is authenticated.</param>
+    /// <param name="twins">The other files with the same time in their names.</param>
+    /// <param name="seals">The vault's seals.</param>
+    /// <param name="deployment">The vault's deployment.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="DamagedPackException">It is refused.</exception>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async Task CheckAsync(Pack pack, IReadOnlyList<VaultFile> twins, VaultSeals seals, Guid deployment, CancellationToken cancellationToken)
+    {
+        if (seals.AreThere && await IsCopyAsync(pack, twins, cancellationToken))
+            throw new DamagedPackException(pack.Name.ToString(), "it has the footer of another pack", []) { Claims = pack.Footer };
+        if (pack.Footer.Deployment != deployment)
+            throw new DamagedPackException(pack.Name.ToString(), "it belongs to another deployment", []);
     }
 
     /// <summary>Whether somebody has put the end of another pack behind something else: a seal covers the end and the time in the name, and whoever may add files makes up the rest.</summary>
@@ -90,7 +159,7 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     /// <param name="twins">The others with that time in their names: the true one is among them.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task<bool> IsCopyAsync(Pack pack, IReadOnlyList<VaultFile> twins, CancellationToken cancellationToken)
+    private async Task<bool> IsCopyAsync(Pack pack, IReadOnlyList<VaultFile> twins, CancellationToken cancellationToken)
     {
         if (twins.Count == 0 || pack.Footer.Body is not { } body || await HoldsAsync(new VaultFile(pack.Name.Path, pack.Length), body, cancellationToken))
             return false;
@@ -107,11 +176,34 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
     private static DamagedPackException Damaged(Pack pack, string reason) =>
         new(pack.Name.ToString(), reason, pack.Subscribers);
 
+    private async ValueTask<byte[]?> TryDecodeAsync(Pack pack, PackPiece piece, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        if (piece.Key is not { } id)
+            return BlobHash.Of(bytes.Span) == piece.Sha256 ? bytes.ToArray() : null;
+        var key = await _keys.FindAsync(piece.Subscriber, id, cancellationToken)
+            ?? throw new DamagedPackException(pack.Name.ToString(), $"part of it is encrypted with key {id}, which is on no intact key sheet", [piece.Subscriber]);
+        return SaltedCipher.TryDecrypt(key.Secret, bytes.Span) is { } content && BlobHash.Of(content) == piece.Sha256 ? content : null;
+    }
+
+    private async Task<IReadOnlyList<StoredPiece>> CopyAsync(List<StoredPiece> group, CancellationToken cancellationToken)
+    {
+        var (pack, start) = (group[0].Pack, group[0].Piece.Offset);
+        try
+        {
+            var bytes = await TableFile.ReadAsync(_store, new VaultFile(pack.Name.Path, pack.Length), start, group.Max(one => one.End) - start, cancellationToken);
+            return [.. group.Select(stored => stored with { Copy = bytes.AsMemory((int)(stored.Piece.Offset - start), stored.Piece.Length) })];
+        }
+        catch (InvalidDataException)
+        {
+            return group;
+        }
+    }
+
     private async Task<bool> HoldsAsync(VaultFile file, BlobHash body, CancellationToken cancellationToken)
     {
         try
         {
-            var footer = await ReadFooterAsync(file, cancellationToken);
+            var (footer, _) = await ReadFooterAsync(file, FirstReadLength, cancellationToken);
             return await HashAsync(file.Name, file.Length - footer.Length - TrailerLength, cancellationToken) == body;
         }
         catch (InvalidDataException)
@@ -126,7 +218,7 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         for (long offset = 0; offset < length; offset += SliceLength)
         {
-            if (await store.ReadAsync(name, offset, (int)Math.Min(SliceLength, length - offset), cancellationToken) is not { } slice)
+            if (await _store.ReadAsync(name, offset, (int)Math.Min(SliceLength, length - offset), cancellationToken) is not { } slice)
                 return null;
             hash.AppendData(slice);
         }
@@ -134,9 +226,9 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         return BlobHash.Of(Google.Protobuf.ByteString.CopyFrom(hash.GetHashAndReset()));
     }
 
-    private async Task<byte[]> ReadFooterAsync(VaultFile file, CancellationToken cancellationToken)
+    private async Task<(byte[] Footer, byte[] End)> ReadFooterAsync(VaultFile file, int endLength, CancellationToken cancellationToken)
     {
-        var end = await ReadEndAsync(file, FirstReadLength, cancellationToken);
+        var end = await ReadEndAsync(file, endLength, cancellationToken);
         if (end.Length < TrailerLength)
             throw new InvalidDataException("it is truncated");
         var length = BinaryPrimitives.ReadInt64BigEndian(end.AsSpan(^TrailerLength..));
@@ -145,9 +237,10 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         var needed = (int)length + TrailerLength;
         if (end.Length < needed)
             end = await ReadEndAsync(file, needed, cancellationToken);
-        return end.Length >= needed ? end[^needed..^TrailerLength] : throw new InvalidDataException("it is truncated");
+        return end.Length >= needed ? (end[^needed..^TrailerLength], end) : throw new InvalidDataException("it is truncated");
     }
 
     private async Task<byte[]> ReadEndAsync(VaultFile file, int length, CancellationToken cancellationToken) =>
-        await store.ReadAsync(file.Name, Math.Max(0, file.Length - length), length, cancellationToken) ?? throw new InvalidDataException("it is missing");
+        await _store.ReadAsync(file.Name, Math.Max(0, file.Length - length), length, cancellationToken)
+        ?? throw new InvalidDataException("it is missing", new FileNotFoundException());
 }

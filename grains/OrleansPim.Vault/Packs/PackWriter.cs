@@ -33,10 +33,13 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     public bool IsEmpty => _pieces.Count == 0;
 
     /// <summary>Whether it is time to write it.</summary>
-    public bool IsFull => _length >= FullLength || _pieces.Count >= MaximumPieces;
+    public bool IsFull => Exceeds(FullLength);
 
     /// <summary>The names of packs that may be deleted once this one is there; <see langword="null"/> for none.</summary>
     public IReadOnlyList<string>? Replaces { get; set; }
+
+    /// <summary>Whether it has a number of bytes, or as many pieces as a pack may have.</summary>
+    public bool Exceeds(int length) => _length >= length || _pieces.Count >= MaximumPieces;
 
     /// <summary>A state as a pack holds it.</summary>
     public static Replication.Ledger.Format.SnapshotChunkRecord RecordsOf(SubscriberState state)

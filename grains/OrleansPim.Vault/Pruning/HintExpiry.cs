@@ -1,5 +1,6 @@
 using OrleansPim.Vault.Checkpoints;
-using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Storage;
 using OrleansPim.Vault.Verifying;
 
@@ -10,18 +11,20 @@ internal static class HintExpiry
 {
     /// <summary>Keeps only the newest note and checkpoint. A checkpoint goes with its packs, because it repeats their ids and hashes.</summary>
     /// <param name="vault">The vault.</param>
-    /// <param name="index">The packs before the pruning.</param>
+    /// <param name="seals">Its seals.</param>
+    /// <param name="packs">The usable packs before the pruning.</param>
     /// <param name="hasPruned">Whether packs were deleted since.</param>
     /// <param name="now">The current time.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static async Task RunAsync(IPrunableVault vault, VaultIndex index, bool hasPruned, DateTimeOffset now, CancellationToken cancellationToken)
+    public static async Task RunAsync(
+        IPrunableVault vault, VaultSeals seals, IReadOnlyList<Pack> packs, bool hasPruned, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var notes = await vault.ListAsync(VerificationNote.Folder, cancellationToken);
-        var note = await VerificationNote.ReadAsync(vault, index.Seals, now, cancellationToken);
+        var note = await VerificationNote.ReadAsync(vault, seals, now, cancellationToken);
         var checkpoints = await vault.ListAsync(Checkpoint.Folder, cancellationToken);
-        var newest = hasPruned ? null : await Checkpoint.FindAsync(vault, index.Seals, now, cancellationToken);
-        var checkpoint = newest is not null && newest.Matches(index.Packs) ? newest.Name : null;
+        var newest = hasPruned ? null : await Checkpoint.FindAsync(vault, seals, now, cancellationToken);
+        var checkpoint = newest is not null && newest.Matches(packs) ? newest.Name : null;
         foreach (var file in checkpoints.Concat(notes).Where(file => file.Name != checkpoint && file.Name != note?.Name))
             await vault.TryDeleteAsync(file.Name, cancellationToken);
     }

@@ -2,49 +2,44 @@ using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Index;
-using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Pruning;
 
 /// <summary>Writes new packs with all that is still needed of old ones.</summary>
-/// <param name="vault">The vault.</param>
-/// <param name="index">What is in it.</param>
+/// <param name="vault">Reads the whole history of a subscriber where the old packs do not suffice.</param>
+/// <param name="source">The old packs, by subscriber.</param>
+/// <param name="plan">Chooses each subscriber's history.</param>
 /// <param name="old">The packs that are to go.</param>
-/// <param name="keys">The subscribers' keys, which were read.</param>
-internal sealed class PackReplacement(IVaultStore vault, VaultIndex index, IReadOnlyList<Pack> old, KeyRing keys)
+/// <param name="newest">The vault's newest pack.</param>
+internal sealed class PackReplacement(VaultReader vault, PruningSource source, PruningPlan plan, IReadOnlyList<Pack> old, Pack newest)
 {
-    private readonly PackReader _reader = new(vault, keys);
+    /// <summary>Larger than a backup's pack, since a pruning has its process to itself and each pack costs requests.</summary>
+    private const int PackLength = 30 * 1024 * 1024;
+
     private readonly HashSet<PackName> _names = [.. old.Select(pack => pack.Name)];
-
-    // For each subscriber, the piece with the newest entry in the old packs.
-    private readonly Dictionary<string, PackPiece?> _newest = old.SelectMany(pack => pack.Footer.Pieces).Where(piece => piece.Kind != PieceKind.Content)
-        .GroupBy(piece => piece.Subscriber, StringComparer.Ordinal)
-        .ToDictionary(pieces => pieces.Key, pieces => pieces.MaxBy(piece => piece.Last), StringComparer.Ordinal);
-
-    private PackWriter _writer = new(vault, index.Identity.Deployment, index.Newest, keys);
+    private PackWriter _writer = NewWriter(vault, newest);
 
     /// <summary>How many bytes the new packs have.</summary>
     public long Length { get; private set; }
 
     /// <summary>Writes them, and reads them back.</summary>
-    /// <returns>Those of the old packs that may go. One stays as long as somebody is in it whose history cannot be added up: nobody may miss what it has.</returns>
+    /// <returns>Those of the old packs that may go. A pack stays if it contains a subscriber whose history cannot be replayed.</returns>
     /// <exception cref="VaultRefusedException">What was written is damaged.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<IReadOnlyList<Pack>> RunAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var needed = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var history in old.SelectMany(pack => pack.Subscribers).Distinct(StringComparer.Ordinal).Select(subscriber => index.Subscribers[subscriber]).ToList())
+        var needed = new HashSet<PackName>();
+        await foreach (var subscriber in source.ReadAsync(readsStates: true, cancellationToken))
         {
-            if (history.IsEnded)
-                await KeepEndAsync(history, now, cancellationToken);
-            else if (!await TryKeepAsync(history, now, cancellationToken))
-                needed.Add(history.Subscriber.Value);
+            if (subscriber.Old.Any(IsOld) && !await TryKeepAsync(subscriber, now, cancellationToken))
+                needed.UnionWith(subscriber.Old.Select(stored => stored.Pack.Name));
         }
 
-        var replaced = old.Where(pack => !pack.Subscribers.Any(needed.Contains)).ToList();
+        var replaced = old.Where(pack => !needed.Contains(pack.Name)).ToList();
         if (replaced.Count > 0)
         {
             _writer.Replaces = [.. replaced.Select(pack => pack.Name.ToString())];
@@ -54,40 +49,66 @@ internal sealed class PackReplacement(IVaultStore vault, VaultIndex index, IRead
         return replaced;
     }
 
-    // Packs that stay may still hold something of the account.
-    private async Task KeepEndAsync(VaultHistory history, DateTimeOffset now, CancellationToken cancellationToken)
+    private static PackWriter NewWriter(VaultReader vault, Pack previous) => new(vault.View.Store, vault.View.Identity.Deployment, previous, vault.Keys);
+
+    private bool IsOld(StoredPiece stored) => _names.Contains(stored.Pack.Name);
+
+    private async Task<bool> TryKeepAsync(OldHistory subscriber, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        foreach (var key in history.EndedKeys.DefaultIfEmpty())
-            await AddAsync(pack => pack.End(history.Subscriber, history.Tip, key), now, cancellationToken);
+        var (history, isWhole) = await plan.ResolveAsync(subscriber, cancellationToken);
+        if (history.IsEnded)
+        {
+            // Packs that stay may still hold something of the account.
+            foreach (var key in history.EndedKeys.Distinct(StringComparer.Ordinal).DefaultIfEmpty())
+                await AddAsync(pack => pack.End(history.Subscriber, history.Tip, key), now, cancellationToken);
+            return true;
+        }
+
+        vault.Keys.Forget(history.Subscriber.Value, history.EndedKeys);
+        return await TryKeepAsync(history, isWhole, now, cancellationToken)
+            || (!isWhole && await TryKeepAsync(await vault.ReadWholeAsync(history.Subscriber, cancellationToken), isWhole: true, now, cancellationToken));
     }
 
-    private async Task<bool> TryKeepAsync(VaultHistory history, DateTimeOffset now, CancellationToken cancellationToken)
+    private async Task<bool> TryKeepAsync(VaultHistory history, bool isWhole, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var last = _newest.GetValueOrDefault(history.Subscriber.Value);
+        var (pieces, content) = (history.Pieces.Concat(history.Others).ToList(), history.Content.Values.Where(IsOld).ToList());
+
+        // Of a subscriber with nothing but photos in the old packs, all else lies in others that stay.
+        if (pieces.Where(IsOld).Select(stored => stored.Piece).MaxBy(piece => piece.Last) is not { LastHash: { } hash, LastTime: { } time } last)
+            return await TryKeepAsync(history.Subscriber, content, now, cancellationToken);
+
+        var (replay, named) = (new HistoryReplay(source.Packs, history, SubscriberState.Empty, new HistoryMoment(last.Last, null)), new HashSet<BlobHash>());
+        await foreach (var run in replay.ReadAsync(cancellationToken))
+            named.UnionWith(run.Where(entry => entry.Sequence > last.Last).SelectMany(SubscriberState.ContentOf));
+        if (replay.LastCommon < last.Last || replay.Past?.Sequence != last.Last)
+            return false;
+
+        // What a later state or a lost entry names is not known, so all content stays then.
+        var states = pieces.FindAll(stored => stored.Piece.Kind == PieceKind.State && !IsOld(stored) && !source.Findings.Replaced.Contains($"{stored.Pack.Name}"));
+        named.UnionWith(replay.Past.Chunks());
+        var keepsAll = replay.Lost.Count > 0 || states.Exists(stored => stored.Piece.Last > last.Last);
+        var kept = content.FindAll(stored => keepsAll || named.Contains(stored.Piece.Sha256));
+
+        // A later entry may name a chunk again, so only the whole history can give one up.
+        if ((kept.Count < content.Count && !isWhole) || !await TryKeepAsync(history.Subscriber, kept, now, cancellationToken))
+            return false;
+
+        // An interrupted pruning may have written the state already.
+        if (replay.Unreadable.Count > 0 || !states.Exists(stored => stored.Piece.LastHash == hash))
+            await AddAsync(pack => pack.Add(history.Subscriber, new EntryChain(last.Last, hash), time, PackWriter.RecordsOf(replay.Past)), now, cancellationToken);
+        return true;
+    }
+
+    private async Task<bool> TryKeepAsync(LedgerId subscriber, List<StoredPiece> chunks, DateTimeOffset now, CancellationToken cancellationToken)
+    {
         try
         {
-            // Of who has nothing but photos in the old packs, all else lies in others that stay.
-            if (last is not { LastHash: { } hash, LastTime: { } time })
+            await foreach (var stored in source.Packs.FetchAsync(chunks, cancellationToken).SelectMany(group => group))
             {
-                await KeepContentAsync(history, needed: null, now, cancellationToken);
-                return true;
+                var content = await source.Packs.ReadAsync(stored, cancellationToken);
+                await AddAsync(pack => pack.Add(subscriber, content), now, cancellationToken);
             }
 
-            var later = new HashSet<BlobHash>();
-            var replay = new HistoryReplay(_reader, history, SubscriberState.Empty, new HistoryMoment(last.Last, null));
-            await foreach (var run in replay.ReadAsync(cancellationToken))
-                later.UnionWith(run.Where(entry => entry.Sequence > last.Last).SelectMany(SubscriberState.ContentOf));
-            if (replay.Lost.Count > 0 || replay.Past?.Sequence != last.Last)
-                return false;
-
-            // What a later state names is not looked up: its photos stay, all of them.
-            var states = history.Pieces.Concat(history.Others).Where(stored => stored.Piece.Kind == PieceKind.State && Stays(stored.Pack)).ToList();
-            later.UnionWith(replay.Past.Chunks());
-            await KeepContentAsync(history, states.Exists(stored => stored.Piece.Last > last.Last) ? null : later, now, cancellationToken);
-
-            // A pruning before this one may have written it already, and left the pack where it was.
-            if (!states.Exists(stored => stored.Piece.LastHash == hash))
-                await AddAsync(pack => pack.Add(history.Subscriber, new EntryChain(last.Last, hash), time, PackWriter.RecordsOf(replay.Past)), now, cancellationToken);
             return true;
         }
         catch (DamagedPackException)
@@ -96,39 +117,28 @@ internal sealed class PackReplacement(IVaultStore vault, VaultIndex index, IRead
         }
     }
 
-    private bool Stays(Pack pack) => !_names.Contains(pack.Name) && !index.Replaced.Contains(pack.Name.ToString());
-
-    private async Task KeepContentAsync(VaultHistory history, HashSet<BlobHash>? needed, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        foreach (var (chunk, stored) in history.Content.Where(content => _names.Contains(content.Value.Pack.Name) && needed?.Contains(content.Key) != false))
-        {
-            var content = await _reader.ReadAsync(stored.Pack, stored.Piece, cancellationToken);
-            await AddAsync(pack => pack.Add(history.Subscriber, content), now, cancellationToken);
-        }
-    }
-
     private async Task AddAsync(Action<PackWriter> add, DateTimeOffset now, CancellationToken cancellationToken)
     {
         add(_writer);
-        if (_writer.IsFull)
+        if (_writer.Exceeds(PackLength))
             await WriteAsync(now, cancellationToken);
     }
 
     private async Task WriteAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         var pack = await _writer.WriteAsync(now, cancellationToken);
+        _writer = NewWriter(vault, pack);
         try
         {
-            await _reader.VerifyAsync(pack, cancellationToken);
+            await source.Packs.VerifyAsync(pack, cancellationToken);
         }
         catch (DamagedPackException exception)
         {
             throw new VaultRefusedException(
                 "Nothing was deleted: the replacements for the old packs cannot be read back. "
-                + $"{exception.Message} Check the storage of the vault {vault.Place}, and prune again.");
+                + $"{exception.Message} Check the storage of the vault {vault.View.Store.Place}, and prune again.");
         }
 
         Length += pack.Length;
-        _writer = new PackWriter(vault, index.Identity.Deployment, pack, keys);
     }
 }

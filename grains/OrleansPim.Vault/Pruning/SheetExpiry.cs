@@ -1,4 +1,3 @@
-using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Secrets;
@@ -7,7 +6,7 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Vault.Pruning;
 
 /// <summary>Deletes key sheets and secrets in whose place newer ones have been for long enough: with them go the keys of accounts that have ended.</summary>
-internal sealed class SheetExpiry(IPrunableVault vault, VaultSeals seals, VaultIndex index)
+internal sealed class SheetExpiry(IPrunableVault vault, VaultSeals seals, IReadOnlySet<string> endedKeys)
 {
     /// <summary>How long a sheet stays after a newer one had all that is still wanted of it.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromDays(35);
@@ -17,19 +16,21 @@ internal sealed class SheetExpiry(IPrunableVault vault, VaultSeals seals, VaultI
     /// <exception cref="VaultUnavailableException">The storage failed; begin it again.</exception>
     public async Task<int> RunAsync(DateTimeOffset now, bool isDryRun, CancellationToken cancellationToken)
     {
-        var sheets = new Dictionary<string, KeySheet>(StringComparer.Ordinal);
+        // Only the ids are kept, since each renewed sheet has the keys of all subscribers.
+        var (sheets, replaced) = (new Dictionary<string, ulong[]>(StringComparer.Ordinal), new HashSet<string>(StringComparer.Ordinal));
         foreach (var file in await vault.ListAsync(KeySheet.Folder, cancellationToken))
         {
-            if (await KeySheet.TryReadAsync(vault, file, seals, cancellationToken) is ({ } sheet, IsSealed: true))
-                sheets.Add(file.Name, sheet);
+            if (await KeySheet.TryReadAsync(vault, file, seals, cancellationToken) is not ({ } sheet, IsSealed: true))
+                continue;
+            sheets.Add(file.Name, [.. IdsOf(sheet).Where(id => !endedKeys.Contains(id)).Select(id => Convert.ToUInt64(id, fromBase: 16))]);
+            replaced.UnionWith(sheet.WrittenAt + Patience <= now ? sheet.Includes ?? [] : []);
         }
 
-        var replaced = sheets.Values.Where(sheet => sheet.WrittenAt + Patience <= now).SelectMany(sheet => sheet.Includes ?? []).ToHashSet(StringComparer.Ordinal);
-        var kept = sheets.Where(sheet => !replaced.Contains(sheet.Key)).SelectMany(sheet => IdsOf(sheet.Value)).Concat(index.EndedKeys).ToHashSet(StringComparer.Ordinal);
+        var kept = sheets.Where(sheet => !replaced.Contains(sheet.Key)).SelectMany(sheet => sheet.Value).ToHashSet();
         var gone = 0;
 
-        // Whatever a newer sheet says of itself: a key that is on no other one stays.
-        foreach (var (name, _) in sheets.Where(sheet => replaced.Contains(sheet.Key) && IdsOf(sheet.Value).All(kept.Contains)))
+        // Whatever a newer sheet says of itself: a key that is on no other one stays, unless its account has ended.
+        foreach (var (name, _) in sheets.Where(sheet => replaced.Contains(sheet.Key) && sheet.Value.All(kept.Contains)))
         {
             if (isDryRun || await vault.TryDeleteAsync(name, cancellationToken))
                 gone++;

@@ -1,18 +1,18 @@
-using System.Globalization;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
-using OrleansPim.Vault.Rehearsing;
+using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Runs;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Pruning;
 
-/// <summary>Deletes packs that are older than everything to which somebody may go back.</summary>
+/// <summary>Deletes packs that are older than every moment to which a subscriber may go back, in bounded memory.</summary>
 /// <remarks>
-/// What is still needed of them is written anew first, and read back: for each subscriber the state after the last entry in them, and its photos. The last new pack names
-/// those that it replaces, so a pruning that broke off goes on, and nobody misses them. Whose history is disputed or has gaps keeps all packs. A vault that is written
-/// meanwhile comes to no harm.
+/// What is still needed of them is written to new packs first, and read back: each subscriber's state after the last entry in them, and its photos. The
+/// last new pack names those that it replaces, so an interrupted pruning continues, and no reader reports them as missing. A pack stays if it contains
+/// a subscriber whose history is disputed or cannot be replayed. The vault process may write meanwhile.
 /// </remarks>
 /// <param name="vault">The vault, with the right to delete.</param>
 /// <param name="time">The clock.</param>
@@ -22,11 +22,16 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     /// <summary>It waits for so much, since each pruning writes everybody's state who changed something in it.</summary>
     public static readonly TimeSpan Batch = TimeSpan.FromDays(30);
 
+    private const int DeleteConcurrency = 16;
+
+    /// <summary>Takes the old packs' pieces while they are sorted by subscriber.</summary>
+    public ScratchSpace Scratch { get; init; } = ScratchSpace.In();
+
     /// <summary>Prunes.</summary>
     /// <param name="isDryRun">Whether it is only told what would be deleted.</param>
     /// <param name="cancellationToken">Stops it; it may be begun again.</param>
     /// <exception cref="VaultRefusedException">A pack is damaged, and others may be needed in its place; or the clock is wrong.</exception>
-    /// <exception cref="VaultUnavailableException">The storage failed; begin it again.</exception>
+    /// <exception cref="VaultUnavailableException">The storage or the scratch space failed; begin it again.</exception>
     public async Task<PruningResult> RunAsync(bool isDryRun, CancellationToken cancellationToken)
     {
         // Refused before anything is deleted, if a recovery key is missing.
@@ -34,56 +39,115 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         await VaultSeals.ReadAsync(vault, cancellationToken);
         await vault.ListAsync(KeySheet.Folder, cancellationToken);
         await keys.RefreshAsync(cancellationToken);
-        var index = await VaultIndex.ReadAsync(vault, cancellationToken);
-        await PruningClock.CheckAsync(vault, index, now, cancellationToken);
-        if (index.Damaged.FirstOrDefault(damage => index.Names(damage.Pack)) is { } damaged)
-        {
-            throw new VaultRefusedException(
-                $"Nothing was deleted: {damaged.Message} Other packs may be needed in its place. "
-                + "Run 'pim vault status' for details, and delete the damaged pack once it is certain that it cannot be restored.");
-        }
+
+        var view = await VaultView.ReadAsync(vault, vault, cancellationToken);
+        await using var source = new PruningSource(view, keys, Scratch, now - retention);
+        await source.ReadMilestonesAsync(cancellationToken);
+        var newest = await OpenNewestAsync(view, source, cancellationToken);
+        if (newest is not null)
+            await PruningClock.CheckAsync(vault, view.Seals, newest, now, cancellationToken);
+        RefuseDamage(source.Findings);
 
         // What is written has to count, also if no release that seals has kept the vault yet.
         if (!isDryRun)
             await keys.SealAsync(now, cancellationToken);
 
-        // Nobody replaces what is young.
-        var horizon = now - retention;
-        var replaced = index.Packs.Where(pack => pack.Name.Time < horizon && index.Replaced.Contains(pack.Name.ToString())).ToList();
-        var (expired, written) = ((IReadOnlyList<Pack>)FindExpired(index, horizon), 0L);
-        if (!isDryRun && expired.Count > 0)
+        // Before the packs, so that erasure depends on nothing that follows.
+        var sheets = await new SheetExpiry(vault, keys.Seals, source.EndedKeys).RunAsync(now, isDryRun, cancellationToken);
+        await using var reader = VaultReader.Of(view, keys, Scratch);
+        var result = new PruningResult(now - retention, 0, 0, 0, 0) { Sheets = sheets };
+        if (newest is not null)
+            result = await PruneAsync(reader, source, newest, result, isDryRun, cancellationToken);
+        if (isDryRun)
+            return result;
+
+        if (result.Packs > 0)
+            await PruningMarks.WriteAsync(vault, keys.Seals, time.GetUtcNow(), result.Packs, cancellationToken);
+        await HintExpiry.RunAsync(vault, view.Seals, [.. UsableOf(view, source.Findings)], hasPruned: result.Packs > 0, time.GetUtcNow(), cancellationToken);
+        await CacheExpiry.RunAsync(vault, keys.Seals, cancellationToken);
+        return result;
+    }
+
+    private static IEnumerable<Pack> UsableOf(VaultView view, PackFindings findings)
+    {
+        var unusable = findings.Unusable.ToHashSet(StringComparer.Ordinal);
+        return view.Listing.Days.SelectMany(day => day.Packs).Where(pack => unusable.Count == 0 || !unusable.Contains($"{pack.Name}"));
+    }
+
+    private static async Task<Pack?> OpenNewestAsync(VaultView view, PruningSource source, CancellationToken cancellationToken)
+    {
+        if (UsableOf(view, source.Findings).LastOrDefault() is not { } newest)
+            return null;
+        try
         {
-            keys.Forget(index.EndedKeys);
-            var replacement = new PackReplacement(vault, index, expired, keys);
-            (expired, written) = (await replacement.RunAsync(now, cancellationToken), replacement.Length);
+            return await source.Packs.OpenAsync(new VaultFile(newest.Name.Path, newest.Length), view.Seals, cancellationToken);
+        }
+        catch (DamagedPackException exception)
+        {
+            throw Refuse(exception);
+        }
+    }
+
+    private static void RefuseDamage(PackFindings findings)
+    {
+        if (findings.Damaged.FirstOrDefault(damage => findings.Names(damage.Pack)) is { } damaged)
+            throw Refuse(damaged);
+    }
+
+    private static VaultRefusedException Refuse(DamagedPackException damaged) => new(
+        $"Nothing was deleted: {damaged.Message} Other packs may be needed in its place. "
+        + "Run 'pim vault status' for details, and delete the damaged pack once it is certain that it cannot be restored.");
+
+    private async Task<PruningResult> PruneAsync(
+        VaultReader reader, PruningSource source, Pack newest, PruningResult result, bool isDryRun, CancellationToken cancellationToken)
+    {
+        // No footer replaces a pack that is young.
+        var (findings, horizon) = (source.Findings, result.Horizon);
+        var old = UsableOf(reader.View, findings).TakeWhile(pack => pack.Name.Time < horizon).ToList();
+        var replaced = old.FindAll(pack => findings.Replaced.Contains($"{pack.Name}"));
+        if (replaced.Count == 0 && !IsDue(old))
+            return result;
+
+        await source.ReadOldAsync(cancellationToken);
+        var plan = new PruningPlan(reader, horizon);
+        await foreach (var subscriber in source.ReadAsync(readsStates: false, cancellationToken))
+            await plan.AddAsync(subscriber, cancellationToken);
+
+        // A pack that its run vouched for may have turned out unusable just now. Its subscribers are then unknown.
+        if (old.Find(pack => findings.Unusable.Contains($"{pack.Name}")) is { } unread)
+            throw Refuse(findings.Damaged is [var damage, ..] ? damage : new DamagedPackException($"{unread.Name}", "it could not be read", []));
+        IReadOnlyList<Pack> expired = [.. old.Except(replaced).Where(pack => pack.Name != newest.Name && !plan.Disputed.Contains(pack.Name))];
+        if (!IsDue(expired))
+        {
+            expired = [];
+        }
+        else if (!isDryRun)
+        {
+            var replacement = new PackReplacement(reader, source, plan, expired, newest);
+            expired = await replacement.RunAsync(time.GetUtcNow(), cancellationToken);
+            result = result with { Written = replacement.Length };
         }
 
-        var result = await DeleteAsync([.. replaced, .. expired], new PruningResult(horizon, 0, 0, written, 0), isDryRun, cancellationToken);
-        var sheets = await new SheetExpiry(vault, keys.Seals, index).RunAsync(now, isDryRun, cancellationToken);
-        if (!isDryRun)
-            await HintExpiry.RunAsync(vault, index, hasPruned: result.Packs > 0, time.GetUtcNow(), cancellationToken);
-        return result with { Sheets = sheets };
+        return await DeleteAsync([.. replaced.Concat(expired).OrderBy(pack => pack.Name)], plan, result, isDryRun, cancellationToken);
+
+        bool IsDue(IReadOnlyList<Pack> packs) => packs is [var oldest, ..] && oldest.Name.Time <= horizon - Batch;
     }
 
-    private static List<Pack> FindExpired(VaultIndex index, DateTimeOffset horizon)
+    private async Task<PruningResult> DeleteAsync(
+        IReadOnlyList<Pack> packs, PruningPlan plan, PruningResult result, bool isDryRun, CancellationToken cancellationToken)
     {
-        var disputed = index.Packs.SelectMany(pack => pack.Footer.Pieces)
-            .Where(piece => piece.Kind is PieceKind.Fork or PieceKind.Accepted).Select(piece => piece.Subscriber)
-            .Concat(index.Subscribers.Values.Where(HasGaps).Select(history => history.Subscriber.Value)).ToHashSet(StringComparer.Ordinal);
-        var old = index.Packs.Where(pack => pack.Name.Time < horizon && pack != index.Newest && !index.Replaced.Contains(pack.Name.ToString()))
-            .Where(pack => !pack.Subscribers.Any(disputed.Contains)).ToList();
-        return old.Count == 0 || old[0].Name.Time > horizon - Batch ? [] : old;
-    }
-
-    private static bool HasGaps(VaultHistory history) => history.Detached.Count > 0;
-
-    private async Task<PruningResult> DeleteAsync(IReadOnlyList<Pack> packs, PruningResult result, bool isDryRun, CancellationToken cancellationToken)
-    {
-        foreach (var pack in packs)
+        var gone = new HashSet<PackName>();
+        var byOrder = packs.ToLookup(pack => plan.EarlierThan(pack.Name).Count > 0);
+        foreach (var group in byOrder[false].Chunk(DeleteConcurrency).Concat(byOrder[true].Chunk(1)))
         {
-            result = isDryRun || await vault.TryDeleteAsync(pack.Name.Path, cancellationToken)
-                ? result with { Packs = result.Packs + 1, Bytes = result.Bytes + pack.Length }
-                : result with { Protected = result.Protected + 1 };
+            List<Pack> due = [.. group.Where(pack => plan.EarlierThan(pack.Name).All(gone.Contains))];
+            var outcomes = await Task.WhenAll(due.Select(pack => isDryRun ? Task.FromResult(true) : vault.TryDeleteAsync(pack.Name.Path, cancellationToken)));
+            foreach (var (pack, isGone) in due.Zip(outcomes))
+            {
+                result = isGone && gone.Add(pack.Name)
+                    ? result with { Packs = result.Packs + 1, Bytes = result.Bytes + pack.Length }
+                    : result with { Protected = result.Protected + 1 };
+            }
         }
 
         return result;
@@ -100,44 +164,4 @@ internal sealed record PruningResult(DateTimeOffset Horizon, int Packs, long Byt
 {
     /// <summary>How many key sheets were deleted.</summary>
     public int Sheets { get; init; }
-}
-
-/// <summary>Compares the clock of who prunes with what the vault's own process wrote last: one that is ahead would have last week's history deleted as an old one.</summary>
-internal static class PruningClock
-{
-    /// <summary>A vault that is kept gets a new key sheet every week, and a note of its rehearsals every day.</summary>
-    public static readonly TimeSpan MaximumSilence = TimeSpan.FromDays(14);
-
-    private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
-
-    /// <summary>Checks it.</summary>
-    /// <exception cref="VaultRefusedException">It is far ahead or behind, or nobody keeps the vault.</exception>
-    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static async Task CheckAsync(IVaultStore vault, VaultIndex index, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        if (index.Newest is not { } newest)
-            return;
-        if (newest.Footer.WrittenAt > now + Tolerance)
-            throw Refuse(now, newest.Name.Path, newest.Footer.WrittenAt, "The clock is behind. Correct it, and prune again.");
-        var (name, writtenAt) = (newest.Name.Path, newest.Footer.WrittenAt);
-        var note = await RehearsalNote.ReadAsync(vault, index.Seals, now + Tolerance, cancellationToken);
-        if (note is not null && note.WrittenAt > writtenAt)
-            (name, writtenAt) = (RehearsalNote.Folder, note.WrittenAt);
-        foreach (var file in (await vault.ListAsync(KeySheet.Folder, cancellationToken)).Reverse())
-        {
-            if (now - writtenAt <= MaximumSilence)
-                return;
-            if (await KeySheet.TryReadAsync(vault, file, index.Seals, cancellationToken) is ({ } sheet, IsSealed: true) && sheet.WrittenAt > writtenAt && sheet.WrittenAt <= now + Tolerance)
-                (name, writtenAt) = (file.Name, sheet.WrittenAt);
-        }
-
-        if (now - writtenAt > MaximumSilence)
-            throw Refuse(now, name, writtenAt,
-                "If the clock is ahead, correct it and prune again. Otherwise no backup has run since then: update the vault first with 'pim vault run'.");
-    }
-
-    private static VaultRefusedException Refuse(DateTimeOffset now, string file, DateTimeOffset writtenAt, string advice) => new(string.Create(
-        CultureInfo.InvariantCulture,
-        $"Nothing was deleted: this machine's clock shows {now.UtcDateTime:yyyy-MM-dd HH:mm} UTC, and the newest file in the vault, {file}, "
-        + $"is dated {writtenAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC. {advice}"));
 }

@@ -3,16 +3,18 @@ using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
 
 namespace OrleansPim.Vault.Rehearsing;
 
-/// <summary>Brings one subscriber back from the vault alone, into memory, and compares the outcome with what the regions say of the same entry.</summary>
+/// <summary>Restores one subscriber into memory as a full restore would, and compares the result with what the regions say of the same entry.</summary>
 /// <param name="regions">What all ledgers share; only read.</param>
-/// <param name="packs">Reads the packs.</param>
-internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
+/// <param name="vault">Reads the vault.</param>
+internal sealed class Rehearsal(LedgerSettings regions, VaultReader vault)
 {
     /// <summary>How many parts of photos and long bodies are read each time; other ones the next time.</summary>
     private const int SampledChunks = 8;
@@ -20,25 +22,23 @@ internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
     /// <summary>Garbage may have been collected while the regions were read.</summary>
     private const int MaximumAttempts = 2;
 
-    /// <summary>Does it.</summary>
-    /// <returns>What is wrong, as the rest of a sentence after the subscriber's id; <see langword="null"/> if all is as it is in the regions.</returns>
+    /// <summary>Tests a subscriber from its base, and from its whole history if that leaves any doubt.</summary>
+    /// <param name="backup">The subscriber's base and later pieces.</param>
+    /// <param name="tip">Where the vault process believes that the backup ends; <see langword="null"/> if it does not know the subscriber.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="QuorumUnavailableException">The regions cannot be read now.</exception>
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be read.</exception>
-    public async Task<string?> RunAsync(VaultHistory history, CancellationToken cancellationToken)
+    public async Task<RehearsalResult> RunAsync(SubscriberBackup backup, SubscriberTip? tip, CancellationToken cancellationToken)
     {
-        // Of an account that was deleted for good, nothing is to come back.
-        if (history.IsEnded)
-            return null;
-        var replay = new HistoryReplay(packs, history, SubscriberState.Empty);
-        await foreach (var run in replay.ReadAsync(cancellationToken))
-            cancellationToken.ThrowIfCancellationRequested();
-        if (replay.Lost.Count > 0)
-            return $"is missing the changes {string.Join(", ", replay.Lost)}: the packs that contained them are damaged or missing, "
-                + "or the changes cannot be applied";
-        if (replay.Chain != history.Tip)
-            return $"is restored up to change {replay.Chain.Sequence} instead of {history.Tip.Sequence}";
-        return await CheckContentAsync(history, replay.State, cancellationToken)
-            ?? Compare(replay.State, await ReadLivingAsync(history, cancellationToken));
+        var startedAt = regions.Time.GetTimestamp();
+        if (backup.TryLoad() is { } recent && await RunAsync(recent, tip, startedAt, cancellationToken) is var result
+            && (result.Difference is null || backup.Base is null))
+        {
+            return result;
+        }
+
+        startedAt = regions.Time.GetTimestamp();
+        return await RunAsync(await vault.ReadWholeAsync(backup.Subscriber, cancellationToken), tip, startedAt, cancellationToken) with { IsBaseUnusable = true };
     }
 
     private static string? Compare(SubscriberState kept, (SubscriberState? State, string? Failure) living)
@@ -54,41 +54,70 @@ internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
 
     private static HashSet<BlobHash> Digest(SubscriberState state) => [.. state.ToRecords().Select(record => BlobHash.Of(record.Span))];
 
-    private async Task<string?> CheckContentAsync(VaultHistory history, SubscriberState state, CancellationToken cancellationToken)
+    private async Task<RehearsalResult> RunAsync(VaultHistory history, SubscriberTip? tip, long startedAt, CancellationToken cancellationToken)
     {
-        var chunks = state.Chunks().Distinct().ToList();
+        // Of an account that was deleted for good, nothing is to come back.
+        if (history.IsEnded && !history.HasData && tip is not { IsEnded: false })
+            return new RehearsalResult(history, null);
+        var replay = new HistoryReplay(vault.Packs, history, SubscriberState.Empty)
+        {
+            Start = await BaseImage.TryOpenAsync(history, vault.Keys, mayBePartial: false, cancellationToken),
+        };
+        await replay.RunAsync(cancellationToken);
+        var elapsed = regions.Time.GetElapsedTime(startedAt);
+        if ((FindGap(history, replay, tip) ?? await CheckContentAsync(history, replay, cancellationToken)) is { } lack)
+            return new RehearsalResult(history, lack) { IsMissing = true, Suspects = replay.Unreadable };
+        return Compare(replay.State, await ReadLivingAsync(history.Subscriber, replay.Chain, cancellationToken)) is { } difference
+            ? new RehearsalResult(history, difference)
+            : new RehearsalResult(history, null) { Verified = replay, Elapsed = elapsed };
+    }
+
+    // The replay may get further than the tip: another vault process may have written more, or cut the same entries differently.
+    private static string? FindGap(VaultHistory history, HistoryReplay replay, SubscriberTip? tip) =>
+        replay.Lost.Count > 0
+            ? $"is missing the changes {string.Join(", ", replay.Lost)}: the packs that contained them are damaged or missing, or the changes cannot be applied"
+        : (history.Base is not null && replay.Start is null) || replay.Chain.Sequence == 0 || replay.Chain.Sequence < tip?.Tip.Sequence
+            ? $"is restored up to change {replay.Chain.Sequence} instead of {(tip?.Tip ?? history.Tip).Sequence}"
+        : null;
+
+    private async Task<string?> CheckContentAsync(VaultHistory history, HistoryReplay replay, CancellationToken cancellationToken)
+    {
+        var chunks = replay.State.Chunks().Distinct().ToList();
         if (chunks.Count(chunk => !history.Content.ContainsKey(chunk)) is > 0 and var missing)
-            return $"is missing {missing} parts of photos or large items";
+            return $"is missing {HistoryWriteBack.DescribeContent(missing)}";
         var first = (int)(regions.Time.GetUtcNow().ToUnixTimeSeconds() % Math.Max(1, chunks.Count));
-        try
+        foreach (var stored in chunks.Concat(chunks).Skip(first).Take(Math.Min(SampledChunks, chunks.Count)).Select(chunk => history.Content[chunk]))
         {
-            foreach (var chunk in chunks.Concat(chunks).Skip(first).Take(Math.Min(SampledChunks, chunks.Count)))
-                await packs.ReadAsync(history.Content[chunk].Pack, history.Content[chunk].Piece, cancellationToken);
-            return null;
+            try
+            {
+                await vault.Packs.ReadAsync(stored, cancellationToken);
+            }
+            catch (DamagedPackException exception)
+            {
+                replay.Unreadable.Add(stored.Pack);
+                return $"is missing a part of a photo or large item. {exception.Message}";
+            }
         }
-        catch (DamagedPackException exception)
-        {
-            return $"is missing a part of a photo or large item. {exception.Message}";
-        }
+
+        return null;
     }
 
     // Not only where the history ends: phones go on writing meanwhile.
-    private async Task<(SubscriberState? State, string? Failure)> ReadLivingAsync(VaultHistory history, CancellationToken cancellationToken)
+    private async Task<(SubscriberState? State, string? Failure)> ReadLivingAsync(LedgerId id, EntryChain at, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                var blobs = regions.NewBlobs(history.Subscriber);
+                var blobs = regions.NewBlobs(id);
                 await using var register = regions.NewRegister(blobs.Keys.Head);
                 if (await register.ReadAsync(cancellationToken) is not { } value)
                     return (null, "is in the vault but not in any region");
-                var head = LedgerHead.Read(history.Subscriber, value.Payload);
-
+                var head = LedgerHead.Read(id, value.Payload);
                 // Mostly the vault has the newest entry, and no older one has to be read.
-                return head.Chain == history.Tip || await blobs.ContainsAsync(head, history.Tip, cancellationToken)
-                    ? (await new LedgerReplay<SubscriberState>(blobs, head, NullLogger.Instance).RunAsync(history.Tip.Sequence, cancellationToken), null)
-                    : (null, $"has a different history in the regions than in the vault, where it ends at change {history.Tip.Sequence}");
+                return head.Chain == at || await blobs.ContainsAsync(head, at, cancellationToken)
+                    ? (await new LedgerReplay<SubscriberState>(blobs, head, NullLogger.Instance).RunAsync(at.Sequence, cancellationToken), null)
+                    : (null, $"has a different history in the regions than in the vault, where it ends at change {at.Sequence}");
             }
             catch (CorruptReplicasException) when (attempt < MaximumAttempts)
             {
@@ -100,4 +129,25 @@ internal sealed class Rehearsal(LedgerSettings regions, PackReader packs)
             }
         }
     }
+}
+
+/// <summary>The result of one subscriber's restore test.</summary>
+/// <param name="History">What was replayed.</param>
+/// <param name="Difference">What is wrong, as the rest of a sentence after the subscriber's id; <see langword="null"/> if nothing is.</param>
+internal sealed record RehearsalResult(VaultHistory History, string? Difference)
+{
+    /// <summary>The finished replay, if its state equals that in the regions.</summary>
+    public HistoryReplay? Verified { get; init; }
+
+    /// <summary>How long the replay took.</summary>
+    public TimeSpan Elapsed { get; init; }
+
+    /// <summary>Whether the vault lacks data, which the regions may still have.</summary>
+    public bool IsMissing { get; init; }
+
+    /// <summary>The packs from which a piece could not be read.</summary>
+    public IReadOnlyList<Pack> Suspects { get; init; } = [];
+
+    /// <summary>Whether the subscriber's base was of no use, so that the whole history was read.</summary>
+    public bool IsBaseUnusable { get; init; }
 }

@@ -24,7 +24,7 @@ internal sealed record RehearsalNote(int Format, DateTimeOffset WrittenAt, DateT
     /// <summary>When that was.</summary>
     public DateTimeOffset? LastAt { get; init; }
 
-    /// <summary>The position of the last subscriber tested in this round, whatever the result: the id, in a large vault with a prefix.</summary>
+    /// <summary>Where this round continues: <c>#</c> and a position in hexadecimal. Before version 0.4.0 it was an id.</summary>
     public string? Reached { get; init; }
 
     /// <summary>When the last whole round began: everybody whom the vault knew then was rehearsed since; <see langword="null"/> before the first one ended.</summary>

@@ -1,62 +1,82 @@
-using OrleansPim.Replication.Errors;
+using System.Globalization;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Rehearsing;
 
-/// <summary>Rehearses the restore of everybody, one after the other and all the time: what was never tried does not work on the day it is needed.</summary>
-/// <remarks>
-/// Where pieces lie is known of those only whose turn is near, since knowing it of all would take too much memory. A test reads each piece
-/// separately, so its cost grows with the subscriber's age. A read budget bounds that cost by making the round longer, never a test shorter. Not thread-safe.
-/// </remarks>
-internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvider time)
+/// <summary>Tests the restore of all subscribers in turn, in the order of their positions, and keeps their bases recent.</summary>
+/// <remarks>A read budget bounds the cost by making the round longer, never a test shorter. Not thread-safe.</remarks>
+internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvider time) : IAsyncDisposable
 {
-    /// <summary>How long a round takes if the budget allows. A subscriber who is added during a round may be tested only in the next.</summary>
-    private static readonly TimeSpan Length = TimeSpan.FromDays(14);
+    /// <summary>A range gets a new base once this many days with packs follow its base: in every second round.</summary>
+    public const int BaseDays = 20;
 
-    /// <summary>So many have their turn before the ends of all packs are read again.</summary>
-    private const int BatchSize = 1_000;
+    /// <summary>The most subscribers that are read together, and that share a base file.</summary>
+    private const int BatchSize = 32;
 
-    /// <summary>A batch ends earlier once its subscribers have this many pieces, which take some 500 bytes each.</summary>
-    private const int BatchPieces = 100_000;
+    /// <summary>A batch without a base ends earlier once it has this many pieces, which take some 600 bytes each.</summary>
+    private const int BatchPieces = 40_000;
 
     /// <summary>How many of those who differed are tried again each time.</summary>
     private const int TriedAgain = 8;
 
-    /// <summary>Marks a position in the order of list parts. It sorts before every id, so 0.2.0 repeats such a round and skips no subscriber.</summary>
-    private const char ByPart = '!';
+    /// <summary>With more days and bytes of packs that lack a run, tests wait for the runs instead of sorting the same packs themselves.</summary>
+    private const int MaximumUnmergedDays = 3, MaximumUnmergedLength = 256 * 1024 * 1024;
 
-    private static readonly TimeSpan BatchAge = TimeSpan.FromDays(1);
+    /// <summary>Marks a position in the note. It sorts before every id, so an older version repeats the round and skips no subscriber.</summary>
+    private const char PositionMark = '#';
+
+    /// <summary>How long a round takes if the budget allows. A subscriber who is added during a round may be tested only in the next.</summary>
+    private static readonly TimeSpan Length = TimeSpan.FromDays(14);
+
+    private static readonly TimeSpan ListingAge = TimeSpan.FromHours(4);
+    private static readonly TimeSpan NoteAge = TimeSpan.FromDays(1);
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromHours(1);
 
     private readonly ReadBudget _budget = new(store);
-    private readonly Queue<string> _left = new();
-    private VaultIndex? _batch;
-    private HashSet<string> _inBatch = [];
-    private DateTimeOffset _batchReadAt;
+    private readonly RestoreEstimate _estimate = new();
+    private readonly Queue<(long Position, SubscriberTip Tip)> _left = new();
+    private VaultReader? _reader;
+    private DateTimeOffset _listedAt = DateTimeOffset.MinValue;
+    private int _added;
     private RehearsalNote? _note;
     private DateTimeOffset _writtenAt;
-    private bool _isByPart;
+
+    /// <summary>Takes the packs that have no run yet.</summary>
+    public ScratchSpace Scratch { get; set; } = ScratchSpace.In();
+
+    /// <summary>Receives the manifest of each run whose files a test found unusable.</summary>
+    public Action<string>? OnUnusableRun { get; set; }
+
+    /// <summary>The work of a full restore, as of the last step; <see langword="null"/> before the first.</summary>
+    public RestoreWork? Work { get; private set; }
 
     /// <summary>Hears of a new pack.</summary>
-    public void Add(Pack pack) => _batch?.Add(pack);
+    public void Add(Pack pack)
+    {
+        _reader?.Add(pack);
+        _added++;
+    }
 
-    /// <summary>Forgets where everything lies: packs were found damaged.</summary>
-    public void Forget() => _batch = null;
+    /// <summary>Has the vault listed again before the next test.</summary>
+    public void Forget() => _listedAt = DateTimeOffset.MinValue;
 
-    /// <summary>Rehearses those whose turn it is.</summary>
+    /// <summary>Tests the subscribers whose turn it is.</summary>
     /// <param name="regions">What all ledgers share; only read.</param>
-    /// <param name="vault">Whom the vault knows.</param>
+    /// <param name="vault">What the vault process believes the vault has.</param>
+    /// <param name="postponed">The subscribers whose last backup was postponed.</param>
     /// <param name="interval">The time until the next call; at most half of it is used.</param>
-    /// <param name="readsPerDay">The average number of vault reads that the tests and their index may use.</param>
+    /// <param name="readsPerDay">The average number of vault reads that the tests may use.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    /// <returns>How far it has come.</returns>
+    /// <returns>How far the round has come, and what this step found; no step if none was possible.</returns>
     /// <exception cref="VaultUnavailableException">The vault cannot be read or written.</exception>
-    public async Task<RehearsalNote> GoOnAsync(
-        LedgerSettings regions, VaultIndex vault, TimeSpan interval, double readsPerDay, CancellationToken cancellationToken)
+    public async Task<(RehearsalNote Note, RangeRehearsal? Step)> GoOnAsync(
+        LedgerSettings regions, VaultIndex vault, IReadOnlySet<string> postponed, TimeSpan interval, double readsPerDay, CancellationToken cancellationToken)
     {
         // A note from a clock that was ahead would stay the newest: every start would resume from it, and overstate the coverage.
         var now = time.GetUtcNow();
@@ -70,112 +90,146 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
             ?? new RehearsalNote(VaultJson.PlainFormat, now, now);
         var before = _note.Differing;
         _budget.Grant(readsPerDay * interval.TotalDays);
-        if (_budget.HasReads)
-            await StepAsync(new Rehearsal(regions, new PackReader(_budget, keys)), vault, interval, cancellationToken);
-        if ((now - _writtenAt).Duration() > BatchAge || !before.Keys.SequenceEqual(_note.Differing.Keys))
+        var step = _budget.HasReads ? await TryStepAsync(regions, vault, postponed, interval, cancellationToken) : null;
+        if ((now - _writtenAt).Duration() > NoteAge || !before.Keys.SequenceEqual(_note.Differing.Keys))
         {
             _note = _note with { WrittenAt = now };
             await _note.WriteAsync(store, keys.Seals, cancellationToken);
             _writtenAt = now;
         }
 
-        return _note;
+        return (_note, step);
     }
 
-    /// <summary>Takes subscribers from the front of a queue, at least one, until their index would take too much memory.</summary>
-    public static HashSet<string> ChooseBatch(IEnumerable<string> candidates, VaultTips tips)
+    /// <summary>Deletes the scratch files.</summary>
+    public async ValueTask DisposeAsync()
     {
-        var (batch, pieces) = (new HashSet<string>(StringComparer.Ordinal), 0L);
-        foreach (var subscriber in candidates.TakeWhile(_ => batch.Count < BatchSize && pieces < BatchPieces))
-            pieces += batch.Add(subscriber) ? tips.Subscribers.GetValueOrDefault(subscriber)?.Pieces ?? 0 : 0;
-        return batch;
+        var reader = _reader;
+        _reader = null;
+        if (reader is not null)
+            await reader.DisposeAsync();
     }
 
-    private async Task StepAsync(Rehearsal rehearsal, VaultIndex vault, TimeSpan interval, CancellationToken cancellationToken)
+    private static IEnumerable<SubscriberTip> LivingOf(VaultIndex vault) => vault.Tips.Subscribers.Values.Where(tip => tip is { Tip.Sequence: > 0, IsEnded: false });
+
+    private static bool WaitsForRuns(VaultView view) =>
+        view.Listing.Days.Where(day => !view.Runs.CandidatesOf(day).Any()).ToList() is { Count: > MaximumUnmergedDays } days
+        && days.Sum(day => day.Packs.Sum(pack => pack.Length)) > MaximumUnmergedLength;
+
+    // The first base is due early, because replaying an import costs more than a month of changes.
+    private static bool IsBaseDue(VaultView view, IdRange range) =>
+        view.Bases.OldestIn(range) is { } oldest ? view.Listing.Days.Count(day => day.End >= oldest) > BaseDays : view.Listing.Days.Count > 1;
+
+    private async Task<RangeRehearsal?> TryStepAsync(
+        LedgerSettings regions, VaultIndex vault, IReadOnlySet<string> postponed, TimeSpan interval, CancellationToken cancellationToken)
     {
-        var startedAt = time.GetTimestamp();
-        var known = vault.Tips.Subscribers.Values.Where(tip => tip is { Tip.Sequence: > 0, IsEnded: false }).Select(tip => tip.Subscriber.Value).ToList();
-        var count = Math.Min(known.Count, Math.Max(1, (int)Math.Ceiling(known.Count * (interval / Length))));
-        foreach (var subscriber in _note!.Differing.Keys.Take(TriedAgain).ToList())
-            await RunAsync(rehearsal, await FindAsync(subscriber, vault, known, cancellationToken), cancellationToken);
-        for (var done = 0; done < count && time.GetElapsedTime(startedAt) < interval / 2; done++)
+        if (_reader is null || (time.GetUtcNow() - _listedAt).Duration() > ListingAge || _reader.View.Seals.Id != keys.Seals.Id)
         {
-            var next = Next(known);
-            var isReadable = await RunAsync(rehearsal, await FindAsync(next, vault, known, cancellationToken), cancellationToken);
-            _note = _note with { Reached = PositionOf(_left.Dequeue()) };
+            await DisposeAsync();
+            await keys.RefreshAsync(cancellationToken);
+            (_reader, _listedAt, _added) = (VaultReader.Of(await VaultView.ReadAsync(store, _budget, cancellationToken), keys, Scratch), time.GetUtcNow(), 0);
+        }
 
+        var (view, isDone) = (_reader.View, false);
+        try
+        {
+            if (WaitsForRuns(view))
+                return null;
+            var step = new RangeRehearsal(regions, _reader, vault, _estimate) { Postponed = postponed };
+            await StepAsync(step, view, vault, interval, cancellationToken);
+            isDone = step.Suspects.Count == 0;
+            return step;
+        }
+        finally
+        {
+            Work = _estimate.Of(view, _added, LivingOf(vault).Count(), LivingOf(vault).Sum(tip => (long)tip.Pieces));
+            foreach (var manifest in view.Runs.Rejected)
+                OnUnusableRun?.Invoke(manifest);
+            // A pack may have been pruned meanwhile, or have failed only once.
+            if (!isDone)
+                Forget();
+        }
+    }
+
+    private async Task StepAsync(RangeRehearsal step, VaultView view, VaultIndex vault, TimeSpan interval, CancellationToken cancellationToken)
+    {
+        var (startedAt, known) = (time.GetTimestamp(), LivingOf(vault).Count());
+        foreach (var subscriber in _note!.Differing.Keys.Take(TriedAgain).ToList())
+            await RunAsync(step, IdRange.Of(subscriber), [subscriber], writesBase: false, cancellationToken);
+
+        var count = Math.Min(known, Math.Max(1, (int)Math.Ceiling(known * (interval / Length))));
+        while (count > 0 && time.GetElapsedTime(startedAt) < interval / 2)
+        {
+            var from = Refill(vault);
+            var (range, batch) = Choose(view, from, Math.Min(count, BatchSize));
+            var isBaseDue = IsBaseDue(view, range);
+            if (isBaseDue)
+                (range, batch) = Choose(view, from, BatchSize);
+            await RunAsync(step, range, batch, isBaseDue, cancellationToken);
+            // Unreadable regions must not make a round skip a batch.
+            if (!step.AreRegionsReadable && batch.Count > 1)
+                break;
+            batch.ForEach(_ => _left.Dequeue());
+            (_note, count) = (_note with { Reached = string.Create(CultureInfo.InvariantCulture, $"{PositionMark}{range.To:x9}") }, count - batch.Count);
             // The budget is checked after the test, so that the retries above cannot stall the round.
-            if (!isReadable || !_budget.HasReads)
+            if (!step.AreRegionsReadable || !_budget.HasReads)
                 break;
         }
     }
 
-    private async Task<VaultHistory> FindAsync(string subscriber, VaultIndex vault, List<string> known, CancellationToken cancellationToken)
+    private async Task RunAsync(RangeRehearsal step, IdRange range, List<string> expected, bool writesBase, CancellationToken cancellationToken)
     {
-        if (_batch is null || !_inBatch.Contains(subscriber) || time.GetUtcNow() - _batchReadAt > BatchAge)
-        {
-            var candidates = _note!.Differing.Keys.Take(TriedAgain).Concat(_left).Concat(known.Count <= BatchSize ? known : []);
-            (_batch, _inBatch) = (null, ChooseBatch(candidates.Prepend(subscriber), vault.Tips));
-            _batch = await VaultIndex.ReadScopeAsync(store, vault.Damaged, IndexScope.Names with { Only = _inBatch, Via = _budget }, cancellationToken);
-            await keys.RefreshAsync(cancellationToken);
-            _batchReadAt = time.GetUtcNow();
-        }
-
-        return _batch.Of(new LedgerId(subscriber));
-    }
-
-    // Returns whether the regions could be read.
-    private async Task<bool> RunAsync(Rehearsal rehearsal, VaultHistory history, CancellationToken cancellationToken)
-    {
-        var (subscriber, isReadable) = (history.Subscriber.Value, true);
-        string? difference;
-        try
-        {
-            difference = await rehearsal.RunAsync(history, cancellationToken);
-        }
-        catch (VaultUnavailableException)
-        {
-            // A pack that was pruned meanwhile is looked for no more.
-            Forget();
-            throw;
-        }
-        catch (ReplicationException exception)
-        {
-            (difference, isReadable) = ($"could not be compared with the regions, and will be retried: {exception.Message}", false);
-        }
-
+        step.Tested.Clear();
+        await step.RunAsync(range, expected, writesBase, cancellationToken);
         var differing = new SortedDictionary<string, string>(_note!.Differing.ToDictionary(), StringComparer.Ordinal);
-        differing.Remove(subscriber);
-        if (difference is not null)
-            differing.Add(subscriber, difference);
-        _note = difference is null
-            ? _note with { Differing = differing, Last = subscriber, LastAt = time.GetUtcNow() }
-            : _note with { Differing = differing };
-        return isReadable;
-    }
-
-    private string Next(List<string> known)
-    {
-        if (_left.Count == 0)
-            Fill(known);
-        if (_left.Count == 0)
+        foreach (var subscriber in step.AreRegionsReadable ? expected : [])
+            differing.Remove(subscriber);
+        foreach (var (subscriber, difference) in step.Tested)
         {
-            _note = _note! with { CompleteSince = _note.RoundBegan, RoundBegan = time.GetUtcNow(), Reached = null };
-            Fill(known);
+            differing.Remove(subscriber);
+            if (difference is null)
+                _note = _note with { Last = subscriber, LastAt = time.GetUtcNow() };
+            else
+                differing.Add(subscriber, difference);
         }
 
-        return _left.Peek();
+        _note = _note with { Differing = differing };
     }
 
-    // A large vault needs many batches. If the subscribers of a batch share a part, the batch reads only that part of each list.
-    private void Fill(List<string> known)
+    // A range ends where the next subscriber begins, so the ranges of a round leave no position out.
+    private (IdRange Range, List<string> Batch) Choose(VaultView view, long from, int size)
     {
-        var reached = _note!.Reached;
-        _isByPart = reached?.StartsWith(ByPart) ?? known.Count > BatchSize;
-        foreach (var subscriber in known.Where(id => string.CompareOrdinal(PositionOf(id), reached) > 0).OrderBy(PositionOf, StringComparer.Ordinal))
-            _left.Enqueue(subscriber);
+        var (batch, pieces, last) = (new List<string>(), 0L, -1L);
+        foreach (var (position, tip) in _left)
+        {
+            if (position != last && (batch.Count >= size || pieces >= BatchPieces))
+                return (new IdRange(from, position), batch);
+            batch.Add(tip.Subscriber.Value);
+            (pieces, last) = (pieces + (view.Bases.OldestIn(IdRange.At(position)) is null ? tip.Pieces : tip.Chunks), position);
+        }
+
+        return (new IdRange(from, IdRange.Positions), batch);
     }
 
-    private string PositionOf(string subscriber) =>
-        _isByPart ? FormattableString.Invariant($"{ByPart}{PackLists.PartOf(subscriber):d2}{subscriber}") : subscriber;
+    // Returns the position at which the round continues.
+    private long Refill(VaultIndex vault)
+    {
+        var reached = _note!.Reached is [PositionMark, .. var digits] && long.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var parsed)
+            ? parsed
+            : 0;
+        if (_left.Count == 0)
+            Fill(vault, reached);
+        if (_left.Count > 0)
+            return reached;
+        _note = _note with { CompleteSince = _note.RoundBegan, RoundBegan = time.GetUtcNow(), Reached = null };
+        Fill(vault, 0);
+        return 0;
+    }
+
+    private void Fill(VaultIndex vault, long from)
+    {
+        var all = LivingOf(vault).Select(tip => (Position: IdRange.PositionOf(tip.Subscriber.Value), Tip: tip));
+        foreach (var one in all.Where(one => one.Position >= from).OrderBy(one => one.Position))
+            _left.Enqueue(one);
+    }
 }

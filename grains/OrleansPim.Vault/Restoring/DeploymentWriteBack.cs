@@ -1,172 +1,176 @@
-using System.Security.Cryptography;
-using System.Text;
+using System.Collections.Concurrent;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Ledger.Format;
-using OrleansPim.Replication.Regions;
-using OrleansPim.Replication.Register;
+using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.Index;
-using OrleansPim.Vault.Keys;
-using OrleansPim.Vault.Packs;
-using OrleansPim.Vault.Storage;
+using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Sorted;
 
 namespace OrleansPim.Vault.Restoring;
 
-/// <summary>Brings everybody back whom a vault knows, into regions that were formed a moment ago.</summary>
-/// <remarks>
-/// First that they exist, while nobody is served: so nobody is ever taken for unknown. Then one by one, while those who are back are served. Begun again after
-/// it broke off, it goes on with those who are not back yet.
-/// </remarks>
-internal sealed class DeploymentWriteBack
+/// <summary>Runs one phase of a full restore for a range of subscribers. Doing a range twice is harmless. Thread-safe.</summary>
+/// <param name="settings">The new regions.</param>
+/// <param name="vault">The vault.</param>
+/// <param name="attempt">The restore.</param>
+/// <param name="report">Hears what the restore finds.</param>
+internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader vault, RestoreAttempt attempt, RestoreListener report)
 {
-    /// <summary>How many small subscribers are written at a time.</summary>
-    private const int Concurrency = 128;
+    /// <summary>A subscriber with more bytes to replay or copy takes megabytes of memory, so few are restored at a time.</summary>
+    private const long LightLength = 256 * 1024;
 
-    /// <summary>One whose history is longer is not small, and takes memory: few at a time. In bytes.</summary>
-    private const long SmallLength = 256 * 1024;
+    /// <summary>The bytes of backups that are parsed at a time. They take about four times as much memory.</summary>
+    private const long ParsedLength = 5 * 1024 * 1024;
 
-    private const int LargeConcurrency = 4;
+    private const int MaximumLanes = 64;
+    private const int MaximumAttempts = 4;
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly LedgerSettings _settings;
-    private readonly RestoreAttempt _attempt;
-    private readonly FirstRecords _records;
-    private readonly SubscriberWriteBack _restorer;
-    private readonly VaultIndex _index;
-    private readonly IVaultStore _vault;
-    private readonly List<VaultHistory> _histories;
+    private readonly SubscriberWriteBack _current = new(settings, vault.Packs, attempt) { Report = report.Closes };
+    private readonly HistoryWriteBack _history = new(settings, vault.Packs, attempt);
     private readonly Lock _telling = new();
-    private int _done;
 
-    public DeploymentWriteBack(LedgerSettings settings, IVaultStore vault, VaultIndex index, RestoreAttempt attempt)
-    {
-        (_settings, _attempt, _index, _vault) = (settings, attempt, index, vault);
-        _records = new FirstRecords(settings.Regions, new ProposerId(attempt.Id));
-        _restorer = new SubscriberWriteBack(settings, new PackReader(vault), attempt) { Report = effects => Report?.Invoke(effects) };
-        _histories = [.. index.Subscribers.Values.Where(history => history.Pieces.Count + history.Detached.Count > 0)];
-    }
+    /// <summary>How much of the vault a phase reads.</summary>
+    public static ReadDepth DepthOf(RestorePhase phase) => phase == RestorePhase.Current ? ReadDepth.Recent : ReadDepth.Whole;
 
-    /// <summary>Receives the shares, links and accounts of one subscriber that the restore closes. Called concurrently.</summary>
-    public Action<IReadOnlyList<AccessEffect>>? Report { get; init; }
-
-    /// <summary>How many there are.</summary>
-    public int Total => _histories.Count;
-
-    /// <summary>How many are back.</summary>
-    public int Done => Volatile.Read(ref _done);
-
-    /// <summary>Brings them back.</summary>
-    /// <param name="serve">Called once all are known to exist: from then on, whoever is back may be served.</param>
-    /// <param name="tell">Hears who lacks something, and what, in words for an operator; called once at a time.</param>
+    /// <summary>Restores a range.</summary>
+    /// <param name="phase">What to restore.</param>
+    /// <param name="range">The subscribers, read to the phase's depth.</param>
+    /// <param name="expected">The ids in the range that have a key in the vault, and so must have data unless they have ended.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    /// <exception cref="ReplicationException">It broke off; begin it again.</exception>
-    /// <exception cref="Replication.Stores.RegionUnavailableException">It broke off; begin it again.</exception>
-    /// <exception cref="VaultUnavailableException">It broke off; begin it again.</exception>
-    public async Task RunAsync(Func<CancellationToken, Task> serve, Action<string> tell, CancellationToken cancellationToken)
+    /// <exception cref="ReplicationException">The regions failed; run it again.</exception>
+    /// <exception cref="Storage.VaultUnavailableException">The vault failed; run it again.</exception>
+    public async Task<RestoredRange> RunAsync(RestorePhase phase, BackupRange range, IEnumerable<string> expected, CancellationToken cancellationToken)
     {
-        await TellMissingAsync(tell, cancellationToken);
-
-        // What only some regions have is written again.
-        var known = await ListAsync(LedgerKeys.ExistencePrefix, static (some, others) => some.IntersectWith(others), cancellationToken);
-        await Parallel.ForEachAsync(
-            _histories.Where(history => !known.Contains(history.Subscriber.Value)), Among(Concurrency, cancellationToken),
-            async (history, stop) => await KeepExistenceAsync(history.Subscriber, stop));
-        await serve(cancellationToken);
-
-        // Those who are served soonest come first.
-        var begun = await ListAsync(LedgerKeys.HeadPrefix, static (some, others) => some.UnionWith(others), cancellationToken);
-        foreach (var group in _histories.ToLookup(IsSmall).OrderByDescending(group => group.Key))
+        var (outcomes, heavy) = (new ConcurrentDictionary<string, Outcome>(StringComparer.Ordinal), new ConcurrentQueue<SubscriberBackup>());
+        var lanes = (int)Math.Clamp(ParsedLength * range.Subscribers.Count / (1 + range.Subscribers.Sum(backup => backup.Length)), 2, MaximumLanes);
+        await Parallel.ForEachAsync(range.Subscribers, Among(lanes, cancellationToken), async (backup, stop) =>
         {
-            await Parallel.ForEachAsync(
-                group, Among(group.Key ? Concurrency : LargeConcurrency, cancellationToken),
-                (history, stop) => RestoreAsync(history, begun.Contains(history.Subscriber.Value), tell, stop));
-        }
-    }
-
-    // Whoever has a key in the vault was in it, and did not end there.
-    private async Task TellMissingAsync(Action<string> tell, CancellationToken cancellationToken)
-    {
-        var (keys, back) = (new KeyRing(_vault), _histories.Select(history => history.Subscriber.Value).ToHashSet(StringComparer.Ordinal));
-        await keys.RefreshAsync(cancellationToken);
-        keys.Forget(_index.EndedKeys);
-        foreach (var subscriber in (await keys.ListAsync(cancellationToken)).Where(subscriber => !back.Contains(subscriber)))
-        {
-            tell(_index.Subscribers.ContainsKey(subscriber)
-                ? $"{subscriber} is missing all data: a pack marks the account as deleted, but its key still exists. "
-                    + "If the account was not deleted, that pack is forged: move it away, and restore into new regions."
-                : $"{subscriber} is missing all data: no remaining pack contains this subscriber. "
-                    + "Add the subscriber again, and import the data that is still on their devices.");
-        }
-    }
-
-    private static bool IsSmall(VaultHistory history) => history.Pieces.Concat(history.Detached).Sum(stored => (long)stored.Piece.Length) <= SmallLength;
-
-    private static ParallelOptions Among(int concurrency, CancellationToken cancellationToken) =>
-        new() { MaxDegreeOfParallelism = concurrency, CancellationToken = cancellationToken };
-
-    // Whoever is not back yet is held, and never unknown.
-    private Task KeepExistenceAsync(LedgerId id, CancellationToken cancellationToken)
-    {
-        // Begun again while others are served, it may find somebody whose pack could not be read before.
-        if (_settings.Regions.Recovery is not { Cause: RecoveryCause.Restored })
-            return new LedgerExistence(_settings, id).ReachAsync(ExistenceStage.Active, cancellationToken);
-        return _records.WriteAsync(
-            new LedgerKeys(id).Existence, _attempt.IdFor("existence", id),
-            LedgerExistence.Write(id, ExistenceStage.Active, _attempt.StartedAt, _settings.WriterRelease), cancellationToken);
-    }
-
-    private async ValueTask RestoreAsync(VaultHistory history, bool hasBegun, Action<string> tell, CancellationToken cancellationToken)
-    {
-        // A record without a value is left where it broke off.
-        var isBack = hasBegun && await _restorer.IsThereAsync(history.Subscriber, cancellationToken);
-        if (!isBack && await _restorer.RunAsync(history, cancellationToken) is { } lack)
-        {
-            lock (_telling)
-                tell($"{history.Subscriber.Value} is missing {lack}.");
-        }
-
-        Interlocked.Increment(ref _done);
-    }
-
-    private async Task<HashSet<string>> ListAsync(string prefix, Action<HashSet<string>, HashSet<string>> unite, CancellationToken cancellationToken)
-    {
-        HashSet<string>? all = null;
-        foreach (var region in _settings.Regions.Regions.Where(region => region.Standing.HasVote))
-        {
-            var there = await ListAsync(region, prefix, cancellationToken);
-            if (all is null)
-                all = there;
+            if (await RetryAsync(phase, backup, isLight: true, stop) is { } outcome)
+                outcomes[backup.Subscriber.Value] = outcome;
             else
-                unite(all, there);
-        }
+                heavy.Enqueue(backup);
+        });
+        await Parallel.ForEachAsync(heavy, Among(phase == RestorePhase.Current ? 2 : 4, cancellationToken), async (backup, stop) =>
+            outcomes[backup.Subscriber.Value] = (await RetryAsync(phase, backup, isLight: false, stop))!.Value);
 
-        return all ?? throw new QuorumUnavailableException("No region has a vote.");
+        foreach (var id in phase == RestorePhase.Current ? expected.Where(id => !outcomes.ContainsKey(id)) : [])
+            outcomes[id] = TellAbsent(id, isEnded: false);
+        return new RestoredRange(range.Range, outcomes.Values.Count(outcome => outcome.IsRestored), outcomes.Values.Count(outcome => outcome.Lacks));
     }
 
-    private static async Task<HashSet<string>> ListAsync(Region region, string prefix, CancellationToken cancellationToken)
+    private static ParallelOptions Among(int lanes, CancellationToken cancellationToken) =>
+        new() { MaxDegreeOfParallelism = lanes, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
+
+    private static long LengthOf(VaultHistory history) => history.Pieces.Concat(history.Detached).Sum(stored => (long)stored.Piece.Length);
+
+    // Silos, and other lanes that restore the same subscriber, may take the leadership of a register in between.
+    private async Task<Outcome?> RetryAsync(RestorePhase phase, SubscriberBackup backup, bool isLight, CancellationToken cancellationToken)
     {
-        var found = new HashSet<string>(StringComparer.Ordinal);
-        Replication.Stores.BlobKey? after = null;
-        do
+        for (var number = 1; ; number++)
         {
-            var page = await region.Store.ListAsync(prefix, after, Replication.Stores.IRegionStore.MaximumPageSize, cancellationToken);
-            found.UnionWith(page.Blobs.Select(blob => blob.Key.Value[prefix.Length..]));
-            after = page.After;
+            try
+            {
+                return phase == RestorePhase.Current
+                    ? await TryRestoreAsync(backup, isLight, cancellationToken)
+                    : await TryCompleteAsync(backup.TryLoad()!, isLight, cancellationToken);
+            }
+            catch (ReplicationException exception) when (exception is not CorruptReplicasException && number < MaximumAttempts)
+            {
+                await Task.Delay(RetryDelay * number, settings.Time, cancellationToken);
+            }
         }
-        while (after is not null);
-        return found;
     }
+
+    // Returns null if the subscriber is too heavy for a light lane.
+    private async Task<Outcome?> TryRestoreAsync(SubscriberBackup backup, bool isLight, CancellationToken cancellationToken)
+    {
+        var history = backup.TryLoad();
+        if (isLight && (history is null || LengthOf(history) > LightLength || backup.Length > ParsedLength / 4))
+            return null;
+        if (history is { Base: not null } && await BaseImage.TryOpenAsync(history, vault.Keys, mayBePartial: true, cancellationToken) is { } image
+            && await _current.TryRunAsync(history, image, cancellationToken))
+        {
+            return Tell(history, []);
+        }
+
+        // Only an account that has ended needs nothing from before its base.
+        if (history is null || (backup.Base is not null && !history.IsEnded))
+        {
+            if (isLight)
+                return null;
+            history = await vault.ReadWholeAsync(backup.Subscriber, cancellationToken);
+        }
+
+        if (history.HasData)
+            return Tell(history, await _current.RunAsync(history, cancellationToken) is { } lack ? [await ExplainAsync(history, lack, cancellationToken)] : []);
+        var hasKey = vault.Keys.IdsOf(backup.Subscriber.Value).Except(history.EndedKeys, StringComparer.Ordinal).Any();
+        return hasKey ? TellAbsent(backup.Subscriber.Value, history.IsEnded) : default(Outcome);
+    }
+
+    private async Task<Outcome?> TryCompleteAsync(VaultHistory history, bool isLight, CancellationToken cancellationToken)
+    {
+        if (!history.HasData)
+            return default(Outcome);
+        if (isLight && LengthOf(history) + history.Content.Values.Sum(stored => (long)stored.Piece.Length) > LightLength)
+            return null;
+        var lacks = await _history.RunAsync(history, cancellationToken);
+        foreach (var lack in lacks)
+            Tell($"{history.Subscriber.Value} is missing {lack}.");
+        return new Outcome(IsRestored: true, lacks.Count > 0);
+    }
+
+    private async Task<string> ExplainAsync(VaultHistory history, string lack, CancellationToken cancellationToken)
+    {
+        foreach (var key in history.Pieces.Concat(history.Others).Select(stored => stored.Piece.Key).OfType<string>().Distinct(StringComparer.Ordinal))
+        {
+            if (await vault.Keys.FindAsync(history.Subscriber.Value, key, cancellationToken) is null)
+                return $"{lack}: no intact key sheet has its key {key}";
+        }
+
+        return lack;
+    }
+
+    private Outcome Tell(VaultHistory history, IReadOnlyList<string> lacks)
+    {
+        if (history.Acceptance is not null)
+            report.HasAcceptedFork?.Invoke(history.Subscriber.Value);
+        foreach (var lack in lacks)
+            Tell($"{history.Subscriber.Value} is missing {lack}.");
+        return new Outcome(IsRestored: true, lacks.Count > 0);
+    }
+
+    private Outcome TellAbsent(string subscriber, bool isEnded)
+    {
+        Tell(isEnded
+            ? $"{subscriber} is missing all data: a pack marks the account as deleted, but its key still exists. "
+                + "If the account was not deleted, that pack is forged: move it away, and restore into new regions."
+            : $"{subscriber} is missing all data: no remaining pack contains this subscriber. "
+                + "Add the subscriber again, and import the data that is still on their devices.");
+        return new Outcome(IsRestored: false, Lacks: true);
+    }
+
+    private void Tell(string lack)
+    {
+        lock (_telling)
+            report.Lacks(lack);
+    }
+
+    private readonly record struct Outcome(bool IsRestored, bool Lacks);
 }
 
-/// <summary>One restore of everybody. It may break off and be begun again, and then writes the same bytes.</summary>
-/// <param name="Id">Random.</param>
-/// <param name="StartedAt">What the clock said when it was begun first.</param>
-internal sealed record RestoreAttempt(Guid Id, DateTimeOffset StartedAt)
+/// <summary>Hears what a full restore finds. A subscriber that is restored twice is reported twice.</summary>
+/// <param name="Lacks">Receives a sentence for each subscriber that is not restored whole. Called once at a time.</param>
+internal sealed record RestoreListener(Action<string> Lacks)
 {
-    private const int IdLength = 16;
+    /// <summary>Receives the shares, links and accounts of one subscriber that the restore closes. Called concurrently.</summary>
+    public Action<IReadOnlyList<AccessEffect>>? Closes { get; init; }
 
-    /// <summary>An id that is the same whenever this restore is begun again, and that nobody else has.</summary>
-    /// <param name="purpose">What it is for.</param>
-    /// <param name="ledger">Whose.</param>
-    public Guid IdFor(string purpose, LedgerId ledger) =>
-        new(SHA256.HashData(Encoding.UTF8.GetBytes($"{Id:N}/{purpose}/{ledger.Value}")).AsSpan(0, IdLength));
+    /// <summary>Receives each subscriber whose history includes an accepted fork. Called concurrently.</summary>
+    public Action<string>? HasAcceptedFork { get; init; }
 }
+
+/// <summary>A range for which a phase is done.</summary>
+/// <param name="Range">The range.</param>
+/// <param name="Subscribers">The number of its subscribers that were restored.</param>
+/// <param name="Incomplete">The number of its subscribers that lack something.</param>
+internal readonly record struct RestoredRange(IdRange Range, long Subscribers, long Incomplete);

@@ -4,6 +4,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Ledger.Salvage;
+using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 
@@ -22,6 +23,15 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
 {
     private readonly List<StoredPiece> _pieces = [.. history.Pieces.Concat(history.Others).OrderBy(stored => stored.Piece.First)];
     private readonly List<LostEntries> _lost = [];
+
+    /// <summary>The state of the history's base, from which the replay continues unless a later piece has a newer state.</summary>
+    public BaseImage? Start { get; init; }
+
+    /// <summary>Whether entries are applied. Otherwise only their chain is checked, and <see cref="State"/> means nothing.</summary>
+    public bool Applies { get; init; } = true;
+
+    /// <summary>The packs of the pieces that could not be read.</summary>
+    public List<Pack> Unreadable { get; } = [];
 
     /// <summary>The newest entry so far.</summary>
     public EntryChain Chain { get; private set; } = EntryChain.Start(history.Subscriber);
@@ -67,10 +77,20 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         }
     }
 
+    /// <summary>Reads all of it.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        await foreach (var _ in ReadAsync(cancellationToken))
+            cancellationToken.ThrowIfCancellationRequested();
+    }
+
     // A state takes the place of everything before it.
     private async Task BeginAsync(CancellationToken cancellationToken)
     {
-        for (var index = _pieces.Count - 1; index >= 0; index--)
+        if (Start is { } start)
+            (State, Chain, Past, LastCommonTime) = (start.Memory.State, start.Memory.Chain, start.Memory.State, start.Time);
+        for (var index = _pieces.Count - 1; index >= 0 && !(_pieces[index].Piece.First <= Start?.Memory.Chain.Sequence); index--)
         {
             var piece = _pieces[index].Piece;
             if (piece is not { Kind: PieceKind.State or PieceKind.Accepted, LastHash: { } hash, LastTime: { } time } || !moment.Includes(piece.Last, time)
@@ -101,11 +121,12 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
     {
         try
         {
-            return parse(await packs.ReadAsync(stored.Pack, stored.Piece, cancellationToken));
+            return parse(await packs.ReadAsync(stored, cancellationToken));
         }
         catch (Exception exception) when (exception is DamagedPackException or Google.Protobuf.InvalidProtocolBufferException or CorruptReplicasException { IsTooNew: false })
         {
             // The gap that it leaves tells of it.
+            Unreadable.Add(stored.Pack);
             return null;
         }
     }
@@ -124,7 +145,8 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         foreach (var entry in entries)
         {
             Chain = Chain.Next(entry);
-            Apply(entry);
+            if (Applies)
+                Apply(entry);
         }
 
         return entries;

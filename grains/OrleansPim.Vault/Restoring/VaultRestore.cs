@@ -6,7 +6,6 @@ using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
@@ -37,7 +36,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
     public async Task<(long To, RestoreResult Result)> RunAsync(
         VaultIndex index, HistoryMoment moment, bool onlyMissing, bool isDryRun, CancellationToken cancellationToken)
     {
-        if (!index.Subscribers.TryGetValue(_id.Value, out var history) || history.Pieces.Count + history.Detached.Count == 0)
+        if (!index.Subscribers.TryGetValue(_id.Value, out var history) || !history.HasData)
             throw new InvalidException(InvalidReason.UnknownSubscriber, $"The vault {vault.Place} has no backup of the subscriber.");
         var past = await FindAsync(history, moment, cancellationToken);
         if (!isDryRun)
@@ -78,12 +77,22 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
     private async Task EnsureLedgerAsync(VaultHistory history, CancellationToken cancellationToken)
     {
         var standing = await subscriber.ExamineAsync(cancellationToken);
-        if (standing is { Exists: true, Hold: not ({ Reason: HeldReason.Lost } or { Reason: HeldReason.Recovering, Sequence: null }) })
-            return;
+        var isThere = standing is { Exists: true, Hold: not ({ Reason: HeldReason.Lost } or { Reason: HeldReason.Recovering, Sequence: null }) };
         var settings = subscriber.Settings;
-        await VersionAfterLoss.ChooseAsync(settings, cancellationToken);
-        await subscriber.Existence.ReachAsync(ExistenceStage.Active, cancellationToken);
-        await new SubscriberWriteBack(settings, _packs, new RestoreAttempt(settings.Ids.NextId(), settings.Time.GetUtcNow())).RunAsync(history, cancellationToken);
+        var attempt = new RestoreAttempt(settings.Ids.NextId(), settings.Time.GetUtcNow());
+        var rest = new HistoryWriteBack(settings, _packs, attempt);
+        if (!isThere)
+        {
+            await VersionAfterLoss.ChooseAsync(settings, cancellationToken);
+            await new SubscriberWriteBack(settings, _packs, attempt).RunAsync(history, cancellationToken);
+        }
+        else if (standing.Hold is not null || !await rest.IsPendingAsync(_id, cancellationToken))
+        {
+            return;
+        }
+
+        // Also for a ledger whose second phase a full restore has not reached, or never will.
+        await rest.RunAsync(history, cancellationToken);
         await subscriber.DisposeAsync();
     }
 }

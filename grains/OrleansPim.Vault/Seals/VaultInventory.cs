@@ -32,26 +32,27 @@ internal sealed record VaultInventory(IReadOnlyDictionary<string, string> Files,
             files[file.Name] = string.Empty;
         foreach (var pack in index.Packs)
             files[pack.Name.Path] = pack.Footer.Check;
-        return new VaultInventory(files, await AddOthersAsync(store, index, files, cancellationToken));
+        return new VaultInventory(files, await AddOthersAsync(store, store, seals, index.Unsealed, files, cancellationToken));
     }
 
-    /// <summary>Finds only <see cref="Unsealed"/>, for which the index needs no footers.</summary>
+    /// <summary>Finds only <see cref="Unsealed"/>, given the names of the unsealed packs.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static Task<IReadOnlyList<string>> FindUnsealedAsync(IVaultStore store, VaultIndex index, CancellationToken cancellationToken) =>
-        AddOthersAsync(store, index, new SortedDictionary<string, string>(StringComparer.Ordinal), cancellationToken);
+    public static Task<IReadOnlyList<string>> FindUnsealedAsync(IVaultStore store, VaultSeals seals, IEnumerable<string> packs, CancellationToken cancellationToken) =>
+        AddOthersAsync(store, new CheckedReads(store), seals, packs, new SortedDictionary<string, string>(StringComparer.Ordinal), cancellationToken);
 
-    // Adds the valid files other than packs, and returns all unsealed ones.
+    // Adds the valid files other than packs, and returns all unsealed ones. Only a report may pass over an unreadable file: an inventory would drop it.
     private static async Task<IReadOnlyList<string>> AddOthersAsync(
-        IVaultStore store, VaultIndex index, SortedDictionary<string, string> files, CancellationToken cancellationToken)
+        IVaultStore store, IVaultStore reads, VaultSeals seals, IEnumerable<string> packs, SortedDictionary<string, string> files,
+        CancellationToken cancellationToken)
     {
-        var (seals, unsealed) = (index.Seals, index.Unsealed.Select(name => $"{PackName.Folder}/{name}").ToList());
+        var unsealed = packs.Select(name => $"{PackName.Folder}/{name}").ToList();
         foreach (var folder in Folders)
         {
             if (store is LockedVault vault)
                 unsealed.AddRange(await vault.FindOthersAsync(folder, cancellationToken));
             foreach (var group in VaultFile.InGroups(await store.ListAsync(folder, cancellationToken), ReadLength))
             {
-                foreach (var (file, counts) in group.Zip(await Task.WhenAll(group.Select(file => TryProveAsync(store, seals, file, cancellationToken)))))
+                foreach (var (file, counts) in group.Zip(await Task.WhenAll(group.Select(file => TryProveAsync(reads, seals, file, cancellationToken)))))
                 {
                     if (counts == true)
                         files[file.Name] = string.Empty;
@@ -72,9 +73,16 @@ internal sealed record VaultInventory(IReadOnlyDictionary<string, string> Files,
     {
         if (!seals.AreThere)
             return true;
-        var bytes = file.Name.StartsWith($"{PackLists.Folder}/", StringComparison.Ordinal)
-            ? await PackLists.TryReadTableAsync(store, file, cancellationToken)
-            : file.Length <= Array.MaxLength ? await store.ReadAsync(file.Name, 0, (int)file.Length, cancellationToken) : null;
-        return bytes is not null && file.Name.Contains($"{BlobHash.Of(bytes)}", StringComparison.Ordinal) ? seals.Prove(file.Name, bytes) : null;
+        try
+        {
+            var bytes = file.Name.StartsWith($"{PackLists.Folder}/", StringComparison.Ordinal)
+                ? await PackLists.TryReadTableAsync(store, file, cancellationToken)
+                : file.Length <= Array.MaxLength ? await store.ReadAsync(file.Name, 0, (int)file.Length, cancellationToken) : null;
+            return bytes is not null && file.Name.Contains($"{BlobHash.Of(bytes)}", StringComparison.Ordinal) ? seals.Prove(file.Name, bytes) : null;
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
     }
 }

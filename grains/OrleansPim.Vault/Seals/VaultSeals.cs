@@ -34,6 +34,9 @@ internal sealed class VaultSeals
     /// <summary>Whether there are any; otherwise everything counts.</summary>
     public bool AreThere => _keys.Count > 0;
 
+    /// <summary>Changes whenever another secret seals. It reveals nothing of the secret.</summary>
+    public string Id => $"{_era?.KeyId}/{_era?.BeganAt.UtcTicks}";
+
     /// <summary>Reads them.</summary>
     /// <exception cref="VaultRefusedException">They are damaged, a newer release wrote them, or the recovery key that opens them is missing.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>

@@ -6,7 +6,7 @@ using OrleansPim.Vault.Packs;
 
 namespace OrleansPim.Vault.Storage;
 
-/// <summary>The layout of lists and checkpoints: parts of compressed JSON, then a table, then the table's length.</summary>
+/// <summary>The layout of lists, checkpoints and sorted files: parts, then a table, then the table's length.</summary>
 /// <remarks>The hash in the file's name covers the table, and the table has the hashes of the parts.</remarks>
 internal sealed class TableFile
 {
@@ -14,6 +14,9 @@ internal sealed class TableFile
 
     /// <summary>A table is read before its MAC can be checked, so a forged length must not exhaust the memory.</summary>
     private const int MaximumTableLength = 16 * 1024 * 1024;
+
+    /// <summary>Most tables are read together with their length.</summary>
+    private const int FirstReadLength = 64 * 1024;
 
     private readonly List<ReadOnlyMemory<byte>> _content = [];
     private readonly List<TablePart> _parts = [];
@@ -28,10 +31,13 @@ internal sealed class TableFile
     {
         try
         {
-            var length = BinaryPrimitives.ReadInt64BigEndian(await ReadAsync(store, file, file.Length - sizeof(long), sizeof(long), cancellationToken));
-            if (length > MaximumTableLength)
+            var end = await ReadAsync(store, file, Math.Max(0, file.Length - FirstReadLength), Math.Min(file.Length, FirstReadLength), cancellationToken);
+            var length = end.Length >= sizeof(long) ? BinaryPrimitives.ReadInt64BigEndian(end.AsSpan(^sizeof(long)..)) : -1;
+            if (length is < 0 or > MaximumTableLength)
                 return null;
-            var table = await ReadAsync(store, file, file.Length - sizeof(long) - length, length, cancellationToken);
+            var table = length + sizeof(long) <= end.Length
+                ? end[^((int)length + sizeof(long))..^sizeof(long)]
+                : await ReadAsync(store, file, file.Length - sizeof(long) - length, length, cancellationToken);
             return file.Name.Contains($"-{BlobHash.Of(table)}{suffix}", StringComparison.Ordinal) ? table : null;
         }
         catch (InvalidDataException)
@@ -50,24 +56,31 @@ internal sealed class TableFile
         return BlobHash.Of(bytes) == part.Sha256 ? Decompress<T>(bytes) : throw new InvalidDataException($"{file.Name} is damaged.");
     }
 
-    /// <summary>Adds a part.</summary>
+    /// <summary>Adds a part of compressed JSON.</summary>
     public void Add<T>(List<T> items)
     {
         using var stream = new MemoryStream();
         using (var packed = new GZipStream(stream, CompressionLevel.Optimal, leaveOpen: true))
             JsonSerializer.Serialize(packed, items, VaultJson.Options);
-        var bytes = stream.ToArray();
+        AddBytes(stream.ToArray());
+    }
+
+    /// <summary>Adds a part.</summary>
+    public void AddBytes(byte[] bytes)
+    {
         _parts.Add(new TablePart(_parts is [.., var last] ? last.Offset + last.Length : 0, bytes.Length, BlobHash.Of(bytes)));
         _content.Add(bytes);
     }
 
     /// <summary>Writes the parts and their table to <c>PLACE-HASH</c> with a suffix.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public Task WriteAsync(IVaultStore store, string place, string suffix, byte[] table, CancellationToken cancellationToken)
+    public async Task<VaultFile> WriteAsync(IVaultStore store, string place, string suffix, byte[] table, CancellationToken cancellationToken)
     {
         var trailer = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64BigEndian(trailer, table.Length);
-        return store.TryCreateAsync($"{place}-{BlobHash.Of(table)}{suffix}", [.. _content, table, trailer], cancellationToken);
+        var name = $"{place}-{BlobHash.Of(table)}{suffix}";
+        await store.TryCreateAsync(name, [.. _content, table, trailer], cancellationToken);
+        return new VaultFile(name, _parts.Sum(part => (long)part.Length) + table.Length + trailer.Length);
     }
 
     private static List<T> Decompress<T>(byte[] bytes)
@@ -76,7 +89,10 @@ internal sealed class TableFile
         return JsonSerializer.Deserialize<List<T>>(packed, VaultJson.Options)!;
     }
 
-    private static async Task<byte[]> ReadAsync(IVaultStore store, VaultFile file, long offset, long length, CancellationToken cancellationToken) =>
+    /// <summary>Reads exactly a range of a file.</summary>
+    /// <exception cref="InvalidDataException">The file is missing or shorter.</exception>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public static async Task<byte[]> ReadAsync(IVaultStore store, VaultFile file, long offset, long length, CancellationToken cancellationToken) =>
         offset >= 0 && length is >= 0 and <= MaximumLength
         && await store.ReadAsync(file.Name, offset, (int)length, cancellationToken) is { } bytes && bytes.Length == length
             ? bytes

@@ -31,7 +31,8 @@ internal sealed class PackRound
     private VerificationNote? _saved;
     private bool _hasStepped;
 
-    private PackRound(IVaultStore store, TimeProvider time, VerificationNote note) => (_store, _time, _reader, _note) = (store, time, new(store), note);
+    private PackRound(IVaultStore store, TimeProvider time, VerificationNote note) => (_store, _time, _reader, _note) =
+        (store, time, new(new CheckedReads(store, maximumUnreadable: int.MaxValue)), note);
 
     /// <summary>The packs that were found damaged, in the order of discovery. The list only grows.</summary>
     public IReadOnlyList<DamagedPackException> Damaged => _damaged;
@@ -124,29 +125,18 @@ internal sealed class PackRound
         return true;
     }
 
-    private async Task VerifyAsync(Pack pack, CancellationToken cancellationToken)
+    /// <summary>Reads one pack out of turn, and adds it to <see cref="Damaged"/> if it is.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async Task VerifyAsync(Pack pack, CancellationToken cancellationToken)
     {
-        for (var isRetry = false; ; isRetry = true)
+        try
         {
-            try
-            {
-                await _reader.VerifyAsync(pack, cancellationToken);
-                return;
-            }
-            catch (DamagedPackException exception)
-            {
+            await _reader.VerifyAsync(pack, cancellationToken);
+        }
+        catch (DamagedPackException exception)
+        {
+            if (!_damaged.Exists(known => known.Pack == exception.Pack))
                 _damaged.Add(exception);
-                return;
-            }
-            catch (VaultUnavailableException exception)
-            {
-                // This throws during an outage. A pack is damaged only if it fails twice while the storage answers.
-                await VaultIdentity.ReadAsync(_store, cancellationToken);
-                if (!isRetry)
-                    continue;
-                _damaged.Add(new DamagedPackException($"{pack.Name}", exception.Message, []));
-                return;
-            }
         }
     }
 }

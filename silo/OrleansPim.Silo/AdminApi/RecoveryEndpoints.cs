@@ -58,6 +58,15 @@ internal static class RecoveryEndpoints
         CancellationToken cancellationToken) =>
         admin.RunAsync(new ActionKind("end the recovery"), async () =>
         {
+            // Its end would turn the pending subscribers into unknown ones, and the pending photos into lost ones.
+            if (regions.Recovery is { IsFromVault: true } restore && restore.Id == recovery)
+            {
+                return TypedResults.Problem(
+                    "The recovery cannot end yet: a full restore is in progress, and ends it when everything is restored. "
+                    + "If it was interrupted, resume it with pim vault restore --all.",
+                    statusCode: StatusCodes.Status412PreconditionFailed);
+            }
+
             // One that somebody declared while the regions voted may have been a mistake: without it everybody is served as before.
             if (regions.Recovery is { Cause: not RecoveryCause.Declared } current && current.Id == recovery
                 && await round.FindHeldAsync(recovery, cancellationToken) is { } held)

@@ -27,10 +27,18 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
         _ => "An operator declared that changes are missing.",
     };
 
-    /// <summary>How many subscribers are back from the vault.</summary>
-    /// <returns><see langword="null"/> unless everybody is being brought back, and is known to exist.</returns>
-    public static RestoreProgress? ProgressOf(ClusterRecovery? recovery) =>
-        recovery is { Cause: RecoveryCause.Returning } ? new RestoreProgress(recovery.Back, recovery.Total) : null;
+    /// <summary>The progress of a full restore; <see langword="null"/> if none is in progress.</summary>
+    public static RestoreProgress? ProgressOf(ClusterRecovery? recovery) => recovery is { IsFromVault: true, IsPreparing: false }
+        ? new RestoreProgress(recovery.Back, recovery.Total)
+        {
+            AreAllServed = recovery is { Cause: RecoveryCause.Returning, Outlook: not null },
+            Complete = recovery.Outlook?.Complete ?? 0,
+            ServedAt = recovery.Outlook?.ServedAt,
+            CompleteAt = recovery.Outlook?.CompleteAt,
+            UnfinishedShards = recovery.Outlook?.UnfinishedShards ?? string.Empty,
+            ReportedAt = recovery.Outlook?.ReportedAt,
+        }
+        : null;
 
     /// <summary>The state now; where no quorum votes, every store is looked at.</summary>
     public async Task<RecoveryReport> ReportAsync(CancellationToken cancellationToken)
@@ -43,7 +51,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
             return new RecoveryReport(
                 RecoveryReport.Recovering, recovery.Id, recovery.Since, Describe(recovery.Cause), [], [], work?.Done ?? 0, null,
                 recovery.IsFromVault
-                    ? "Wait, or resume with `pim vault restore --all` if it was interrupted. `pim impact` lists the subscribers not yet restored."
+                    ? "Wait, or resume with `pim vault restore --all` if it was interrupted. `pim status` shows the progress."
                     : "Check which subscribers may lack changes, and restore newer copies of the regions if any exist. If the changes are permanently lost, "
                     + "`pim recover ID...` lifts the hold for the given subscribers, and `pim recover --all` for all.")
             {

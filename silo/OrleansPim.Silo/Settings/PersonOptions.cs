@@ -9,6 +9,9 @@ internal sealed class PersonOptions
     /// <summary>The subscriber's id; empty for everybody.</summary>
     public string Subscriber { get; set; } = string.Empty;
 
+    /// <summary>In a full restore, this process's share of the subscribers as <c>INDEX/COUNT</c>, with an index from 0; default all of them.</summary>
+    public string Shard { get; set; } = string.Empty;
+
     /// <summary>As it was then: a time or a sequence; the newest in the vault by default.</summary>
     public string? To { get; set; }
 

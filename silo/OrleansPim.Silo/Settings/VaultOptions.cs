@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.Options;
 using OrleansPim.Silo.Settings.Validation;
 using OrleansPim.Stores.Azure;
@@ -44,6 +45,17 @@ internal sealed class VaultOptions
 
     /// <summary>The <see cref="RestoreTestReadsPerDay"/> that apply.</summary>
     public double RestoreTestReadsPerDayOrDefault => RestoreTestReadsPerDay ?? (IsFolder ? double.PositiveInfinity : 20_000_000);
+
+    /// <summary>The folder in which the vault process, a full restore and a pruning sort packs; default the system's temporary folder.</summary>
+    public string ScratchPath { get; set; } = string.Empty;
+
+    /// <summary>The time within which a full restore is to serve all phones again; 1 min to 366 d, default 1 h.</summary>
+    [Duration("00:01:00", "366.00:00:00", ErrorMessage = "Pim:Vault:RestoreObjective must be 00:01:00 to 366.00:00:00.")]
+    public TimeSpan RestoreObjective { get; set; } = TimeSpan.FromHours(1);
+
+    /// <summary>The cores that all processes of a full restore would have together, for its estimate; 1 to 100,000, default those of this machine.</summary>
+    [Range(1, 100_000, ErrorMessage = "Pim:Vault:RestoreCores must be 1 to 100000.")]
+    public int RestoreCores { get; set; } = Environment.ProcessorCount;
 
     /// <summary>How far back everybody can go to every moment, before a pruning deletes; 30 d to 10 years, default 366 d.</summary>
     [Duration("30.00:00:00", "3660.00:00:00", ErrorMessage = "Pim:Vault:Retention must be 30.00:00:00 to 3660.00:00:00.")]

@@ -39,12 +39,10 @@ internal static class Adviser
     {
         var safety = view.Safety;
         if (view is { RecoveringSince: not null, Restoring: { } restoring })
-            yield return Now("PimRecovering", string.Create(CultureInfo.InvariantCulture,
-                $"A full restore is in progress: {restoring.Back:N0} of {restoring.Total:N0} subscribers are served; "
-                + $"the others get 503 until they are restored.")) with
+            yield return Now("PimRecovering", $"A full restore is in progress: {restoring.Describe()}") with
             {
                 IsMending = true,
-                Step = "Wait. Only if that number stops growing, run `pim vault restore --all` again to resume.",
+                Step = "Wait. Only if these numbers stop growing, run `pim vault restore --all` again to resume.",
             };
         else if (view.RecoveringSince is { } since)
             yield return Now("PimRecovering",

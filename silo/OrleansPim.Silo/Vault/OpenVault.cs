@@ -8,7 +8,7 @@ namespace OrleansPim.Silo.Vault;
 
 /// <summary>A vault that this process writes; a folder no other one may write meanwhile.</summary>
 /// <remarks>A container or a bucket has no lock: two writers add the same twice, which a reader takes once.</remarks>
-internal sealed class OpenVault : IDisposable
+internal sealed class OpenVault : IAsyncDisposable
 {
     private readonly IDisposable? _lock;
 
@@ -39,5 +39,9 @@ internal sealed class OpenVault : IDisposable
         }
     }
 
-    public void Dispose() => _lock?.Dispose();
+    public ValueTask DisposeAsync()
+    {
+        _lock?.Dispose();
+        return Writer.DisposeAsync();
+    }
 }

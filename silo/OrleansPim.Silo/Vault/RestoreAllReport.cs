@@ -1,8 +1,12 @@
 using System.Globalization;
+using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Settings;
-using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Restoring;
+using OrleansPim.Vault.Runs;
 using OrleansPim.Vault.Secrets;
+using OrleansPim.Vault.Sorted;
 
 namespace OrleansPim.Silo.Vault;
 
@@ -10,71 +14,92 @@ namespace OrleansPim.Silo.Vault;
 internal sealed class RestoreAllReport(TextWriter console)
 {
     private const int MaximumNamed = 20;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    /// <summary>Names those whose keys the vault has lost.</summary>
-    public async Task TellLostKeysAsync(IEnumerable<DamagedPackException> losses)
+    private readonly TextWriter _console = TextWriter.Synchronized(console);
+
+    /// <summary>Says that the first subscribers are still being read.</summary>
+    public static string DescribeReading(VaultReader reader) => $"Reading the vault: sorting {Count(reader.SortedPacks)} packs that have no run.";
+
+    /// <summary>Says how far the phase is on which a shard works, for all shards together.</summary>
+    public static string DescribeProgress(RestoreState state, RestoreShard shard, DateTimeOffset now)
     {
-        foreach (var lost in losses)
-        {
-            var named = $"{string.Join(", ", lost.Subscribers.Take(MaximumNamed))}{(lost.Subscribers.Count > MaximumNamed ? ", ..." : "")}";
-            await console.WriteLineAsync($"{lost.Message} Its data cannot be restored for these subscribers: {named}");
-        }
+        var isFirst = !state.Current.Covers(shard.Range);
+        var phase = isFirst ? state.Current : state.History;
+        var rate = phase.BeganAt is { } began && now > began ? phase.Subscribers / (now - began).TotalSeconds : 0;
+        var rest = phase.EstimateRemaining(now) is { } remaining ? $", about {RestoreProgress.Describe(remaining)} left" : string.Empty;
+        return $"{(isFirst ? "Phase 1 of 2, contacts and calendars" : "Phase 2 of 2, history and photos")}: "
+            + $"{Count(phase.Subscribers)} of {Count(state.CountAll())} subscribers restored, {Count((long)rate)} per second{rest}.";
     }
 
-    /// <summary>Names files that do not count, if there are any.</summary>
-    public async Task TellUnsealedAsync(IReadOnlyList<string> files)
+    /// <summary>Why nobody would come back.</summary>
+    public static string DescribeEmpty(PackFindings findings, bool hasSubscribers) =>
+        UnsealedFiles.Describe([.. findings.Unsealed.Select(pack => $"{PackName.Folder}/{pack.Pack}")])
+        ?? (findings.Damaged is [var first, ..] damaged ? $"Unusable packs: {Count(damaged.Count)}. {first.Message}"
+            : !hasSubscribers ? "It has never contained a subscriber. Specify another vault, or start a new node without a restore."
+            : "According to its packs, all accounts were deleted. If that is wrong, the newest packs were added by another writer: "
+                + "move away the packs that the vault process did not write, and run this command again.");
+
+    /// <summary>All that did not come back; empty if everything did.</summary>
+    public static string DescribeLacks(VaultAudit audit, RestoreState state, IReadOnlyList<string> lacks, NodeOptions node)
     {
-        if (UnsealedFiles.Describe(files) is { } unsealed)
-            await console.WriteLineAsync(unsealed);
+        var lines = audit.Gaps.Concat(lacks.Take(MaximumNamed));
+        if (lacks.Count > MaximumNamed)
+            lines = lines.Append($"{Count(lacks.Count)} subscribers were not fully restored; {NodeFiles.Incomplete(node)} lists them all.");
+        if (state.Incomplete > lacks.Count)
+            lines = lines.Append($"Other processes of this restore found {Count(state.Incomplete - lacks.Count)} incomplete subscribers, and named them in their output.");
+        return string.Join(Environment.NewLine, lines);
     }
 
     /// <summary>Says what it means if the keys of the service do not come back.</summary>
     public async Task TellSecretsAsync(ServiceSecrets? secrets)
     {
         if (secrets?.Files.Keys.Any(name => name != OperatorCopy.FileName) != true)
-            await console.WriteLineAsync("The vault has no service keys. Give a cluster's gateways their previous keys. "
+            await _console.WriteLineAsync("The vault has no service keys. Give a cluster's gateways their previous keys. "
                 + "With different keys, phones resynchronize and keep their data.");
     }
 
-    /// <summary>Counts those whose fork was accepted, if there are any.</summary>
-    public async Task TellForksAsync(VaultIndex index)
+    /// <summary>Prints a line every few seconds until a task ends.</summary>
+    public async Task WaitAsync(Task running, Func<string> describe, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (index.Subscribers.Values.Count(history => history.Acceptance is not null) is > 0 and var accepted)
-            await console.WriteLineAsync("Subscribers restored with a history that an operator accepted although it contradicted the vault: "
-                + $"{Count(accepted)}. pim vault forks lists them.");
+        while (!cancellationToken.IsCancellationRequested && await Task.WhenAny(running, Task.Delay(Interval, time, cancellationToken)) != running)
+            await _console.WriteLineAsync(describe());
+        await running;
     }
 
-    /// <summary>Says how far it is.</summary>
-    public Task TellProgressAsync(int done, int total, TimeSpan elapsed) =>
-        console.WriteLineAsync($"{Count(done)} of {Count(total)} subscribers restored, {Count((int)(done / elapsed.TotalSeconds))} per second.");
+    /// <summary>Says that the first phase has ended.</summary>
+    public Task TellServedAsync(RestoreState state, RestoreShard shard) => _console.WriteLineAsync(state.Current.Covers(IdRange.All)
+        ? "Phase 1 of 2 is done: contacts and calendars are restored. The node or the silos can serve phones now, while this command restores history and photos."
+        : $"Phase 1 of 2 is done for shard {shard}: silos serve its subscribers. This command now restores their history and photos.");
 
-    /// <summary>Says that it has ended, and what became of shares, links, operators and their orders.</summary>
-    public async Task TellEndAsync(int done, IReadOnlyList<string> details)
+    /// <summary>Says what was restored, as of when, and what became of shares, links, operators and the audit log.</summary>
+    public async Task TellEndAsync(RestoreState state, RestoreShard shard, VaultAudit audit, int forks, IReadOnlyList<string> details)
     {
-        await console.WriteLineAsync($"{Count(done)} {(done == 1 ? "subscriber" : "subscribers")} restored. Start the node as usual. "
-            + "Devices keep their existing passwords.");
-        foreach (var line in details)
-            await console.WriteLineAsync(line);
+        var (all, asOf) = (state.Current.Subscribers, FormattableString.Invariant($"Restored as of {audit.AsOf:u}, the time of the newest usable pack."));
+        string?[] lines =
+        [
+            UnsealedFiles.Describe(audit.Unsealed),
+            forks == 0 ? null
+                : $"Subscribers restored with a history that an operator accepted although it contradicted the vault: {Count(forks)}. pim vault forks lists them.",
+            state.IsComplete()
+                ? $"{Count(all)} {(all == 1 ? "subscriber" : "subscribers")} restored. Start the node as usual. Devices keep their existing passwords."
+                : DescribeUnfinished(state, shard),
+            asOf,
+            .. details,
+        ];
+        foreach (var line in lines.OfType<string>())
+            await _console.WriteLineAsync(line);
     }
 
-    /// <summary>Why nobody would come back.</summary>
-    public static string DescribeEmpty(VaultIndex index) => UnsealedFiles.Describe([.. index.Unsealed.Select(pack => $"{PackName.Folder}/{pack}")])
-        ?? (index.Subscribers.Count == 0 ? "It has never contained a subscriber. Specify another vault, or start a new node without a restore."
-            : "According to its packs, all accounts were deleted. If that is wrong, the newest packs were added by another writer: "
-                + "move away the packs that the vault process did not write, and run this command again.");
-
-    /// <summary>All that did not come back; empty if everything did.</summary>
-    public static string DescribeLacks(VaultIndex index, IReadOnlyList<string> lacks, NodeOptions node)
+    private static string DescribeUnfinished(RestoreState state, RestoreShard shard)
     {
-        var lines = index.Damaged.Select(damage => damage.Message)
-            .Concat(index.Missing.Select(name => $"Pack {name} is missing."))
-            .Concat(index.Newer.Take(MaximumNamed).Select(name => $"Pack {name} was skipped because it is not authenticated (no seal). "
-                + "It claims to have newer changes than those restored."))
-            .Concat(lacks.Take(MaximumNamed));
-        if (lacks.Count > MaximumNamed)
-            lines = lines.Append($"{Count(lacks.Count)} subscribers were not fully restored; {NodeFiles.Incomplete(node)} lists them all.");
-        return string.Join(Environment.NewLine, lines);
+        var unserved = state.FindUnfinished(RestorePhase.Current, shard.Count).ToList();
+        var partial = state.FindUnfinished(RestorePhase.History, shard.Count).Except(unserved).ToList();
+        return $"Shard {shard} is restored, but the restore is not finished."
+            + (unserved.Count > 0 ? $" The subscribers of these shards are still on hold: {shard.Name(unserved)}." : string.Empty)
+            + (partial.Count > 0 ? $" These shards still lack history and photos: {shard.Name(partial)}." : string.Empty)
+            + " Run this command with --shard for each of them that is not running.";
     }
 
-    private static string Count(int number) => number.ToString("N0", CultureInfo.InvariantCulture);
+    private static string Count(long number) => number.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Options;
 using OrleansPim.Clustering.Documents;
 using OrleansPim.Grains.Hosting;
@@ -14,15 +15,16 @@ using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
+using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
-using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Secrets;
+using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
 /// <summary>
-/// <c>pim vault restore --all</c>: makes the regions anew, and brings back everybody whom the vault knows. A cluster may run meanwhile, and serves those who are back.
+/// <c>pim vault restore --all</c>: creates the regions, and restores all subscribers or one shard of them. Silos may serve meanwhile.
 /// </summary>
 /// <param name="settings">Which data folder, which regions.</param>
 /// <param name="vault">From where.</param>
@@ -31,14 +33,9 @@ namespace OrleansPim.Silo.Vault;
 /// <param name="node">Whatever reads the node's secrets when it is made is asked for only after they are back.</param>
 internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, IIdSource ids, TimeProvider time, IServiceProvider node)
 {
-    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
-
-    /// <summary>How often the regions are told how many are back; a console hears it more often.</summary>
-    private static readonly TimeSpan NoteInterval = TimeSpan.FromSeconds(10);
-
     private readonly RestoreFolder _folder = new(settings.Node);
     private readonly AccessReport _access = new(settings.Node);
-    private IReadOnlyList<string> _trust = [];
+    private readonly ConcurrentDictionary<string, bool> _forks = new(StringComparer.Ordinal);
 
     /// <summary>Does it, or goes on with one that broke off.</summary>
     /// <param name="console">Where a person reads how far it is.</param>
@@ -55,7 +52,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
 
         try
         {
-            await RestoreAsync(new RestoreAllReport(console), cancellationToken);
+            await RestoreAsync(RestoreShard.Parse(node.GetRequiredService<PersonOptions>().Shard), new RestoreAllReport(console), cancellationToken);
         }
         catch (VaultRefusedException exception)
         {
@@ -68,28 +65,78 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         }
     }
 
-    private async Task RestoreAsync(RestoreAllReport report, CancellationToken cancellationToken)
+    private async Task RestoreAsync(RestoreShard shard, RestoreAllReport report, CancellationToken cancellationToken)
     {
         // Without a pack, nobody would be back, and a node would start on regions in which nobody is known.
         if (await LostPacks.FindAsync(vault, cancellationToken) is { } gone)
             throw new VaultRefusedException($"{gone} Then run this command again. Nothing was changed.");
-        var index = await VaultIndex.ReadAsync(vault, cancellationToken);
-        if (index.Subscribers.Values.All(history => history.Pieces.Count + history.Detached.Count == 0))
-            throw new VaultRefusedException($"No subscriber can be restored from the vault {vault.Place}, and nothing was changed. "
-                + $"{RestoreAllReport.DescribeEmpty(index)}");
+        using var scratch = ScratchSpace.In(settings.Vault.ScratchPath);
+        await using var reader = await VaultReader.OpenAsync(vault, scratch, shard.Range, cancellationToken);
+        await report.WaitAsync(RefuseEmptyAsync(reader, shard, cancellationToken), () => RestoreAllReport.DescribeReading(reader), time, cancellationToken);
         var secrets = await ServiceSecrets.ReadAsync(vault, cancellationToken);
-        await report.TellLostKeysAsync(await LostKeys.FindAsync(index, new KeyRing(vault), cancellationToken));
-        await report.TellUnsealedAsync((await VaultInventory.ReadAsync(vault, index, cancellationToken)).Unsealed);
+        var (note, regions, attempt) = await ClaimAsync(reader.View.Identity.Deployment, shard, secrets, report, cancellationToken);
+
+        // Silos run beside it: a region may lose its vote, or get one.
+        using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var watching = node.GetRequiredService<RegionSupervisor>().RunAsync(done.Token);
+        try
+        {
+            var documents = node.GetRequiredService<DocumentPool>();
+            var trust = await regions.RetryAsync(() => new TrustWriteBack(vault, documents, time).RunAsync(secrets, cancellationToken), cancellationToken);
+            var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard);
+            var state = await WriteBackAsync(reader, board, attempt, shard, note, report, cancellationToken);
+            var audit = await VaultAudit.RunAsync(vault, reader, shard.Range, attempt.StartedAt, cancellationToken);
+            var access = _access.Finish();
+            if (state.IsComplete())
+            {
+                await board.EndAsync(cancellationToken);
+                _folder.Release();
+            }
+
+            await report.TellEndAsync(state, shard, audit, _forks.Count, [.. access, .. trust]);
+            if (RestoreAllReport.DescribeLacks(audit, state, _folder.ReadLacks(), settings.Node) is { Length: > 0 } lacks)
+                throw new StartRefusedException(NodeExitCode.Failed, lacks);
+        }
+        finally
+        {
+            await done.CancelAsync();
+            await watching;
+        }
+    }
+
+    private async Task RefuseEmptyAsync(VaultReader reader, RestoreShard shard, CancellationToken cancellationToken)
+    {
+        // A shard may be empty although others are not.
+        if (shard.Count > 1 && (await reader.Keys.ListAsync(cancellationToken)).Count > 0)
+            return;
+        var hasAny = false;
+        await foreach (var range in reader.ReadAsync(shard.Range, ReadDepth.Recent, cancellationToken))
+        {
+            if (range.Subscribers.Any(backup => backup.TryLoad()?.HasData != false))
+                return;
+            hasAny |= range.Subscribers.Count > 0;
+        }
+
+        await reader.OpenAllAsync(cancellationToken);
+        throw new VaultRefusedException(
+            $"No subscriber can be restored from the vault {vault.Place}, and nothing was changed. {RestoreAllReport.DescribeEmpty(reader.Findings, hasAny)}");
+    }
+
+    private async Task<(RestoreNote Note, RestoreRegions Regions, RestoreAttempt Attempt)> ClaimAsync(
+        Guid deployment, RestoreShard shard, ServiceSecrets? secrets, RestoreAllReport report, CancellationToken cancellationToken)
+    {
         var isNew = RestoreNote.Read(settings.Node) is null;
-        var note = _folder.Claim(vault.Place, node.GetRequiredService<IOptions<PimGrainsOptions>>().Value.WriterRelease, ids, time);
-        if (secrets is not null)
+        var note = _folder.Claim(vault.Place, node.GetRequiredService<IOptions<PimGrainsOptions>>().Value.WriterRelease, shard.Count > 1, ids, time);
+
+        // A node may be running on the folder already.
+        if (secrets is not null && !note.IsServable)
             _folder.Keep(secrets);
-        if (settings.Vault.RecoveryKeys.Count > 0)
+        if (settings.Vault.RecoveryKeys.Count > 0 && !note.IsServable)
             RecoveryKeyFile.Write(settings.Node, RecoveryKeyFile.Read(settings));
         await report.TellSecretsAsync(secrets);
 
-        var attempt = await FormAsync(index.Identity.Deployment, note, cancellationToken);
-        if (attempt is null)
+        var regions = new RestoreRegions(node.GetRequiredService<RegionSet>(), node.GetRequiredService<RegionSupervisor>(), shard, time);
+        if (await regions.JoinAsync(deployment, note, !isNew, cancellationToken) is not { } attempt)
         {
             if (isNew)
                 _folder.Release();
@@ -97,92 +144,42 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
                 NodeExitCode.DataMissing, await OccupiedRegions.DescribeAsync(node.GetRequiredService<RegionSet>(), time, cancellationToken));
         }
 
-        await report.TellForksAsync(index);
         if (isNew)
             _access.Clear();
-        var writeBack = new DeploymentWriteBack(node.GetRequiredService<LedgerSettings>(), vault, index, attempt) { Report = _access.Add };
-        using (var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken))
-        {
-            // Silos run beside it: a region may lose its vote, or get one.
-            var watching = node.GetRequiredService<RegionSupervisor>().RunAsync(done.Token);
-            try
-            {
-                await WatchAsync(writeBack, attempt, secrets, report, cancellationToken);
-            }
-            finally
-            {
-                await done.CancelAsync();
-                await watching;
-            }
-        }
-
-        await node.GetRequiredService<RegionRecoverer>().EndAsync(attempt.Id, cancellationToken);
-        node.GetRequiredService<NodeMemoryFile>().Write(
-            new NodeMemory(NodeMemory.CurrentFormat, [.. settings.Node.Regions.Select(region => region.Name)], note.StartedAt));
-        new SeenVault(settings.Node).Remember(vault.Place);
-        var access = _access.Finish();
-        _folder.Release();
-        await report.TellEndAsync(writeBack.Done, [.. access, .. _trust]);
-        if (RestoreAllReport.DescribeLacks(index, _folder.ReadLacks(), settings.Node) is { Length: > 0 } lacks)
-            throw new StartRefusedException(NodeExitCode.Failed, lacks);
+        return (note, regions, attempt);
     }
 
-    // The regions themselves say that a restore is under way, and which: it can go on from another machine, and nobody serves who is not back.
-    private async Task<RestoreAttempt?> FormAsync(Guid deployment, RestoreNote note, CancellationToken cancellationToken)
+    private async Task<RestoreState> WriteBackAsync(
+        VaultReader reader, RestoreBoard board, RestoreAttempt attempt, RestoreShard shard, RestoreNote note, RestoreAllReport report,
+        CancellationToken cancellationToken)
     {
-        var supervisor = node.GetRequiredService<RegionSupervisor>();
-        await supervisor.InspectAsync(cancellationToken);
-        if (supervisor.Configuration is { } known && known.Deployment != deployment)
-            return null;
-        foreach (var region in supervisor.KnowsDeployment ? [] : node.GetRequiredService<RegionSet>().Regions)
+        var listener = new RestoreListener(_folder.Note) { Closes = _access.Add, HasAcceptedFork = subscriber => _forks[subscriber] = true };
+        var writeBack = new DeploymentWriteBack(node.GetRequiredService<LedgerSettings>(), reader, attempt, listener);
+        var restore = new ShardRestore(reader, writeBack, board, shard.Range, time);
+        var running = restore.RunAsync(_ => OpenAsync(restore.State), cancellationToken);
+        await report.WaitAsync(running, () => RestoreAllReport.DescribeProgress(restore.State, shard, time.GetUtcNow()), time, cancellationToken);
+
+        // Other shards may have finished since this one last saved, or this one may have had nothing left to do.
+        var state = await board.ChangeAsync(static state => state, cancellationToken);
+        if (state.Current.Covers(IdRange.All))
+            MakeServable();
+        return state;
+
+        Task OpenAsync(RestoreState now)
         {
-            if (await StoreProbe.LookAsync(region.Store, time, cancellationToken) == StoreFinding.Inhabited)
-                return null;
+            if (now.Current.Covers(IdRange.All))
+                MakeServable();
+            return report.TellServedAsync(now, shard);
         }
 
-        var since = DateTimeOffset.FromUnixTimeMilliseconds(note.StartedAt.ToUnixTimeMilliseconds());
-        await supervisor.FormAsync(deployment, new ClusterRecovery(note.Id, since, RecoveryCause.Restored), cancellationToken);
-        var recovery = supervisor.Configuration?.Recovery;
-
-        // What is written first has to reach all of them; what follows is a quorum's matter, as everything that silos write.
-        if (supervisor.Statuses.FirstOrDefault(status => !status.Region.Standing.HasVote) is { } silent && !(recovery?.Cause == RecoveryCause.Returning && supervisor.HasQuorum))
-            throw new QuorumUnavailableException($"Region {silent.Region.Name} has no vote: {silent.Reason}");
-        return recovery is { IsFromVault: true } && (recovery.IsUnderWay || recovery.Id == note.Id) ? new RestoreAttempt(recovery.Id, recovery.Since) : null;
-    }
-
-    private async Task WatchAsync(DeploymentWriteBack writeBack, RestoreAttempt attempt, ServiceSecrets? secrets, RestoreAllReport report, CancellationToken cancellationToken)
-    {
-        var (startedAt, notedAt, isServing) = (time.GetTimestamp(), time.GetTimestamp(), false);
-        var running = writeBack.RunAsync(ServeAsync, _folder.Note, cancellationToken);
-        while (await Task.WhenAny(running, Task.Delay(ReportInterval, time, cancellationToken)) != running)
+        void MakeServable()
         {
-            await report.TellProgressAsync(writeBack.Done, writeBack.Total, time.GetElapsedTime(startedAt));
-            if (!isServing || time.GetElapsedTime(notedAt) < NoteInterval)
-                continue;
-            await NoteAsync(writeBack, attempt, cancellationToken);
-            notedAt = time.GetTimestamp();
-        }
-
-        await running;
-
-        async Task ServeAsync(CancellationToken stop)
-        {
-            _trust = await new TrustWriteBack(vault, node.GetRequiredService<DocumentPool>(), time).RunAsync(secrets, stop);
-            await node.GetRequiredService<RegionRecoverer>().ServeReturnedAsync(attempt.Id, 0, writeBack.Total, stop);
-            isServing = true;
-            startedAt = time.GetTimestamp();
-        }
-    }
-
-    private async Task NoteAsync(DeploymentWriteBack writeBack, RestoreAttempt attempt, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await node.GetRequiredService<RegionRecoverer>().ServeReturnedAsync(attempt.Id, writeBack.Done, writeBack.Total, cancellationToken);
-        }
-        catch (ReplicationException)
-        {
-            // A figure for people, which the next one replaces.
+            if (note.IsServable)
+                return;
+            node.GetRequiredService<NodeMemoryFile>().Write(
+                new NodeMemory(NodeMemory.CurrentFormat, [.. settings.Node.Regions.Select(region => region.Name)], note.StartedAt));
+            new SeenVault(settings.Node).Remember(vault.Place);
+            note = _folder.MakeServable(note);
         }
     }
 }

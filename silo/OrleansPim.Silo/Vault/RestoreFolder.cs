@@ -14,14 +14,15 @@ internal sealed class RestoreFolder(NodeOptions options)
 {
     private const string Regions = "regions";
 
-    /// <summary>Claims it: from now on, no node starts on it before the restore has ended.</summary>
+    /// <summary>Claims it: from now on, no node starts on it before all subscribers can be served.</summary>
     /// <param name="vault">From where.</param>
     /// <param name="release">This release.</param>
+    /// <param name="sharesRegions">Whether other shards may have filled the regions' folders already.</param>
     /// <param name="ids">Names the restore.</param>
     /// <param name="time">The clock.</param>
     /// <returns>The restore that is under way: a new one, or the one that broke off.</returns>
     /// <exception cref="StartRefusedException">Something else is there.</exception>
-    public RestoreNote Claim(string vault, string release, IIdSource ids, TimeProvider time)
+    public RestoreNote Claim(string vault, string release, bool sharesRegions, IIdSource ids, TimeProvider time)
     {
         var path = Path.GetFullPath(options.DataPath);
         if (RestoreNote.Read(options) is { } note)
@@ -32,7 +33,7 @@ internal sealed class RestoreFolder(NodeOptions options)
                 + $"with {vault}. To start over, move the folder away: mv {path} {path}.old");
         }
 
-        if (FindContent().ToList() is [var first, ..] content)
+        if (FindContent(sharesRegions).ToList() is [var first, ..] content)
         {
             var away = content.Select(one => one.Folder).Where(folder => !content.Exists(other => other.Folder != folder && VaultPath.IsInside(folder, other.Folder)))
                 .Select(folder => $"mv {RestoreAllCommandLine.Quote(folder)} {RestoreAllCommandLine.Quote($"{folder}.old")}");
@@ -71,21 +72,29 @@ internal sealed class RestoreFolder(NodeOptions options)
     public IReadOnlyList<string> ReadLacks() =>
         File.Exists(NodeFiles.Incomplete(options)) ? [.. File.ReadLines(NodeFiles.Incomplete(options)).Distinct(StringComparer.Ordinal)] : [];
 
-    /// <summary>Everybody is back: a node may start on it.</summary>
+    /// <summary>The first phase has ended: a node may start on it, while the restore continues.</summary>
+    public RestoreNote MakeServable(RestoreNote note)
+    {
+        var servable = note with { IsServable = true };
+        servable.Replace(options);
+        return servable;
+    }
+
+    /// <summary>The restore has ended.</summary>
     public void Release() => File.Delete(NodeFiles.Restore(options));
 
     // What a node keeps beside its regions may be left. Of a region it may be a file that SQLite has left beside the one that is gone.
-    private IEnumerable<(string Path, string Folder)> FindContent()
+    private IEnumerable<(string Path, string Folder)> FindContent(bool sharesRegions)
     {
         var data = Path.GetFullPath(options.DataPath);
         return Directory.EnumerateFileSystemEntries(data)
             .Where(path => Path.GetFileName(path) != Regions && !NodeFiles.AreBesideRegions(path)).Take(1).Select(path => (path, data))
-            .Concat(options.Regions.Where(region => region.IsFolder).Select(options.PathOf).Where(Directory.Exists)
+            .Concat(options.Regions.Where(region => region.IsFolder && !sharesRegions).Select(options.PathOf).Where(Directory.Exists)
                 .SelectMany(folder => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Take(1).Select(path => (path, folder))));
     }
 }
 
-/// <summary>That a restore into a data folder has begun and not ended, kept there as <c>restore.json</c>: no node starts on such a folder.</summary>
+/// <summary>That a restore into a data folder has begun and not ended, kept there as <c>restore.json</c>: no node starts on such a folder too early.</summary>
 /// <param name="Format">The version of this file's format: <see cref="CurrentFormat"/>.</param>
 /// <param name="Id">Random.</param>
 /// <param name="StartedAt">When it was begun first.</param>
@@ -97,6 +106,9 @@ internal sealed record RestoreNote(int Format, Guid Id, DateTimeOffset StartedAt
     public const int CurrentFormat = 1;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+
+    /// <summary>Whether only history and photos are still to be restored.</summary>
+    public bool IsServable { get; init; }
 
     /// <summary>Reads it.</summary>
     /// <returns><see langword="null"/> if no restore is under way.</returns>
@@ -120,6 +132,9 @@ internal sealed record RestoreNote(int Format, Guid Id, DateTimeOffset StartedAt
             NodeExitCode.DataMissing, $"{path} is damaged or from a newer version: a restore into this data folder is unfinished. "
                 + "Remove the folder and restore into a new one.");
     }
+
+    /// <summary>Replaces the one that is there, durably.</summary>
+    public void Replace(NodeOptions options) => SecretFile.Replace(NodeFiles.Restore(options), JsonSerializer.SerializeToUtf8Bytes(this, Json));
 
     /// <summary>Writes it, durably.</summary>
     public void Write(NodeOptions options)

@@ -31,6 +31,10 @@ internal sealed class VaultGauges
             "pim.vault.verification.age", () => keeper.SinceVerification.TotalSeconds, "s", "The longest time for which a pack has not been verified.");
         meter.CreateObservableGauge(
             "pim.vault.verification.interval", () => keeper.VerificationInterval.TotalSeconds, "s", "The time within which every pack is to be verified.");
+        meter.CreateObservableGauge(
+            "pim.vault.restore.estimate", () => keeper.RestoreEstimate?.TotalSeconds ?? 0, "s", "The estimated time until a full restore serves all phones.");
+        meter.CreateObservableGauge(
+            "pim.vault.restore.objective", () => keeper.Options.RestoreObjective.TotalSeconds, "s", "The time within which a full restore is to serve all phones.");
         meter.CreateObservableCounter("pim.vault.failures", () => keeper.State.Failures, description: "Backup runs that did not bring the vault up to date.");
     }
 }

@@ -21,8 +21,8 @@ namespace OrleansPim.Silo.Vault;
 /// <summary>Keeps the vault, in a node that is alone or in a process of its own: soon after its start, then at every interval, and once more when it stops.</summary>
 /// <remarks>Whatever fails here is told and tried again. Phones wait for none of it.</remarks>
 internal sealed partial class VaultKeeper(
-    LedgerSettings settings, RegionSupervisor supervisor, NodeSettings node, IVaultStore store, AuditMeter meter, TimeProvider time,
-    ILogger<VaultKeeper> logger)
+    LedgerSettings settings, RegionSupervisor supervisor, NodeSettings node, IVaultStore store, VaultMerging merging, AuditMeter meter,
+    TimeProvider time, ILogger<VaultKeeper> logger)
     : IHostedService, IAsyncDisposable
 {
     /// <summary>The wait before the first run: a start has other things to do.</summary>
@@ -65,6 +65,12 @@ internal sealed partial class VaultKeeper(
 
     /// <summary>The longest time for which a pack has not been verified. Before the first run, the node's uptime.</summary>
     public TimeSpan SinceVerification => time.GetUtcNow() - (_state.VerifiedSince ?? _startedAt);
+
+    /// <summary>The vault's settings.</summary>
+    public VaultOptions Options => node.Vault;
+
+    /// <summary>How long a full restore would take until all phones are served; <see langword="null"/> before the first restore test.</summary>
+    public TimeSpan? RestoreEstimate => _state.RestoreWork?.On(node.Vault.RestoreCores);
 
     /// <summary>How it was after the last run.</summary>
     public VaultState State => _state;
@@ -132,7 +138,8 @@ internal sealed partial class VaultKeeper(
 
         // An operator's run may still be on its way out.
         await _turn.TakeAsync(CancellationToken.None);
-        _vault?.Dispose();
+        if (_vault is not null)
+            await _vault.DisposeAsync();
         _stopping.Dispose();
         _limit.Dispose();
     }
@@ -149,6 +156,8 @@ internal sealed partial class VaultKeeper(
             if (isLast && !supervisor.HasQuorum)
                 return;
             await ((Task)RunAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_state.Error is null && !isLast)
+                merging.Wake();
             await _scheduler.StartNew(() => RehearseAsync(_stopping.Token), CancellationToken.None).Unwrap().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -235,7 +244,7 @@ internal sealed partial class VaultKeeper(
             var note = await _vault.Writer.RehearseAsync(Interval, cancellationToken);
             if (note.Differing.Count > (_state.Rehearsals?.Differing.Count ?? 0))
                 LogDiffers(note.Differing.Count);
-            _state = _state with { Rehearsals = note };
+            _state = _state with { Rehearsals = note, RestoreWork = _vault.Writer.Rehearsals.Work };
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -255,7 +264,7 @@ internal sealed partial class VaultKeeper(
         if (_vault is not null && !await _vault.Writer.IsThereAsync(cancellationToken))
         {
             LogGone(Place);
-            _vault.Dispose();
+            await _vault.DisposeAsync();
             _vault = null;
         }
 
@@ -291,6 +300,7 @@ internal sealed partial class VaultKeeper(
         var vault = await OpenVault.OpenAsync(settings, store, deployment, cancellationToken);
         vault.Writer.Pace = new VerificationPace(VerificationInterval, Interval) { Pause = _stopping.Token };
         vault.Writer.RestoreTestReadsPerDay = node.Vault.RestoreTestReadsPerDayOrDefault;
+        (vault.Writer.Rehearsals.Scratch, vault.Writer.Rehearsals.OnUnusableRun) = (merging.Scratch, merging.Reject);
         try
         {
             _seen.Remember(Place);

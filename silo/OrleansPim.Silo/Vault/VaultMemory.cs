@@ -16,7 +16,7 @@ internal sealed class VaultMemory(NodeSettings settings, TimeProvider time)
 {
     /// <summary>Whether a restore into this data folder broke off, and what to do.</summary>
     /// <returns><see langword="null"/> if none did.</returns>
-    public string? FindBrokenRestore() => RestoreNote.Read(settings.Node) is { } note
+    public string? FindBrokenRestore() => RestoreNote.Read(settings.Node) is { IsServable: false } note
         ? $"A restore from {note.Vault} into this data folder is unfinished, so some subscribers are not restored yet. "
             + $"Resume it, then start again:{Lines(CommandOf(note.Vault))}"
         : null;

@@ -19,7 +19,8 @@ internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
         using var connection = vault;
         try
         {
-            var result = await new VaultPruner(vault, time, settings.Vault.Retention).RunAsync(settings.Vault.DryRun, cancellationToken);
+            using var scratch = ScratchSpace.In(settings.Vault.ScratchPath);
+            var result = await new VaultPruner(vault, time, settings.Vault.Retention) { Scratch = scratch }.RunAsync(settings.Vault.DryRun, cancellationToken);
             await console.WriteLineAsync(Describe(result));
         }
         catch (Exception exception) when (exception is VaultRefusedException or VaultUnavailableException or ReplicationException)

@@ -19,6 +19,9 @@ internal static class VaultReporter
         SecondsOfRound = Round(keeper.RehearsedWithin),
         SecondsSinceVerification = state.VerifiedSince is null ? null : Round(keeper.SinceVerification),
         SecondsOfVerificationInterval = Round(keeper.VerificationInterval),
+        SecondsToRestore = keeper.RestoreEstimate is { } estimate ? Round(estimate) : null,
+        SecondsOfRestoreObjective = Round(keeper.Options.RestoreObjective),
+        RestoreCores = keeper.Options.RestoreCores,
         Accepted = state.Accepted.ToDictionary(fork => fork.Key, fork => $"{fork.Value.At.UtcDateTime:yyyy-MM-dd HH:mm} UTC: {fork.Value.Reason}"),
         Differing = state.Rehearsals?.Differing ?? new Dictionary<string, string>(),
     };

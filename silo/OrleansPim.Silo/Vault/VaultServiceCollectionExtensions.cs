@@ -21,12 +21,17 @@ internal static class VaultServiceCollectionExtensions
         services.AddSingleton<VaultMemory>();
         services.AddSingleton<VaultPruning>();
         services.AddSingleton<IVaultStore>(node => VaultPlace.Open(settings, node.GetRequiredService<TimeProvider>()));
+        if (settings.Node.Role is NodeRole.All or NodeRole.Silo)
+            services.AddHostedService<WaitingPhones>();
         if (!settings.KeepsVault)
             return;
         services.AddSingleton(node => new VaultCatalog(node.GetRequiredService<IVaultStore>(), node.GetRequiredService<TimeProvider>()));
         services.AddSingleton(node => new VaultKeeper(
             node.GetRequiredService<LedgerSettings>(), node.GetRequiredService<RegionSupervisor>(), settings, node.GetRequiredService<IVaultStore>(),
-            node.GetRequiredService<AuditMeter>(), node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<VaultKeeper>>()));
+            node.GetRequiredService<VaultMerging>(), node.GetRequiredService<AuditMeter>(), node.GetRequiredService<TimeProvider>(),
+            node.GetRequiredService<ILogger<VaultKeeper>>()));
+        services.AddSingleton<VaultMerging>();
+        services.AddHostedService(node => node.GetRequiredService<VaultMerging>());
         services.AddHostedService(node => node.GetRequiredService<VaultKeeper>());
         services.AddSingleton(node => new VaultLock((LockedVault)node.GetRequiredService<IVaultStore>(), node.GetRequiredService<VaultKeeper>(), settings));
         services.AddSingleton<VaultGauges>();

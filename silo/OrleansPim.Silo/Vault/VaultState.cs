@@ -47,6 +47,9 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     /// <summary>How far the rehearsed restores have come; <see langword="null"/> before the first since the start.</summary>
     public RehearsalNote? Rehearsals { get; init; }
 
+    /// <summary>The work of a full restore; <see langword="null"/> before the first restore test since the start.</summary>
+    public RestoreWork? RestoreWork { get; init; }
+
     /// <summary>The time since which every pack has been verified or written; <see langword="null"/> before the first run.</summary>
     public DateTimeOffset? VerifiedSince { get; init; }
 
@@ -64,6 +67,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
             Unsealed = writer.Unsealed,
             Postponed = run.Postponed,
             Rehearsals = Rehearsals,
+            RestoreWork = RestoreWork,
             VerifiedSince = writer.VerifiedSince,
         }.WithForks(writer);
     }

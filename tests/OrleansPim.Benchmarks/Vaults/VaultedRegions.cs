@@ -9,7 +9,9 @@ using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Stores.Sqlite;
 using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
+using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Benchmarks.Vaults;
@@ -44,12 +46,15 @@ internal sealed class VaultedRegions : IAsyncDisposable
     public async Task RestoreAsync(string vault, CancellationToken cancellationToken)
     {
         var (store, options) = (new VaultFolder(vault), new RegisterOptions());
-        var index = await VaultIndex.ReadAsync(store, cancellationToken);
+        using var scratch = ScratchSpace.In();
+        await using var reader = await VaultReader.OpenAsync(store, scratch, IdRange.All, cancellationToken);
         var supervisor = new RegionSupervisor(Settings.Regions, _ids, TimeProvider.System, options, new SupervisorOptions(), NullLogger.Instance);
         var attempt = new RestoreAttempt(_ids.NextId(), TimeProvider.System.GetUtcNow());
-        await supervisor.FormAsync(index.Identity.Deployment, new ClusterRecovery(attempt.Id, attempt.StartedAt, RecoveryCause.Restored), cancellationToken);
+        await supervisor.FormAsync(reader.View.Identity.Deployment, new ClusterRecovery(attempt.Id, attempt.StartedAt, RecoveryCause.Restored), cancellationToken);
         await supervisor.InspectAsync(cancellationToken);
-        await new DeploymentWriteBack(Settings, store, index, attempt).RunAsync(static _ => Task.CompletedTask, lack => throw new InvalidOperationException(lack), cancellationToken);
+        var writeBack = new DeploymentWriteBack(Settings, reader, attempt, new RestoreListener(lack => throw new InvalidOperationException(lack)));
+        await new ShardRestore(reader, writeBack, new MemoryRestoreBoard(), IdRange.All, TimeProvider.System).RunAsync(static _ => Task.CompletedTask, cancellationToken);
+        Settings.Regions.Learn(null);
     }
 
     /// <summary>Opens a subscriber's ledger.</summary>

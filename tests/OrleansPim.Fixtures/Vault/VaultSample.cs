@@ -5,8 +5,11 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Recovery;
+using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault;
@@ -92,6 +95,13 @@ internal sealed class VaultSample : IDisposable
     }
 
     public Task<VaultIndex> ReadIndexAsync() => VaultIndex.ReadAsync(Store, Stop);
+
+    /// <summary>What a full restore would say about the vault as a whole.</summary>
+    public async Task<VaultAudit> AuditAsync()
+    {
+        await using var reader = await VaultReader.OpenAsync(Store, ScratchSpace.In(), IdRange.All, Stop);
+        return await VaultAudit.RunAsync(Store, reader, IdRange.All, DateTimeOffset.MaxValue, Stop);
+    }
 
     public void Dispose() => _folder.Delete(recursive: true);
 

@@ -111,7 +111,8 @@ public sealed class CheckpointTests : IDisposable
         var restored = await new RestoredRegions(store).RunAsync();
 
         Assert.Equal((0, 0), (pruned.Packs, pruned.Sheets));
-        Assert.DoesNotContain(store.Reads, name => name.StartsWith(Checkpoint.Folder, StringComparison.Ordinal));
+        // Each restore reads only the table, for the name of the newest pack.
+        Assert.InRange(store.Reads.Count(name => name.StartsWith(Checkpoint.Folder, StringComparison.Ordinal)), 1, 2);
         Assert.Equal(await _ann.ReadContentsAsync(), await restored.ReadContentsAsync());
         await restored.AssertWholeAsync();
     });

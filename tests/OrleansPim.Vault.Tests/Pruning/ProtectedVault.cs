@@ -1,8 +1,9 @@
+using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Pruning;
 
-/// <summary>A vault whose storage protects all but a few files still.</summary>
+/// <summary>A vault whose storage protects all but a few files still. Key files are not counted.</summary>
 internal sealed class ProtectedVault(IPrunableVault vault, int deletions) : IPrunableVault
 {
     private int _left = deletions;
@@ -17,5 +18,5 @@ internal sealed class ProtectedVault(IPrunableVault vault, int deletions) : IPru
         vault.TryCreateAsync(name, content, cancellationToken);
 
     public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) =>
-        _left-- > 0 ? vault.TryDeleteAsync(name, cancellationToken) : Task.FromResult(false);
+        _left > 0 && (name.StartsWith($"{KeySheet.Folder}/", StringComparison.Ordinal) || _left-- > 0) ? vault.TryDeleteAsync(name, cancellationToken) : Task.FromResult(false);
 }

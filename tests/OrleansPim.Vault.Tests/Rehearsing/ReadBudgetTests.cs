@@ -32,7 +32,7 @@ public sealed class ReadBudgetTests : IDisposable
     [Fact]
     public Task A_small_budget_makes_the_round_longer_and_the_coverage_says_so() => GrainScheduler.RunAsync(async () =>
     {
-        var writer = await OpenAsync(readsPerDay: 10);
+        var writer = await OpenAsync(readsPerDay: 10, Ids);
         var notes = new List<RehearsalNote>();
         for (var day = 1; day <= 30; day++)
         {
@@ -41,15 +41,21 @@ public sealed class ReadBudgetTests : IDisposable
             Assert.True(PackReads == before || before < day * 10, $"Day {day} began a test after {before} reads.");
         }
 
-        Assert.Equal(Ids, notes.Select(note => note.Reached).Distinct().Take(Ids.Length));
-        Assert.All(notes.Take(10), note => Assert.Null(note.CompleteSince));
+        Assert.Equal([1, 2, 3], notes.Select(note => note.Differing.Count).Distinct());
+
+        // Without the budget, the round would end on the fourth day.
+        Assert.All(notes.Take(6), note => Assert.Null(note.CompleteSince));
         Assert.Equal(notes[0].RoundBegan, notes[^1].CompleteSince);
     });
 
-    /// <summary>The interval is a whole round, so all subscribers are due. The first test and its index exceed a budget of 4 reads a day.</summary>
-    [Theory, InlineData(4, "ann"), InlineData(double.PositiveInfinity, "eve")]
-    public Task A_step_ends_with_its_budget_and_the_index_counts_too(double readsPerDay, string reached) => GrainScheduler.RunAsync(async () =>
-        Assert.Equal(reached, (await StepAsync(await OpenAsync(readsPerDay), 14 * Day)).Reached));
+    /// <summary>The interval is a whole round, so all subscribers are due. The listings alone exceed a budget of one read a day.</summary>
+    [Theory, InlineData(1, 32), InlineData(double.PositiveInfinity, 40)]
+    public Task A_step_ends_with_its_budget_and_the_index_counts_too(double readsPerDay, int tested) => GrainScheduler.RunAsync(async () =>
+    {
+        var writer = await OpenAsync(readsPerDay, [.. Enumerable.Range(0, 40).Select(index => $"user-{index}")]);
+
+        Assert.Equal(tested, (await StepAsync(writer, 14 * Day)).Differing.Count);
+    });
 
     [Fact]
     public async Task Unused_reads_expire()
@@ -74,10 +80,10 @@ public sealed class ReadBudgetTests : IDisposable
         }
     }
 
-    private async Task<VaultWriter> OpenAsync(double readsPerDay)
+    private async Task<VaultWriter> OpenAsync(double readsPerDay, string[] ids)
     {
         await _vault.CreateAsync();
-        await _vault.WriteAsync(null, [.. Ids.SelectMany(NewPieces)]);
+        await _vault.WriteAsync(null, [.. ids.SelectMany(NewPieces)]);
         var writer = await VaultWriter.OpenAsync(new SubscriberWorld(_cluster).Ledger.Settings, _store, VaultSample.Deployment, Stop);
         writer.RestoreTestReadsPerDay = readsPerDay;
         _store.Reads.Clear();

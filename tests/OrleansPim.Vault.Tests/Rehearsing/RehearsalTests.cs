@@ -13,6 +13,7 @@ using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Rehearsing;
 using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Sorted;
 
 namespace OrleansPim.Tests.Vault.Rehearsing;
 
@@ -178,7 +179,7 @@ public sealed class RehearsalTests : IDisposable
         await _kept.RunAsync();
         var at = _cluster.Time.GetUtcNow().AddDays(fault == "from the future" ? 400 : 0);
         var seals = fault == "forged" ? VaultSeals.None : await VaultSeals.ReadAsync(_vault.Store, Stop);
-        await new RehearsalNote(VaultJson.PlainFormat, at, at) { Reached = "ann", CompleteSince = at }.WriteAsync(_vault.Store, seals, Stop);
+        await new RehearsalNote(VaultJson.PlainFormat, at, at) { Reached = "#080000000", Last = "ann", CompleteSince = at }.WriteAsync(_vault.Store, seals, Stop);
         var path = Assert.Single(Directory.GetFiles(Path.Combine(_vault.Root, RehearsalNote.Folder)));
         if (fault == "damaged")
             await File.WriteAllTextAsync(path, (await File.ReadAllTextAsync(path, Stop)).Replace("ann", "anx", StringComparison.Ordinal), Stop);
@@ -201,11 +202,12 @@ public sealed class RehearsalTests : IDisposable
         for (var call = 0; call < 4; call++)
             notes.Add(await RehearseAsync(TimeSpan.FromDays(3.5)));
 
-        Assert.Equal(["user-1", "user-3", "user-5", "user-7"], notes.Select(note => note.Last));
+        var inOrder = Enumerable.Range(0, 8).Select(index => $"user-{index}").OrderBy(IdRange.PositionOf);
+        Assert.Equal(inOrder.Where((_, index) => index % 2 == 1), notes.Select(note => note.Last));
     });
 
     [Fact]
-    public Task A_large_vault_is_tested_in_the_order_of_list_parts_and_a_new_process_goes_on() => GrainScheduler.RunAsync(async () =>
+    public Task A_large_vault_is_tested_in_the_order_of_positions_and_a_new_process_goes_on() => GrainScheduler.RunAsync(async () =>
     {
         List<string> ids = [.. Enumerable.Range(0, 1_001).Select(index => $"user-{index}")];
         await _vault.CreateAsync();
@@ -216,19 +218,9 @@ public sealed class RehearsalTests : IDisposable
         var second = await RehearseAsync();
 
         // No region has these subscribers, so each tested one differs.
-        Assert.Equal(ids.Where(id => PackLists.PartOf(id) == 0).Order(StringComparer.Ordinal).Take(2), second.Differing.Keys);
+        Assert.Equal(ids.OrderBy(IdRange.PositionOf).Take(2).Order(StringComparer.Ordinal), second.Differing.Keys);
         Assert.True(string.CompareOrdinal(first.Reached, "0") < 0, "Version 0.2.0 must see a position before every id.");
     });
-
-    [Fact]
-    public void A_batch_of_old_subscribers_is_smaller()
-    {
-        var tips = new VaultTips();
-        foreach (var id in (string[])["ann", "bob", "eve"])
-            tips.Load(new SavedTip(id, default, Pieces: 60_000, Keys: [], IsEnded: false));
-
-        Assert.Equal(["ann", "bob"], RehearsalRound.ChooseBatch(["ann", "ann", "bob", "eve"], tips).Order(StringComparer.Ordinal));
-    }
 
     public void Dispose() => _vault.Dispose();
 

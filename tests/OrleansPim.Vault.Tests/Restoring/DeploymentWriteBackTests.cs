@@ -5,6 +5,7 @@ using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
+using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;
@@ -133,8 +134,9 @@ public sealed class DeploymentWriteBackTests : IDisposable
         await _ann.World.ProvisionAsync();
         await _ann.ChangeAsync("bob");
         await _ann.KeepAsync();
-        _regions.Cluster.Faults[2].Outage = RegionFailure.Full;
-        await Assert.ThrowsAsync<RegionUnavailableException>(_regions.RunAsync);
+        _regions.Cluster.Faults[1].Outage = _regions.Cluster.Faults[2].Outage = RegionFailure.Full;
+        await Assert.ThrowsAsync<QuorumUnavailableException>(_regions.RunAsync);
+        _regions.Cluster.Heal(1);
         _regions.Cluster.Heal(2);
 
         var restored = await _regions.RunAsync();

@@ -1,7 +1,9 @@
 using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
+using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Restoring;
@@ -13,32 +15,50 @@ internal sealed class RestoredRegions(IVaultStore vault)
 
     public SimulatedCluster Cluster { get; } = new(3, seed: 62);
 
-    /// <summary>Called once everybody is known to exist.</summary>
+    /// <summary>Called when silos may start, before the first subscriber is restored.</summary>
     public Func<CancellationToken, Task> Serve { get; init; } = static _ => Task.CompletedTask;
+
+    /// <summary>Called between the two phases.</summary>
+    public Func<CancellationToken, Task> Served { get; init; } = static _ => Task.CompletedTask;
+
+    /// <summary>The shared progress.</summary>
+    public MemoryRestoreBoard Board { get; } = new();
+
+    public ScratchSpace Scratch { get; init; } = ScratchSpace.In();
+
+    /// <summary>What the last restore said of the vault.</summary>
+    public VaultAudit? Audit { get; private set; }
 
     /// <summary>Who lacks something.</summary>
     public List<string> Lacks { get; } = [];
 
     /// <summary>A process that knows of the restore.</summary>
-    public VaultedSubscriber NewSilo()
+    public VaultedSubscriber NewSilo(string id = "ann")
     {
-        var ann = new VaultedSubscriber(Cluster, vault);
-        ann.World.Ledger.Settings.Regions.Learn(new ClusterRecovery(Attempt.Id, Attempt.StartedAt, RecoveryCause.Returning));
-        return ann;
+        var silo = new VaultedSubscriber(Cluster, vault, id);
+        var cause = Board.State.Current.Covers(IdRange.All) ? RecoveryCause.Returning : RecoveryCause.Restored;
+        silo.World.Ledger.Settings.Regions.Learn(new ClusterRecovery(Attempt.Id, Attempt.StartedAt, cause));
+        return silo;
     }
 
     /// <summary>Restores everybody; on a second call, goes on.</summary>
     /// <returns>Ann, as she is there.</returns>
     public async Task<VaultedSubscriber> RunAsync()
     {
-        var stop = TestContext.Current.CancellationToken;
-        var ann = new VaultedSubscriber(Cluster, vault);
-        var regions = ann.World.Ledger.Settings.Regions;
-        regions.Learn(new ClusterRecovery(Attempt.Id, Attempt.StartedAt, RecoveryCause.Restored));
-        var restorer = new DeploymentWriteBack(ann.World.Ledger.Settings, vault, await VaultIndex.ReadAsync(vault, stop), Attempt);
-        await Cluster.DriveAsync(restorer.RunAsync(Serve, Lacks.Add, stop));
-        Assert.Equal(restorer.Total, restorer.Done);
-        regions.Learn(null);
-        return ann;
+        await RunAsync(IdRange.All);
+        Assert.True(Board.State.IsComplete());
+        return new VaultedSubscriber(Cluster, vault);
+    }
+
+    /// <summary>Restores one shard, as a process of its own.</summary>
+    public async Task RunAsync(IdRange shard)
+    {
+        var (stop, settings) = (TestContext.Current.CancellationToken, NewSilo().World.Ledger.Settings);
+        settings.Regions.IsUpgradeFinalized = true;
+        await using var reader = await VaultReader.OpenAsync(vault, Scratch, shard, stop);
+        var writeBack = new DeploymentWriteBack(settings, reader, Attempt, new RestoreListener(Lacks.Add));
+        await Cluster.DriveAsync(Serve(stop));
+        await Cluster.DriveAsync(new ShardRestore(reader, writeBack, Board, shard, settings.Time).RunAsync(Served, stop));
+        Audit = await VaultAudit.RunAsync(vault, reader, shard, DateTimeOffset.MaxValue, stop);
     }
 }

@@ -40,7 +40,7 @@ public sealed class ForgedPackTests : IDisposable
         Assert.Empty(_regions.Lacks);
         var vault = await _vault.ReadIndexAsync();
         Assert.Equal([forged], vault.Unsealed);
-        Assert.Empty(vault.Newer);
+        Assert.Empty(_regions.Audit!.Gaps);
     });
 
     /// <summary>One that is empty, with a number that is higher than all that there are.</summary>
@@ -57,7 +57,7 @@ public sealed class ForgedPackTests : IDisposable
         var restored = await _regions.RunAsync();
 
         Assert.Equal(before, await restored.ReadContentsAsync());
-        Assert.Equal([forged], (await _vault.ReadIndexAsync()).Newer);
+        Assert.Contains($"{forged} was skipped", Assert.Single(_regions.Audit!.Gaps), StringComparison.Ordinal);
     });
 
     /// <summary>A copy of a pack says the same, but later than what came after it.</summary>

@@ -68,7 +68,7 @@ public sealed class FormerReleaseTests : IDisposable
 
         await _ann.PutPhotoAsync();
         Assert.Empty(await KeepAsFormerAsync());
-        Assert.Equal(4, (await _vault.ReadIndexAsync()).Newer.Count);
+        Assert.Equal(4, (await _vault.AuditAsync()).Gaps.Count(gap => gap.Contains("claims to have newer", StringComparison.Ordinal)));
 
         Assert.Empty(await _ann.KeepAsync());
 

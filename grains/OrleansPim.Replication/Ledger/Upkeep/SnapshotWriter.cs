@@ -14,14 +14,16 @@ internal sealed class SnapshotWriter
     /// <summary>How many bytes are serialised before other work of the scheduler gets its turn.</summary>
     private const int SliceLength = 64 * 1024;
 
-    private readonly LedgerBlobs _blobs;
+    private readonly Func<byte[], byte[]> _compress;
+    private readonly Func<BlobHash, byte[], CancellationToken, Task> _writeAsync;
     private readonly bool _isPacked;
     private readonly ChunkList _immediate = new(isDeferred: false);
     private readonly ChunkList _deferred = new(isDeferred: true);
     private long _length;
     private long _deferredLength;
 
-    private SnapshotWriter(LedgerBlobs blobs) => (_blobs, _isPacked) = (blobs, blobs.Blobs.Compressor.IsThorough);
+    private SnapshotWriter(bool isPacked, Func<byte[], byte[]> compress, Func<BlobHash, byte[], CancellationToken, Task> writeAsync) =>
+        (_isPacked, _compress, _writeAsync) = (isPacked, compress, writeAsync);
 
     /// <summary>Writes <paramref name="state"/>, which the entries up to <paramref name="chain"/> add up to.</summary>
     /// <exception cref="Errors.ReplicationException">Nothing changed; try again.</exception>
@@ -29,9 +31,29 @@ internal sealed class SnapshotWriter
         LedgerBlobs blobs, TState state, EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
     {
-        var writer = new SnapshotWriter(blobs);
+        var (compressor, keys) = (blobs.Blobs.Compressor, new List<BlobKey>());
+        var writer = new SnapshotWriter(compressor.IsThorough, compressor.Compress, (hash, blob, stop) =>
+        {
+            keys.Add(blobs.Keys.Snapshot(hash));
+            return blobs.Blobs.WriteAsync(keys[^1], blob, stop);
+        });
         await writer.AddAsync(writer._isPacked ? state.ToPackedRecords() : state.ToRecords().Select(PackedRecord.Plain), cancellationToken);
-        return await writer.CompleteAsync(chain, time, cancellationToken);
+        return new WrittenSnapshot(await writer.CompleteAsync(chain, time, cancellationToken), keys);
+    }
+
+    /// <summary>Creates the blobs of a packed snapshot in memory, exactly as a region would store them.</summary>
+    public static async Task<(SnapshotReference Reference, IReadOnlyList<byte[]> Blobs)> PackAsync<TState>(
+        TState state, EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
+        where TState : class, ILedgerState<TState>
+    {
+        var blobs = new List<byte[]>();
+        var writer = new SnapshotWriter(isPacked: true, static blob => BlobFrame.Compress(blob, Brotli.Small), (_, blob, _) =>
+        {
+            blobs.Add(blob);
+            return Task.CompletedTask;
+        });
+        await writer.AddAsync(state.ToPackedRecords(), cancellationToken);
+        return (await writer.CompleteAsync(chain, time, cancellationToken), blobs);
     }
 
     private async Task AddAsync(IEnumerable<PackedRecord> records, CancellationToken cancellationToken)
@@ -55,7 +77,7 @@ internal sealed class SnapshotWriter
         }
     }
 
-    private async Task<WrittenSnapshot> CompleteAsync(EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
+    private async Task<SnapshotReference> CompleteAsync(EntryChain chain, DateTimeOffset time, CancellationToken cancellationToken)
     {
         var snapshot = new SnapshotRecord { Sequence = chain.Sequence, LastHash = chain.Hash.ToByteString() };
 
@@ -68,7 +90,7 @@ internal sealed class SnapshotWriter
         snapshot.Chunks.AddRange(_immediate.Names.Concat(_deferred.Names));
         snapshot.DeferredChunks = (uint)_deferred.Names.Count;
         var hash = await WriteBlobAsync(BlobKind.Snapshot, snapshot, compresses: true, cancellationToken);
-        var reference = new SnapshotReference
+        return new SnapshotReference
         {
             Sha256 = hash.ToByteString(),
             Sequence = chain.Sequence,
@@ -78,7 +100,6 @@ internal sealed class SnapshotWriter
             IsPacked = _isPacked,
             DeferredLength = _deferredLength,
         };
-        return new WrittenSnapshot(reference, [.. snapshot.Chunks.Select(BlobHash.Of).Append(hash).Select(_blobs.Keys.Snapshot)]);
     }
 
     private async Task CloseChunkAsync(ChunkList chunks, CancellationToken cancellationToken)
@@ -93,9 +114,9 @@ internal sealed class SnapshotWriter
     {
         // An older reader would skip packed records as unknown, and show empty collections.
         var plain = BlobFrame.Write(kind, message, _isPacked ? BlobFrame.MinimumReaderOfCodecs : BlobFrame.MinimumReader);
-        var blob = compresses ? _blobs.Blobs.Compressor.Compress(plain) : plain;
+        var blob = compresses ? _compress(plain) : plain;
         var hash = BlobHash.Of(blob);
-        await _blobs.Blobs.WriteAsync(_blobs.Keys.Snapshot(hash), blob, cancellationToken);
+        await _writeAsync(hash, blob, cancellationToken);
         _length += plain.Length;
         return hash;
     }

@@ -144,12 +144,10 @@ internal sealed class LossSearch(
     {
         try
         {
-            // Who is not back from the vault yet has nothing in any region, and has lost nothing.
-            var isReturning = regions.Recovery is { IsFromVault: true };
-            var loss = await find(id, cancellationToken);
-            if (isReturning && loss.IsAny)
+            // A blob that a full restore has not written yet is not lost.
+            if (regions.Recovery is { IsFromVault: true })
                 return false;
-            Note(id, loss);
+            Note(id, await find(id, cancellationToken));
             return true;
         }
         catch (ReplicationException exception)

@@ -3,7 +3,7 @@ using OrleansPim.Replication.Repair;
 
 namespace OrleansPim.Silo.Regions.Start;
 
-/// <summary>The first thing that a process of a cluster does: wait until a quorum of regions votes, and everybody is known. It never makes a region.</summary>
+/// <summary>The first thing that a process of a cluster does: wait until a quorum of regions votes. It never makes a region.</summary>
 internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor supervisor, RegionNotes notes, TimeProvider time, ILogger<RegionWait> logger)
 {
     /// <summary>The wait between two looks.</summary>
@@ -27,8 +27,8 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
         LogReady(supervisor.Statuses.Count(status => status.Region.Standing.HasVote), regions.Quorum.Replicas);
     }
 
-    // Whoever is not back yet would be unknown, and phones would ask for another password. Once everybody is known, the cause is another one.
-    private bool IsRestored => regions.Recovery?.Cause == RecoveryCause.Restored;
+    // A silo would write to the audit log before the restore has brought it back.
+    private bool IsRestored => regions.Recovery is { IsPreparing: true };
 
     private void Say(string obstacles)
     {
@@ -61,7 +61,7 @@ internal sealed partial class RegionWait(RegionSet regions, RegionSupervisor sup
     private partial void LogWrongSettings(string fault);
 
     [LoggerMessage(5024, LogLevel.Warning,
-        "Not serving yet: a full restore started at {Since}, and not all subscribers are registered in the regions yet. "
+        "Not serving yet: a full restore started at {Since}, and has not restored the operators and the audit log yet. "
         + "If `pim vault restore --all` was interrupted, run it again to resume.")]
     private partial void LogRestored(DateTimeOffset since);
 

@@ -15,11 +15,11 @@ using OrleansPim.Vault.Storage;
 namespace OrleansPim.Tests.Vault.Restoring;
 
 /// <summary>Ann, whose ledger is kept in a vault.</summary>
-internal sealed class VaultedSubscriber(SimulatedCluster cluster, IVaultStore vault)
+internal sealed class VaultedSubscriber(SimulatedCluster cluster, IVaultStore vault, string id = "ann")
 {
     private static readonly IReadOnlyDictionary<string, byte[]> NoSecrets = new Dictionary<string, byte[]>();
 
-    public SubscriberWorld World { get; } = new(cluster, cluster.NewProcess());
+    public SubscriberWorld World { get; } = new(cluster, cluster.NewProcess(), id: id);
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -70,11 +70,11 @@ internal sealed class VaultedSubscriber(SimulatedCluster cluster, IVaultStore va
 
     /// <summary>Gives up the oldest history.</summary>
     public Task ThinAsync() => World.Cluster.DriveAsync(
-        new SubscriberGarbage(World.Ledger.Settings) { HistoryLimit = 300_000 }.CollectAsync(SubscriberId.Parse("ann"), TimeSpan.Zero, Stop));
+        new SubscriberGarbage(World.Ledger.Settings) { HistoryLimit = 300_000 }.CollectAsync(SubscriberId.Parse(id), TimeSpan.Zero, Stop));
 
     /// <summary>What another activation reads.</summary>
     public Task<SubscriberState> ReadAsync() => World.Cluster.DriveAsync(
-        new SubscriberWorld(World.Cluster, World.Cluster.NewProcess()).Ledger.ReadAsync(ReadConsistency.Linearizable, Stop).AsTask());
+        new SubscriberWorld(World.Cluster, World.Cluster.NewProcess(), id: id).Ledger.ReadAsync(ReadConsistency.Linearizable, Stop).AsTask());
 
     /// <summary>Collections with their items and tombstones, and devices: what a restore must not change.</summary>
     public async Task<IReadOnlyList<string>> ReadContentsAsync() => ContentsOf(await ReadAsync());
@@ -84,5 +84,5 @@ internal sealed class VaultedSubscriber(SimulatedCluster cluster, IVaultStore va
 
     /// <summary>Fails unless all that the ledger names is whole in every region.</summary>
     public async Task AssertWholeAsync() =>
-        Assert.Empty((await new SubscriberVerification(World.Ledger.Settings).RunAsync(SubscriberId.Parse("ann"), Stop)).Problems);
+        Assert.Empty((await new SubscriberVerification(World.Ledger.Settings).RunAsync(SubscriberId.Parse(id), Stop)).Problems);
 }

@@ -1,0 +1,63 @@
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reading;
+
+namespace OrleansPim.Vault.Pruning;
+
+/// <summary>Finds, from the footers alone, the old packs that must stay, and the order in which the others may be deleted.</summary>
+/// <param name="vault">Reads the later packs of the few subscribers for whom the old ones leave a doubt.</param>
+/// <param name="horizon">Packs before this time are old.</param>
+/// <remarks>Not thread-safe.</remarks>
+internal sealed class PruningPlan(VaultReader vault, DateTimeOffset horizon)
+{
+    private readonly Dictionary<PackName, HashSet<PackName>> _overrules = [];
+
+    /// <summary>The packs that contain a subscriber whose history is disputed or has a gap.</summary>
+    public HashSet<PackName> Disputed { get; } = [];
+
+    /// <summary>The history by which a subscriber's old packs are judged: the partial one, unless its end or a gap depends on later entries.</summary>
+    /// <exception cref="Storage.VaultUnavailableException">The vault or the scratch space failed.</exception>
+    public async Task<(VaultHistory History, bool IsWhole)> ResolveAsync(OldHistory old, CancellationToken cancellationToken)
+    {
+        var id = old.History.Subscriber;
+        if (old.HasLaterEnd && (await vault.FindAsync(id, ReadDepth.Recent, cancellationToken))?.TryLoad() is { IsEnded: true } ended)
+            return (ended, true);
+        return old.HasLaterEnd || HasGap(old.History) ? (await vault.ReadWholeAsync(id, cancellationToken), true) : (old.History, false);
+    }
+
+    /// <summary>Takes one subscriber of the old packs into account.</summary>
+    /// <inheritdoc cref="ResolveAsync"/>
+    public async Task AddAsync(OldHistory old, CancellationToken cancellationToken)
+    {
+        var (history, _) = await ResolveAsync(old, cancellationToken);
+        if (history.IsEnded)
+            return;
+
+        // Until an acceptance is old itself, the history that it replaced can still be restored.
+        var isRecentlyAccepted = history.Pieces is [{ Piece.Kind: PieceKind.Accepted } first, ..] && first.Pack.Name.Time >= horizon;
+        if (history.Forks.Count > 0 || isRecentlyAccepted || HasGap(history))
+            Disputed.UnionWith(old.Old.Select(stored => stored.Pack.Name));
+        foreach (var pack in old.Old.Where(stored => stored.Piece.Kind is PieceKind.Accepted or PieceKind.Ended).Select(stored => stored.Pack.Name))
+        {
+            var earlier = old.Old.Where(stored => stored.Piece.Kind != PieceKind.Content && stored.Pack.Name.CompareTo(pack) < 0);
+            _overrules[pack] = [.. EarlierThan(pack), .. earlier.Select(stored => stored.Pack.Name)];
+        }
+    }
+
+    /// <summary>The packs that must be gone before a pack is deleted: it overrules pieces in them, which would count again without it.</summary>
+    public IReadOnlyCollection<PackName> EarlierThan(PackName pack) => _overrules.GetValueOrDefault(pack) ?? [];
+
+    // Pieces that overlap leave no gap: two vault processes may have cut the same entries differently.
+    private static bool HasGap(VaultHistory history)
+    {
+        var reached = history.Tip.Sequence;
+        foreach (var piece in history.Detached.Select(stored => stored.Piece).OrderBy(piece => piece.First))
+        {
+            if (piece.First > reached + 1)
+                return true;
+            reached = Math.Max(reached, piece.Last);
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,226 @@
+using System.Runtime.CompilerServices;
+using OrleansPim.Replication;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Keys;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Runs;
+using OrleansPim.Vault.Sorted;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Vault.Reading;
+
+/// <summary>Reads the subscribers of a vault by range, in bounded memory, for full restores, restore tests and pruning.</summary>
+/// <remarks>
+/// Invariant: each usable pack of a day that a read needs is in exactly one source, the day's run or the scratch sort. A day is opened only when a
+/// read needs it. A run or base that turns out to be unusable is dropped, and the read is repeated from an older base or from the packs, so the
+/// result never depends on them. Thread-safe: reads take turns.
+/// </remarks>
+internal sealed class VaultReader : IAsyncDisposable
+{
+    private const int ReadConcurrency = 32;
+
+    private readonly AsyncLock _turn = new();
+    private readonly Dictionary<DateOnly, (string Name, SortedFiles Files)?> _days = [];
+    private readonly HashSet<PackName> _sorted = [];
+    private readonly List<Pack> _added = [];
+    private readonly CheckedReads _caches;
+    private readonly ExternalSort _sort;
+    private readonly PackScan _scan;
+    private string? _failure;
+
+    private VaultReader(VaultView view, KeyRing keys, ScratchSpace scratch, IdRange scope)
+    {
+        (View, Keys, Scratch, Packs) = (view, keys, scratch, new PackReader(view.Store, keys));
+        (Findings, _sort, _caches) = (new PackFindings(view.Listing, view.Seals), PackScan.NewSort(scratch), new CheckedReads(view.Store, int.MaxValue));
+        _scan = new PackScan(Packs, view.Seals, view.Identity.Deployment, Findings)
+        {
+            Selects = piece => scope == IdRange.All || scope.Contains(IdRange.PositionOf(piece.Subscriber)),
+        };
+    }
+
+    /// <summary>The vault's files, as they were listed.</summary>
+    public VaultView View { get; }
+
+    public KeyRing Keys { get; }
+
+    public PackReader Packs { get; }
+
+    public ScratchSpace Scratch { get; }
+
+    /// <summary>What the days that were opened say about the packs. Use it only between reads.</summary>
+    public PackFindings Findings { get; }
+
+    /// <summary>The number of packs that were read because no run has them.</summary>
+    public int SortedPacks => _sorted.Count;
+
+    /// <summary>Lists a vault. No pack, run or base is read yet.</summary>
+    /// <param name="store">The vault.</param>
+    /// <param name="scratch">Takes the packs that have no run.</param>
+    /// <param name="scope">The only subscribers that will be read.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="VaultRefusedException">There is no vault, or this version cannot read it.</exception>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public static async Task<VaultReader> OpenAsync(IVaultStore store, ScratchSpace scratch, IdRange scope, CancellationToken cancellationToken) =>
+        new(await VaultView.ReadAsync(store, store, cancellationToken), new KeyRing(store), scratch, scope);
+
+    /// <summary>Reads all subscribers of a vault that has been listed.</summary>
+    public static VaultReader Of(VaultView view, KeyRing keys, ScratchSpace scratch) => new(view, keys, scratch, IdRange.All);
+
+    /// <summary>Includes a pack that was written after the listing. Call it only between reads.</summary>
+    public void Add(Pack pack) => _added.Add(View.Listing.Add(pack));
+
+    /// <summary>Reads a range in parts that fit into memory.</summary>
+    /// <exception cref="VaultRefusedException">A newer version wrote a pack.</exception>
+    /// <exception cref="VaultUnavailableException">The vault or the scratch space failed.</exception>
+    public async IAsyncEnumerable<BackupRange> ReadAsync(IdRange range, ReadDepth depth, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        while (range.From < range.To)
+        {
+            BackupRange? part = null;
+            await TakeTurnAsync(async () => part = await TryReadAsync(range, depth, cancellationToken), cancellationToken);
+            if (part is null)
+                continue;
+            range = range with { From = part.Range.To };
+            yield return part;
+        }
+    }
+
+    /// <summary>Reads one subscriber.</summary>
+    /// <returns><see langword="null"/> if the vault does not know the subscriber.</returns>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async Task<SubscriberBackup?> FindAsync(LedgerId subscriber, ReadDepth depth, CancellationToken cancellationToken) =>
+        (await ReadAsync(IdRange.Of(subscriber.Value), depth, cancellationToken).ToListAsync(cancellationToken))[0].Subscribers
+            .FirstOrDefault(backup => backup.Subscriber == subscriber);
+
+    /// <summary>Reads all pieces of one subscriber, without a base.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async Task<VaultHistory> ReadWholeAsync(LedgerId subscriber, CancellationToken cancellationToken) =>
+        (await FindAsync(subscriber, ReadDepth.Whole, cancellationToken))?.TryLoad() ?? new VaultHistory(subscriber);
+
+    /// <summary>Opens all days, so that <see cref="Findings"/> covers the whole vault.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public Task OpenAllAsync(CancellationToken cancellationToken) => TakeTurnAsync(() => OpenAsync(View.Listing.Days, cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _sort.DisposeAsync();
+
+    private async Task TakeTurnAsync(Func<Task> act, CancellationToken cancellationToken)
+    {
+        await _turn.TakeAsync(cancellationToken);
+        try
+        {
+            await act();
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    // Returns null if a cache was dropped.
+    private async Task<BackupRange?> TryReadAsync(IdRange range, ReadDepth depth, CancellationToken cancellationToken)
+    {
+        var bases = depth == ReadDepth.Recent ? View.Bases.Newest : new SortedFiles(_caches, []);
+        if (depth == ReadDepth.Recent)
+            range = View.Bases.TakeUniform(range).Take(Scratch.RangeLength, bases.Estimate);
+        var through = depth == ReadDepth.Recent ? View.Bases.OldestIn(range) : null;
+        var days = View.Listing.Days.Where(day => !(day.End < through)).ToList();
+        await OpenAsync(days, cancellationToken);
+
+        var runs = days.Where(day => _days[day.Date] is not null).Select(day => (day.Date, _days[day.Date]!.Value.Files)).ToList();
+        range = range.Take(Scratch.RangeLength, part => bases.Estimate(part) + _sort.Estimate(part) + runs.Sum(run => run.Files.Estimate(part)));
+        var reading = TryReadBasesAsync(bases, range, cancellationToken);
+        var pieces = TryReadRunsAsync(runs, range, cancellationToken);
+        await Task.WhenAll(reading, pieces);
+        if (await reading is not { } records || await pieces is not { } parts)
+            return null;
+
+        parts.AddRange(await _sort.ReadAsync(range, cancellationToken));
+        parts.AddRange(records.Values.Select(record => record.Part with { Payload = default }));
+        return new BackupRange(range, [.. SortedPart.Group(parts).Select(group =>
+            new SubscriberBackup(new LedgerId(group.Key.Subscriber), group.Key.Position, [.. group], View.Listing)
+            {
+                Base = records.TryGetValue(group.Key.Subscriber, out var record) ? (record.Part.Payload, record.Through) : null,
+            })]);
+    }
+
+    private async Task<Dictionary<string, (SortedPart Part, DateTimeOffset Through)>?> TryReadBasesAsync(
+        SortedFiles bases, IdRange range, CancellationToken cancellationToken)
+    {
+        var records = new Dictionary<string, (SortedPart, DateTimeOffset)>(StringComparer.Ordinal);
+        foreach (var file in bases.Within(range))
+        {
+            try
+            {
+                foreach (var part in await bases.ReadAsync(file, range, cancellationToken))
+                    records.Add(part.Subscriber, (part, View.Bases.ThroughOf(file)));
+            }
+            catch (InvalidDataException)
+            {
+                View.Bases.Reject(file);
+                return null;
+            }
+        }
+
+        return records;
+    }
+
+    private async Task<List<SortedPart>?> TryReadRunsAsync(List<(DateOnly Date, SortedFiles Files)> runs, IdRange range, CancellationToken cancellationToken)
+    {
+        var (parts, isWhole) = (new List<SortedPart>(), true);
+        foreach (var group in runs.Chunk(ReadConcurrency))
+        {
+            foreach (var (run, read) in group.Zip(await Task.WhenAll(group.Select(run => TryAsync(run.Files)))))
+            {
+                parts.AddRange(read ?? []);
+                if (read is not null)
+                    continue;
+                View.Runs.Reject(_days[run.Date]!.Value.Name);
+                _days.Remove(run.Date);
+                isWhole = false;
+            }
+        }
+
+        return isWhole ? parts : null;
+
+        async Task<List<SortedPart>?> TryAsync(SortedFiles files)
+        {
+            try
+            {
+                return await files.ReadAsync(range, cancellationToken);
+            }
+            catch (InvalidDataException)
+            {
+                return null;
+            }
+        }
+    }
+
+    private async Task OpenAsync(IEnumerable<PackDay> days, CancellationToken cancellationToken)
+    {
+        if (_failure is not null)
+            throw new VaultUnavailableException(_failure);
+        var found = await View.Runs.FindAsync(days.Where(day => !_days.ContainsKey(day.Date)), cancellationToken);
+
+        foreach (var run in found)
+        {
+            run.Manifest?.AddTo(Findings);
+            _days[run.Day.Date] = run.Manifest is { } manifest ? (run.Name!, new SortedFiles(_caches, manifest.Pieces)) : null;
+        }
+
+        List<Pack> packs = [.. found.SelectMany(run => run.Uncovered).Concat(_added).Where(pack => _sorted.Add(pack.Name))];
+        _added.Clear();
+        try
+        {
+            if (packs.Count > 0)
+                await _scan.RunAsync(packs, [.. found.SelectMany(run => run.Day.Packs)], _sort, cancellationToken);
+        }
+        catch (Exception exception)
+        {
+            // A sort that lacks some of its packs must never answer.
+            _failure = exception.Message;
+            throw;
+        }
+    }
+}

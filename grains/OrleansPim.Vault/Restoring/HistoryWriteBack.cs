@@ -1,0 +1,111 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Format;
+using OrleansPim.Replication.Ledger.Upkeep;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Packs;
+
+namespace OrleansPim.Vault.Restoring;
+
+/// <summary>The second phase of a subscriber's restore: writes the content and the pending history, while the subscriber is served.</summary>
+/// <remarks>
+/// The history is written first, and counts only if its chain of hashes ends in the entry that the placeholder names. One commit of the head then
+/// replaces the placeholder, and changes no entry. It fences the grain like any second writer, and is repeated if the grain was faster. No blob can be
+/// condemned in between, because a collection has to read the whole history. Repeating all of it is harmless. Thread-safe.
+/// </remarks>
+internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs, RestoreAttempt attempt)
+{
+    private const int MaximumCommits = 16;
+
+    /// <summary>Describes missing content, as part of a sentence.</summary>
+    public static string DescribeContent(int chunks) => $"{chunks} parts of photos or large items";
+
+    /// <summary>Whether a subscriber's ledger has pending history.</summary>
+    /// <exception cref="ReplicationException">The ledger cannot be read.</exception>
+    public async Task<bool> IsPendingAsync(LedgerId id, CancellationToken cancellationToken) =>
+        await ReadHeadAsync(id, cancellationToken) is { } head && await PendingHistory.FindAsync(settings.NewBlobs(id), head, cancellationToken) is not null;
+
+    /// <summary>Completes a subscriber.</summary>
+    /// <param name="history">All pieces of the subscriber.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    /// <returns>What could not be restored, each as part of a sentence.</returns>
+    /// <exception cref="ReplicationException">It is not complete; run it again.</exception>
+    /// <exception cref="Storage.VaultUnavailableException">The vault cannot be read.</exception>
+    public async Task<IReadOnlyList<string>> RunAsync(VaultHistory history, CancellationToken cancellationToken)
+    {
+        var (blobs, lacks) = (settings.NewBlobs(history.Subscriber), new List<string>());
+        if (await ReadHeadAsync(history.Subscriber, cancellationToken) is not { } head)
+            return ["all data: the first phase did not find this subscriber. Restore it with pim vault restore and its id"];
+        if (await PendingHistory.FindAsync(blobs, head, cancellationToken) is { } pending)
+            lacks.AddRange(await WriteHistoryAsync(history, head, pending.End, cancellationToken));
+        if (await ContentCopy.RunAsync(settings, packs, history.Subscriber, history.Content.Values, cancellationToken) is [var first, ..] damaged)
+            lacks.Add($"{DescribeContent(damaged.Count)}. {first.Message.TrimEnd('.')}");
+        return lacks;
+    }
+
+    private async Task<LedgerHead?> ReadHeadAsync(LedgerId id, CancellationToken cancellationToken)
+    {
+        await using var register = settings.NewRegister(new LedgerKeys(id).Head);
+        return await register.ReadAsync(cancellationToken) is { } value ? LedgerHead.Read(id, value.Payload) : null;
+    }
+
+    private async Task<List<string>> WriteHistoryAsync(VaultHistory history, LedgerHead head, EntryChain end, CancellationToken cancellationToken)
+    {
+        var (blobs, lacks, isReached) = (settings.NewBlobs(history.Subscriber), new List<string>(), false);
+        var replay = new HistoryReplay(packs, history, SubscriberState.Empty, new HistoryMoment(end.Sequence, null)) { Applies = false };
+        var writer = new HistoryWriter(blobs, settings, attempt);
+        await foreach (var run in replay.ReadAsync(cancellationToken))
+        {
+            await writer.AddAsync([.. run.Where(entry => entry.Sequence <= end.Sequence && replay.Lost.Count == 0)], cancellationToken);
+            isReached |= replay.Lost.Count == 0 && run.Any(entry => entry.Chain == end);
+        }
+
+        if (!isReached && replay.Beginning?.Chain != end)
+            lacks.Add($"the history up to change {end.Sequence}, so earlier states cannot be restored. The current items are complete");
+        if (replay.Chain.Sequence > end.Sequence && !await blobs.ContainsAsync(head, replay.Chain, cancellationToken))
+            lacks.Add($"the changes up to {replay.Chain.Sequence}, which only the packs have. Restore them with pim vault restore and the subscriber's id");
+
+        var older = isReached ? await writer.FlushAsync(cancellationToken) : [];
+        var first = isReached && replay.Beginning is { } state
+            ? (await SnapshotWriter.WriteAsync(blobs, state.State, state.Chain, attempt.StartedAt, cancellationToken)).Reference
+            : null;
+        await CommitAsync(blobs, writer, older, first, cancellationToken);
+        await blobs.Blobs.Background.WhenIdleAsync(ContentCopy.LaggardPatience, settings.Time);
+        return lacks;
+    }
+
+    private async Task CommitAsync(
+        LedgerBlobs blobs, HistoryWriter writer, IReadOnlyList<SegmentReference> older, SnapshotReference? first, CancellationToken cancellationToken)
+    {
+        for (var commit = 1; ; commit++)
+        {
+            await using var register = settings.NewRegister(blobs.Keys.Head);
+            var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
+            if (await heads.OpenAsync(forWriting: true, cancellationToken) is not { } head
+                || await PendingHistory.FindAsync(blobs, head, cancellationToken) is not { } pending)
+            {
+                return;
+            }
+
+            // Without older segments, the history begins with the snapshot of the base.
+            var index = await writer.IndexAsync(null, older.Concat(pending.Indexed), cancellationToken);
+            var beginning = older.Count > 0 ? first : head.Snapshots[0];
+            try
+            {
+                if (await heads.WriteAsync(beginning is null ? head.WithIndex(index) : head.BeginningWith(beginning, index, head.Segments, moments: [])))
+                {
+                    await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
+                    return;
+                }
+            }
+            catch (FencedException)
+            {
+                // The grain committed first.
+            }
+
+            if (commit == MaximumCommits)
+                throw new QuorumUnavailableException($"Ledger {blobs.Keys.Id} changed {MaximumCommits} times while its history was being added.");
+        }
+    }
+}

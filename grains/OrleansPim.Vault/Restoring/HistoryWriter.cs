@@ -1,0 +1,103 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Ledger.Format;
+using OrleansPim.Replication.Ledger.Upkeep;
+
+namespace OrleansPim.Vault.Restoring;
+
+/// <summary>Lays the history of a ledger into the regions, ahead of its head: what breaks off means nothing.</summary>
+/// <param name="blobs">The ledger's blobs.</param>
+/// <param name="settings">What all ledgers share.</param>
+/// <param name="attempt">Gives the times.</param>
+internal sealed class HistoryWriter(LedgerBlobs blobs, LedgerSettings settings, RestoreAttempt attempt)
+{
+    private const int SegmentLength = 1024 * 1024;
+
+    /// <summary>How many of the newest segments the head names itself.</summary>
+    private const int DirectSegments = 8;
+
+    /// <summary>How many segments one index names: some 50 KiB.</summary>
+    private const int IndexedAtOnce = 500;
+
+    private readonly List<SegmentReference> _segments = [];
+    private readonly List<Entry> _run = [];
+    private int _runLength;
+
+    /// <summary>Adds entries that follow from those before.</summary>
+    public async Task AddAsync(IReadOnlyList<Entry> entries, CancellationToken cancellationToken)
+    {
+        foreach (var entry in entries)
+        {
+            _run.Add(entry);
+            _runLength += entry.Bytes.Length + LedgerHead.EntryOverhead;
+            if (_runLength >= SegmentLength)
+                await FoldAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>The head of a history that was added from its first entry on.</summary>
+    public async Task<LedgerHead> CompleteAsync(SubscriberState state, CancellationToken cancellationToken)
+    {
+        if (_segments.Count == 0 && _runLength <= settings.Options.TailSoftLimit)
+            return LedgerHead.Empty(blobs.Keys.Id).With(_run, settings.WriterRelease);
+        var (index, newest) = await CloseAsync(before: null, cancellationToken);
+        return await WithSnapshotAsync(LedgerHead.After(blobs.Keys.Id, index, newest), state, cancellationToken);
+    }
+
+    /// <summary>The head of a history that begins with a state, and the state at that head.</summary>
+    /// <param name="beginning">The state, and after which entry.</param>
+    /// <param name="state">The state after all entries that were added.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    public async Task<(LedgerHead Head, SubscriberState State)> CompleteAsync(
+        LedgerMemory<SubscriberState> beginning, SubscriberState state, CancellationToken cancellationToken)
+    {
+        // By one entry that has left the tail it is known that nothing is missing before the tail.
+        if (_segments.Count + _run.Count == 0)
+        {
+            var draft = new EntryDraft(attempt.StartedAt, string.Empty, attempt.IdFor("blank", blobs.Keys.Id), default);
+            _run.Add(Entry.Create(draft, beginning.Chain.Sequence + 1, beginning.Chain.Hash, settings.WriterRelease));
+            state = state.Apply(_run[0]);
+        }
+
+        var (index, newest) = await CloseAsync(before: null, cancellationToken);
+        var first = await SnapshotWriter.WriteAsync(blobs, beginning.State, beginning.Chain, attempt.StartedAt, cancellationToken);
+        var head = LedgerHead.After(blobs.Keys.Id, index, newest).BeginningWith(first.Reference, index, newest, moments: []);
+        return (await WithSnapshotAsync(head, state, cancellationToken), state);
+    }
+
+    /// <summary>Writes the rest, and returns what a head needs: the newest segments, and an index of the others that continues another.</summary>
+    public async Task<(SegmentIndexReference? Index, SegmentReference[] Newest)> CloseAsync(SegmentIndexReference? before, CancellationToken cancellationToken)
+    {
+        var segments = await FlushAsync(cancellationToken);
+        return (await IndexAsync(before, segments.SkipLast(DirectSegments), cancellationToken), [.. segments.TakeLast(DirectSegments)]);
+    }
+
+    /// <summary>Writes the rest, and returns all segments.</summary>
+    public async Task<IReadOnlyList<SegmentReference>> FlushAsync(CancellationToken cancellationToken)
+    {
+        if (_run.Count > 0)
+            await FoldAsync(cancellationToken);
+        return _segments;
+    }
+
+    /// <summary>Writes an index of segments that continues another.</summary>
+    public async Task<SegmentIndexReference?> IndexAsync(SegmentIndexReference? index, IEnumerable<SegmentReference> segments, CancellationToken cancellationToken)
+    {
+        foreach (var older in segments.Chunk(IndexedAtOnce))
+            index = await blobs.WriteIndexAsync(index, older, cancellationToken);
+        return index;
+    }
+
+    // An opening must not need an index, nor replay for long.
+    private async Task<LedgerHead> WithSnapshotAsync(LedgerHead head, SubscriberState state, CancellationToken cancellationToken) =>
+        head.Index is null && head.ReplayLength <= settings.Options.MinimumReplayLength
+            ? head
+            : head.With((await SnapshotWriter.WriteAsync(blobs, state, head.Chain, attempt.StartedAt, cancellationToken)).Reference);
+
+    private async Task FoldAsync(CancellationToken cancellationToken)
+    {
+        _segments.Add(await blobs.WriteSegmentAsync([], [.. _run.Select(entry => entry.Bytes)], _run[^1].Chain, cancellationToken));
+        _run.Clear();
+        _runLength = 0;
+    }
+}

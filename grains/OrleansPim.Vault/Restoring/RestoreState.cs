@@ -1,0 +1,77 @@
+using OrleansPim.Vault.Sorted;
+
+namespace OrleansPim.Vault.Restoring;
+
+/// <summary>The progress that all processes of a full restore share. It records ranges, not shards, so a restore can resume with other shards.</summary>
+/// <param name="Current">The first phase.</param>
+/// <param name="History">The second phase.</param>
+/// <param name="Expected">About how many subscribers the vault has.</param>
+/// <param name="Incomplete">How often a subscriber was found to lack something.</param>
+/// <remarks>Immutable. A range is recorded only after all of its subscribers are on a quorum.</remarks>
+internal sealed record RestoreState(PhaseState Current, PhaseState History, long Expected, long Incomplete)
+{
+    /// <summary>Before anything is done.</summary>
+    public static RestoreState Empty { get; } = new(new PhaseState([], 0, null), new PhaseState([], 0, null), 0, 0);
+
+    public PhaseState Of(RestorePhase phase) => phase == RestorePhase.Current ? Current : History;
+
+    /// <summary>Whether both phases are done for all subscribers.</summary>
+    public bool IsComplete() => Current.Covers(IdRange.All) && History.Covers(IdRange.All);
+
+    /// <summary>The number of subscribers to restore, which is exact once the first phase is done.</summary>
+    public long CountAll() => Current.Covers(IdRange.All) ? Current.Subscribers : Math.Max(Expected, Current.Subscribers);
+
+    /// <summary>The indexes of the shards that have not finished a phase.</summary>
+    public IEnumerable<int> FindUnfinished(RestorePhase phase, int shards) =>
+        Enumerable.Range(0, shards).Where(index => !Of(phase).Covers(IdRange.Shard(index, shards)));
+
+    /// <summary>Records that a process works on a phase.</summary>
+    public RestoreState Begin(RestorePhase phase, DateTimeOffset now) => Of(phase).BeganAt is null ? With(phase, Of(phase) with { BeganAt = now }) : this;
+
+    /// <summary>Records a range. Recording it again changes nothing.</summary>
+    public RestoreState Add(RestorePhase phase, RestoredRange done) => Of(phase) is var before && before.Covers(done.Range)
+        ? this
+        : With(phase, before with { Done = IdRange.Join([.. before.Done, done.Range]), Subscribers = before.Subscribers + done.Subscribers }) with
+        {
+            Incomplete = Incomplete + done.Incomplete,
+        };
+
+    private RestoreState With(RestorePhase phase, PhaseState state) => phase == RestorePhase.Current ? this with { Current = state } : this with { History = state };
+}
+
+/// <summary>The progress of one phase.</summary>
+/// <param name="Done">The ranges that are done, in order.</param>
+/// <param name="Subscribers">The number of subscribers in them.</param>
+/// <param name="BeganAt">When the first process began the phase.</param>
+internal sealed record PhaseState(IReadOnlyList<IdRange> Done, long Subscribers, DateTimeOffset? BeganAt)
+{
+    private static readonly TimeSpan LongestEstimate = TimeSpan.FromDays(3650);
+
+    public bool Covers(IdRange range) => !range.Except(Done).Any();
+
+    /// <summary>The time that the rest will take at the rate so far; <see langword="null"/> before the first range.</summary>
+    public TimeSpan? EstimateRemaining(DateTimeOffset now) => Done.Sum(range => range.To - range.From) is > 0 and var done && BeganAt is { } began
+        ? TimeSpan.FromSeconds(Math.Clamp((now - began).TotalSeconds * (IdRange.Positions - done) / done, 0, LongestEstimate.TotalSeconds))
+        : null;
+}
+
+/// <summary>The phases of a full restore.</summary>
+internal enum RestorePhase
+{
+    /// <summary>The account, contacts, calendars, tasks and the list of photos. Phones sync afterwards.</summary>
+    Current,
+
+    /// <summary>The history before each subscriber's base, and the photos.</summary>
+    History,
+}
+
+/// <summary>Where the processes of a full restore and the silos meet.</summary>
+/// <remarks>Every call throws <see cref="Replication.Errors.ReplicationException"/> if the regions fail.</remarks>
+internal interface IRestoreBoard
+{
+    /// <summary>Changes the shared progress, and returns it. The change is pure, and may be applied more than once.</summary>
+    Task<RestoreState> ChangeAsync(Func<RestoreState, RestoreState> change, CancellationToken cancellationToken);
+
+    /// <summary>The subscribers whose requests silos refused lately, newest first.</summary>
+    Task<IReadOnlyList<string>> ReadWaitingAsync(CancellationToken cancellationToken);
+}

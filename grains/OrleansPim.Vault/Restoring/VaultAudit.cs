@@ -1,0 +1,97 @@
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Vault.Checkpoints;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Runs;
+using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Sorted;
+using OrleansPim.Vault.Storage;
+using OrleansPim.Vault.Verifying;
+
+namespace OrleansPim.Vault.Restoring;
+
+/// <summary>What a full restore has to say about the vault as a whole.</summary>
+/// <param name="AsOf">The time of the newest usable pack from before the restore; <see langword="null"/> if there is none.</param>
+/// <param name="Gaps">A sentence for each sign that the vault once had more than can be restored.</param>
+/// <param name="Unsealed">The files that were skipped because the vault process did not write them.</param>
+internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Gaps, IReadOnlyList<string> Unsealed)
+{
+    /// <summary>This many unauthenticated packs are compared with what is restored.</summary>
+    private const int MaximumCompared = 20;
+
+    /// <summary>Examines a vault.</summary>
+    /// <param name="store">The vault.</param>
+    /// <param name="vault">Its reader, which nothing else uses meanwhile.</param>
+    /// <param name="scope">The subscribers that the reader can read.</param>
+    /// <param name="startedAt">When the restore began. Later packs are backups of the restored regions.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public static async Task<VaultAudit> RunAsync(IVaultStore store, VaultReader vault, IdRange scope, DateTimeOffset startedAt, CancellationToken cancellationToken)
+    {
+        await vault.OpenAllAsync(cancellationToken);
+        var findings = vault.Findings;
+        List<string> gaps = [.. findings.Damaged.Select(damage => damage.Message), .. findings.Missing.Select(name => $"Pack {name} is missing.")];
+        foreach (var pack in findings.Unsealed.TakeLast(MaximumCompared))
+        {
+            if (await ClaimsMoreAsync(vault, pack.Claims!, scope, cancellationToken))
+                gaps.Add($"Pack {pack.Pack} was skipped because it is not authenticated (no seal). It claims to have newer changes than those restored.");
+        }
+
+        if (await FindNewerAsync(vault, cancellationToken) is { } newer)
+            gaps.Add(newer);
+        var unusable = findings.Unusable.ToHashSet(StringComparer.Ordinal);
+        var newest = vault.View.Listing.Days.Reverse().SelectMany(day => day.Packs.Reverse())
+            .FirstOrDefault(pack => pack.Name.Time <= startedAt && !unusable.Contains(pack.Name.ToString()));
+        var unsealed = await VaultInventory.FindUnsealedAsync(store, vault.View.Seals, findings.Unsealed.Select(pack => pack.Pack), cancellationToken);
+        return new VaultAudit((newest?.Name ?? findings.Newest)?.Time, gaps, unsealed);
+    }
+
+    private static async Task<bool> ClaimsMoreAsync(VaultReader vault, PackFooter claims, IdRange scope, CancellationToken cancellationToken)
+    {
+        foreach (var piece in claims.Pieces.Where(piece => piece.Kind is PieceKind.Entries or PieceKind.State && scope.Contains(IdRange.PositionOf(piece.Subscriber))))
+        {
+            if (piece.Last > (await vault.ReadWholeAsync(new LedgerId(piece.Subscriber), cancellationToken)).Tip.Sequence)
+                return true;
+        }
+
+        return false;
+    }
+
+    // Each pack names the one before it, which shows every gap but one at the end. These files show that one.
+    private static async Task<string?> FindNewerAsync(VaultReader vault, CancellationToken cancellationToken)
+    {
+        var (view, newest) = (vault.View, vault.Findings.Newest);
+        var store = new CheckedReads(view.Store, maximumUnreadable: int.MaxValue);
+        var named = new List<(string File, DateTimeOffset Time)>();
+        if (await view.Runs.FindNewerAsync(newest, cancellationToken) is var (manifest, pack))
+            named.Add((manifest, pack.Time));
+        if (await PackLists.FindNewestAsync(store, view.Seals, cancellationToken) is var (list, listed))
+            named.Add((list, listed.Time));
+        if (await Checkpoint.FindAsync(view.Store, view.Seals, DateTimeOffset.MaxValue, cancellationToken) is { } checkpoint
+            && PackName.TryParse(checkpoint.Through[(PackName.Folder.Length + 1)..], out var through))
+        {
+            named.Add((checkpoint.Name, through.Time));
+        }
+
+        if (await VerificationNote.ReadAsync(view.Store, view.Seals, DateTimeOffset.MaxValue, cancellationToken) is var (note, name))
+            named.AddRange(note.Current.Concat(note.Previous).Select(span => (name, span.Through)));
+        foreach (var file in view.Bases.Files.Reverse().TakeWhile(file => !(file.Through <= newest?.Time)))
+        {
+            if (!await view.Bases.IsAuthenticAsync(file.File, cancellationToken))
+                continue;
+            named.Add((file.File.Name, file.Through));
+            break;
+        }
+
+        return named.Count > 0 && named.MaxBy(one => one.Time) is var last && !(last.Time <= newest?.Time) && !await HasArrivedAsync(view, last.Time, cancellationToken)
+            ? FormattableString.Invariant($"The newest packs are missing or unusable: {last.File} names one of {last.Time:u}, and the newest usable one is ")
+                + FormattableString.Invariant($"of {newest?.Time:u}. If this vault is a copy, complete the copy, and restore into new regions.")
+            : null;
+    }
+
+    // The vault process may have continued since the packs were listed.
+    private static async Task<bool> HasArrivedAsync(VaultView view, DateTimeOffset time, CancellationToken cancellationToken) =>
+        (await PackListing.ReadAsync(view.Store, cancellationToken)).Days.SelectMany(day => day.Packs)
+            .Any(pack => pack.Name.Time == time && !view.Listing.Contains(pack.Name.ToString()));
+}

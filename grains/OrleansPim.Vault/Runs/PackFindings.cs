@@ -1,0 +1,61 @@
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Seals;
+
+namespace OrleansPim.Vault.Runs;
+
+/// <summary>What the footers that were read so far say about the packs themselves: which are unusable, missing or replaced. Not thread-safe.</summary>
+internal sealed class PackFindings(PackListing listing, VaultSeals seals)
+{
+    /// <summary>This many pieces of an unauthenticated pack are kept, to compare its claims with what is restored.</summary>
+    private const int MaximumClaims = 64;
+
+    private readonly SortedDictionary<string, DamagedPackException> _unusable = new(
+        listing.Strays.ToDictionary(name => name, name => new DamagedPackException(name, "its name is not a valid pack name", [])), StringComparer.Ordinal);
+
+    private readonly SortedSet<string> _named = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _replaced = new(StringComparer.Ordinal);
+    private string? _previous;
+
+    /// <summary>The newest usable pack; <see langword="null"/> if there is none.</summary>
+    public PackName? Newest { get; private set; }
+
+    /// <summary>The packs that a footer names as its predecessor, unless they were found usable just before it.</summary>
+    public IReadOnlyCollection<string> Named => _named;
+
+    /// <summary>The packs that a pruning has replaced. They may be gone.</summary>
+    public IReadOnlySet<string> Replaced => _replaced;
+
+    /// <summary>The names of all packs that cannot be used, for whatever reason.</summary>
+    public IReadOnlyCollection<string> Unusable => _unusable.Keys;
+
+    /// <summary>The packs that are damaged or unreadable, and that no pruning has replaced.</summary>
+    public IReadOnlyList<DamagedPackException> Damaged => [.. _unusable.Values.Where(damage => damage.Claims is null && !_replaced.Contains(damage.Pack))];
+
+    /// <summary>The intact packs that the vault process did not write.</summary>
+    public IReadOnlyList<DamagedPackException> Unsealed => [.. _unusable.Values.Where(damage => damage.Claims is not null)];
+
+    /// <summary>The packs that a footer names, and that are gone without a pruning.</summary>
+    public IReadOnlyList<string> Missing => [.. _named.Where(name => !_replaced.Contains(name) && !listing.Contains(name))];
+
+    /// <summary>Whether the vault process has named a pack, which proves that it existed: an attacker can add garbage under any other name.</summary>
+    public bool Names(string pack) => !seals.AreThere || seals.Lists($"{PackName.Folder}/{pack}") || _named.Contains(pack);
+
+    public void Add(Pack pack)
+    {
+        Add(pack.Name, pack.Footer.Previous is { } previous && previous != _previous ? [previous] : [], pack.Footer.Replaces ?? []);
+        _previous = pack.Name.ToString();
+    }
+
+    /// <summary>Adds what the footers of several packs said.</summary>
+    public void Add(PackName? newest, IEnumerable<string> named, IEnumerable<string> replaced)
+    {
+        if (newest is { } name && (Newest is not { } known || name.CompareTo(known) > 0))
+            Newest = name;
+        _named.UnionWith(named);
+        _replaced.UnionWith(replaced);
+    }
+
+    public void Add(DamagedPackException damage) => _unusable[damage.Pack] = damage.Claims is { Pieces.Count: > MaximumClaims } claims
+        ? new DamagedPackException(damage.Pack, "it is not authenticated", []) { Claims = claims with { Pieces = [.. claims.Pieces.TakeLast(MaximumClaims)] } }
+        : damage;
+}

@@ -1,0 +1,116 @@
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Sorted;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Vault.Runs;
+
+/// <summary>Reads packs in parallel, a small one with one request, and hands on their pieces by subscriber.</summary>
+/// <param name="reader">Reads the packs.</param>
+/// <param name="seals">The vault's seals.</param>
+/// <param name="deployment">The vault's deployment.</param>
+/// <param name="findings">Receives what the footers say about the packs.</param>
+/// <remarks>Not thread-safe.</remarks>
+internal sealed class PackScan(PackReader reader, VaultSeals seals, Guid deployment, PackFindings findings)
+{
+    /// <summary>The most bytes of copies that scratch files keep together for one subscriber.</summary>
+    public const int MaximumSorted = 8 * 1024 * 1024;
+
+    /// <summary>The bytes of packs that are opened together. Half of a pack may be its footer, which is in memory several times.</summary>
+    private const int ReadLength = 24 * 1024 * 1024;
+
+    /// <summary>A longer piece is not copied: its own request costs little beside its bytes. Content is never copied.</summary>
+    public int MaximumCopy { get; init; } = 64 * 1024;
+
+    /// <summary>A pack of at most this many bytes is read whole, with one request. A longer one may consist of photos.</summary>
+    public int WholeLength { get; init; } = 2 * 1024 * 1024;
+
+    /// <summary>Selects the pieces that are handed on.</summary>
+    public Func<PackPiece, bool> Selects { get; init; } = static _ => true;
+
+    /// <summary>Whether a piece changes how earlier pieces count, so that a pruning of those has to know it.</summary>
+    public static bool IsMilestone(PackPiece piece) => piece.Kind is not (PieceKind.Entries or PieceKind.Content);
+
+    /// <summary>Creates a sort for what <see cref="ToParts"/> returns.</summary>
+    public static ExternalSort NewSort(ScratchSpace scratch) => new(scratch, static payloads => PieceCodec.Join(payloads, MaximumSorted));
+
+    /// <summary>Groups the pieces of a pack by subscriber.</summary>
+    public static IEnumerable<SortedPart> ToParts(IEnumerable<StoredPiece> pieces) => pieces.GroupBy(stored => stored.Piece.Subscriber, StringComparer.Ordinal)
+        .Select(group => new SortedPart(IdRange.PositionOf(group.Key), group.Key, PieceCodec.Write(group)));
+
+    /// <summary>Reads packs into a sort.</summary>
+    /// <inheritdoc cref="RunAsync(IReadOnlyList{Pack}, IReadOnlyList{Pack}, Func{IReadOnlyList{StoredPiece}, Task}, CancellationToken)"/>
+    public Task RunAsync(IReadOnlyList<Pack> packs, IReadOnlyList<Pack> day, ExternalSort sort, CancellationToken cancellationToken) => RunAsync(
+        packs,
+        day,
+        async pieces =>
+        {
+            foreach (var part in ToParts(pieces))
+                await sort.AddAsync(part, cancellationToken);
+        },
+        cancellationToken);
+
+    /// <summary>Reads packs, and calls back once for each usable one, in order.</summary>
+    /// <param name="packs">The packs to read, in the order of their names.</param>
+    /// <param name="day">All files of their days, among which a forged twin may be.</param>
+    /// <param name="takeAsync">Receives the selected pieces of one pack, in the order of its footer.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="Index.VaultRefusedException">A newer version wrote a pack.</exception>
+    /// <exception cref="VaultUnavailableException">The storage failed, or a pack was deleted since it was listed.</exception>
+    public async Task RunAsync(
+        IReadOnlyList<Pack> packs, IReadOnlyList<Pack> day, Func<IReadOnlyList<StoredPiece>, Task> takeAsync, CancellationToken cancellationToken)
+    {
+        var twins = day.GroupBy(pack => pack.Name.Time).Where(same => same.Count() > 1).SelectMany(same => same)
+            .ToLookup(pack => SealFiles.PlaceOf(pack.Name.Path), FileOf, StringComparer.Ordinal);
+        foreach (var group in VaultFile.InGroups(packs.Select(FileOf), ReadLength))
+        {
+            var reads = group.Select(file => TryReadAsync(file, [.. twins[SealFiles.PlaceOf(file.Name)].Where(other => other != file)], cancellationToken));
+            foreach (var (pack, pieces, damage) in await Task.WhenAll(reads))
+            {
+                if (pack is null)
+                {
+                    findings.Add(damage!);
+                    continue;
+                }
+
+                findings.Add(pack);
+                await takeAsync(pieces);
+            }
+        }
+    }
+
+    private static VaultFile FileOf(Pack pack) => new(pack.Name.Path, pack.Length);
+
+    private async Task<(Pack? Pack, IReadOnlyList<StoredPiece> Pieces, DamagedPackException? Damage)> TryReadAsync(
+        VaultFile file, IReadOnlyList<VaultFile> twins, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (pack, end) = await reader.OpenAsync(file, seals, file.Length <= WholeLength ? (int)file.Length : 0, cancellationToken);
+            await reader.CheckAsync(pack, twins, seals, deployment, cancellationToken);
+            return (pack, await CopyAsync(pack, end, cancellationToken), null);
+        }
+        catch (DamagedPackException exception)
+        {
+            return exception.IsGone ? throw reader.Gone(exception.Pack) : (null, [], exception);
+        }
+    }
+
+    private async Task<IReadOnlyList<StoredPiece>> CopyAsync(Pack pack, byte[] end, CancellationToken cancellationToken)
+    {
+        var (start, copies) = (pack.Length - end.Length, new Dictionary<long, ReadOnlyMemory<byte>>());
+        var pieces = pack.Footer.Pieces.Where(Selects).Select(piece => new StoredPiece(pack, piece)).ToList();
+        await foreach (var group in reader.FetchAsync(pieces.Where(stored => IsCopied(stored.Piece) && stored.Piece.Offset < start), cancellationToken))
+        {
+            foreach (var stored in group)
+                copies[stored.Piece.Offset] = stored.Copy;
+        }
+
+        return [.. pieces.Select(stored => !IsCopied(stored.Piece) ? stored : stored with
+        {
+            Copy = stored.Piece.Offset < start ? copies[stored.Piece.Offset] : end.AsMemory((int)(stored.Piece.Offset - start), stored.Piece.Length),
+        })];
+    }
+
+    private bool IsCopied(PackPiece piece) => piece.Kind != PieceKind.Content && piece.Length > 0 && piece.Length <= MaximumCopy;
+}

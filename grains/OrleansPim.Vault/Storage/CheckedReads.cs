@@ -1,0 +1,50 @@
+namespace OrleansPim.Vault.Storage;
+
+/// <summary>A view of a vault that tells one unreadable file from an outage: a file is unreadable if it fails twice while the storage answers.</summary>
+/// <param name="store">The vault.</param>
+/// <param name="maximumUnreadable">If more files than this fail, the cause is taken to be the storage, such as a missing permission.</param>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class CheckedReads(IVaultStore store, int maximumUnreadable = CheckedReads.DefaultMaximum) : IVaultStore
+{
+    private const int DefaultMaximum = 64;
+    private const string Probe = "vault.json";
+
+    private readonly Lock _gate = new();
+    private readonly HashSet<string> _unreadable = new(StringComparer.Ordinal);
+
+    public string Place => store.Place;
+
+    public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => store.ListAsync(folder, cancellationToken);
+
+    public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>
+        store.TryCreateAsync(name, content, cancellationToken);
+
+    /// <inheritdoc/>
+    /// <exception cref="InvalidDataException">This file is unreadable, and the storage answers.</exception>
+    public async Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken)
+    {
+        for (var isRetry = false; ; isRetry = true)
+        {
+            try
+            {
+                return await store.ReadAsync(name, offset, length, cancellationToken);
+            }
+            catch (VaultUnavailableException exception)
+            {
+                // This throws during an outage.
+                await store.ReadAsync(Probe, 0, 1, cancellationToken);
+                if (!isRetry)
+                    continue;
+                if (!IsAmongFew(name))
+                    throw;
+                throw new InvalidDataException($"it cannot be read, although the storage answers: {exception.Message.TrimEnd('.')}", exception);
+            }
+        }
+    }
+
+    private bool IsAmongFew(string name)
+    {
+        lock (_gate)
+            return _unreadable.Contains(name) || (_unreadable.Count < maximumUnreadable && _unreadable.Add(name));
+    }
+}

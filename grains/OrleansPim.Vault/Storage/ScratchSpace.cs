@@ -1,0 +1,26 @@
+namespace OrleansPim.Vault.Storage;
+
+/// <summary>Local space for data that does not fit into memory, and the limits of what stays in memory. Thread-safe.</summary>
+/// <param name="store">Holds the files. Subscribers' data in them stays encrypted, as in the packs.</param>
+internal sealed class ScratchSpace(IPrunableVault store) : IDisposable
+{
+    private long _names;
+
+    /// <summary>Holds the files.</summary>
+    public IPrunableVault Store => store;
+
+    /// <summary>The bytes that are sorted in memory before they go to a file.</summary>
+    public int SortLength { get; init; } = 8 * 1024 * 1024;
+
+    /// <summary>About how many bytes are read for one range of subscribers. Up to three ranges are in memory.</summary>
+    public int RangeLength { get; init; } = 12 * 1024 * 1024;
+
+    /// <summary>Uses a new folder, which is created only if it is needed.</summary>
+    /// <param name="parent">The folder to create it in; empty for the system's temporary folder.</param>
+    public static ScratchSpace In(string parent = "") => new(new ScratchFolder(parent.Length > 0 ? parent : Path.GetTempPath()));
+
+    /// <summary>A beginning for file names that has not been used yet.</summary>
+    public string NewName() => FormattableString.Invariant($"sort/{Interlocked.Increment(ref _names)}");
+
+    public void Dispose() => (store as IDisposable)?.Dispose();
+}

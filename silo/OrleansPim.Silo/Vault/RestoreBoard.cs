@@ -1,0 +1,39 @@
+using OrleansPim.Clustering.Documents;
+using OrleansPim.Replication.Recovery;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.Security;
+using OrleansPim.Vault.Restoring;
+using OrleansPim.Vault.Sorted;
+
+namespace OrleansPim.Silo.Vault;
+
+/// <summary>Keeps the progress of a full restore in the regions, and repeats it in their configuration, where every silo sees it.</summary>
+/// <remarks>Thread-safe.</remarks>
+internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recoverer, RestoreAttempt attempt, RestoreShard shard) : IRestoreBoard
+{
+    private readonly SharedDocument<RestoreState> _progress = new(documents, "restore/progress", RestoreState.Empty);
+
+    /// <inheritdoc/>
+    public async Task<RestoreState> ChangeAsync(Func<RestoreState, RestoreState> change, CancellationToken cancellationToken)
+    {
+        var state = (await _progress.ChangeAsync(change, cancellationToken))!;
+        var (now, areAllServed) = (documents.Time.GetUtcNow(), state.Current.Covers(IdRange.All));
+        var unfinished = state.FindUnfinished(areAllServed ? RestorePhase.History : RestorePhase.Current, shard.Count);
+        var outlook = new RestoreOutlook(
+            state.History.Subscribers, areAllServed ? null : now + state.Current.EstimateRemaining(now), now + state.History.EstimateRemaining(now),
+            shard.Count > 1 ? shard.Name(unfinished) : string.Empty, now);
+        await recoverer.ReportRestoreAsync(attempt.Id, areAllServed, state.Current.Subscribers, state.CountAll(), outlook, cancellationToken);
+        return state;
+    }
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<string>> ReadWaitingAsync(CancellationToken cancellationToken) => WaitingPhones.In(documents).ReadAsync(cancellationToken);
+
+    /// <summary>Ends the recovery, and forgets which subscribers waited.</summary>
+    /// <exception cref="Replication.Errors.ReplicationException">It has not ended, or the outcome is unknown.</exception>
+    public async Task EndAsync(CancellationToken cancellationToken)
+    {
+        await recoverer.EndAsync(attempt.Id, cancellationToken);
+        await WaitingPhones.In(documents).ChangeAsync(static ids => ids.Count == 0 ? ids : [], cancellationToken);
+    }
+}

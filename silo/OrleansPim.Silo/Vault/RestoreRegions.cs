@@ -1,0 +1,84 @@
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Regions.Start;
+using OrleansPim.Vault.Restoring;
+
+namespace OrleansPim.Silo.Vault;
+
+/// <summary>Creates the regions of a full restore, or joins the restore that they already belong to.</summary>
+/// <remarks>The regions themselves say which restore is in progress, so any machine can share or resume it.</remarks>
+internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervisor, RestoreShard shard, TimeProvider time)
+{
+    private const int MaximumAttempts = 6;
+
+    /// <summary>A shard waits this long for each lower one to create the regions, up to <see cref="MaximumTurns"/> times.</summary>
+    private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
+
+    private const int MaximumTurns = 10;
+
+    /// <summary>Returns the restore, or <see langword="null"/> if the regions hold something else.</summary>
+    /// <param name="deployment">The vault's deployment.</param>
+    /// <param name="note">The restore that the data folder names.</param>
+    /// <param name="isResumed">Whether the data folder named it before this process started.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="ReplicationException">Too few regions vote.</exception>
+    /// <exception cref="RegionUnavailableException">A region cannot be created.</exception>
+    public async Task<RestoreAttempt?> JoinAsync(Guid deployment, RestoreNote note, bool isResumed, CancellationToken cancellationToken)
+    {
+        await supervisor.InspectAsync(cancellationToken);
+        for (var turn = 0; turn < Math.Min(shard.Index, MaximumTurns) && !supervisor.HasQuorum; turn++)
+        {
+            await Task.Delay(Turn, time, cancellationToken);
+            await supervisor.InspectAsync(cancellationToken);
+        }
+
+        var recovery = await RetryAsync(() => FormAsync(deployment, note, cancellationToken), cancellationToken);
+        // Another shard may have ended the restore while this one was interrupted.
+        return recovery is { IsFromVault: true } && (recovery.IsUnderWay || recovery.Id == note.Id || (isResumed && shard.Count > 1))
+            ? new RestoreAttempt(recovery.Id, recovery.Since)
+            : null;
+    }
+
+    /// <summary>Repeats a step that all shards take, since they may get in each other's way.</summary>
+    public async Task<T> RetryAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await step();
+            }
+            catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException && shard.Count > 1 && attempt < MaximumAttempts)
+            {
+                await Task.Delay(Turn * attempt * (1 + ((double)shard.Index / shard.Count)) / 2, time, cancellationToken);
+            }
+        }
+    }
+
+    private async Task<ClusterRecovery?> FormAsync(Guid deployment, RestoreNote note, CancellationToken cancellationToken)
+    {
+        await supervisor.InspectAsync(cancellationToken);
+        if (supervisor.Configuration is { } known && known.Deployment != deployment)
+            return null;
+        foreach (var region in supervisor.KnowsDeployment ? [] : regions.Regions)
+        {
+            if (await StoreProbe.LookAsync(region.Store, time, cancellationToken) == StoreFinding.Inhabited)
+                return null;
+        }
+
+        var since = DateTimeOffset.FromUnixTimeMilliseconds(note.StartedAt.ToUnixTimeMilliseconds());
+        await supervisor.FormAsync(deployment, new ClusterRecovery(note.Id, since, RecoveryCause.Restored), cancellationToken);
+        var recovery = supervisor.Configuration?.Recovery;
+
+        // A restore begins with all regions, so that a wrong setting shows at once. It continues with a quorum.
+        if (supervisor.Statuses.FirstOrDefault(status => !status.Region.Standing.HasVote) is { } silent
+            && !(recovery is { IsFromVault: true, IsPreparing: false } && supervisor.HasQuorum))
+        {
+            throw new QuorumUnavailableException($"Region {silent.Region.Name} has no vote: {silent.Reason}");
+        }
+
+        return recovery;
+    }
+}
