@@ -64,8 +64,8 @@ internal static class AzureFailure
     };
 
     /// <summary>An answer that Azure would not give.</summary>
-    public static RegionUnavailableException Foreign() =>
-        new(RegionFailure.Unreachable, "The response is not from a blob service.");
+    public static RegionUnavailableException Foreign(string? detail = null) => new(
+        RegionFailure.Unreachable, $"{$"The response is not from a blob service. {detail}".TrimEnd()} Check the address and any proxy on the way.");
 
     private static RegionUnavailableException Unreachable(Exception? cause) =>
         new(RegionFailure.Unreachable, "The account cannot be reached.", cause);

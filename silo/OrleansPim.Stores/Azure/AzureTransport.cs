@@ -46,21 +46,29 @@ internal sealed class OwnAnswersPolicy : HttpPipelineSynchronousPolicy
     /// <inheritdoc/>
     public override void OnReceivedResponse(HttpMessage message)
     {
-        if (message.Response.Headers.Contains(RequestId))
+        if (message.Response.Headers.Contains(RequestId) && !IsForeignListing(message))
             return;
         message.Response.Dispose();
         throw AzureFailure.Foreign();
     }
+
+    // A proxy may keep the headers and replace the body. The client throws a NullReferenceException on any other XML.
+    private static bool IsForeignListing(HttpMessage message) =>
+        message.Response.Status == 200 && SlowListingPolicy.IsListing(message.Request)
+        && message.Response.Content.ToMemory().Span.IndexOf("<EnumerationResults"u8) < 0;
 }
 
 /// <summary>Gives a page of a listing the time that it takes: versions and deleted blobs between those that are there are gone over as well.</summary>
 /// <param name="timeout">How long it may take.</param>
 internal sealed class SlowListingPolicy(TimeSpan timeout) : HttpPipelineSynchronousPolicy
 {
+    /// <summary>Tells whether a request asks for a page of a listing.</summary>
+    public static bool IsListing(Request request) => request.Method == RequestMethod.Get && request.Uri.Query.Contains("comp=list", StringComparison.Ordinal);
+
     /// <inheritdoc/>
     public override void OnSendingRequest(HttpMessage message)
     {
-        if (message.Request.Method == RequestMethod.Get && message.Request.Uri.Query.Contains("comp=list", StringComparison.Ordinal))
+        if (IsListing(message.Request))
             message.NetworkTimeout = timeout;
     }
 }

@@ -90,7 +90,7 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
                 ContinuationToken = continuation,
                 MaxKeys = count,
             };
-            return PageOf(await client.ListObjectsV2Async(request, cancellationToken).ConfigureAwait(false));
+            return WithoutNonces(PageOf(await client.ListObjectsV2Async(request, cancellationToken).ConfigureAwait(false)));
         },
         _ => false,
         cancellationToken).ConfigureAwait(false))!;
@@ -132,6 +132,27 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
         refusal => refusal is { Status: 400 or 403 or 404 or 405 or 501, Code: not "NoSuchBucket" },
         cancellationToken);
 
+    /// <summary>Checks one page of a listing, for a region or the vault. The lengths are those of the whole objects.</summary>
+    /// <exception cref="RegionUnavailableException">The response is not such a page.</exception>
+    public static S3Page PageOf(ListObjectsV2Response answer)
+    {
+        var continuation = ContinuationOf(answer.IsTruncated, answer.NextContinuationToken);
+        return new S3Page(
+            [.. (answer.S3Objects ?? []).Select(line => line is { Key: { } key, Size: { } size }
+                ? new S3Line(key, line.ETag, size)
+                : throw S3Failure.Foreign("An entry of its listing has no name or no size."))],
+            continuation);
+    }
+
+    /// <summary>Returns where a listing continues, or <see langword="null"/> after its last page.</summary>
+    /// <exception cref="RegionUnavailableException">The response says neither. The SDK reads any XML, such as a proxy's page, as an empty listing.</exception>
+    public static string? ContinuationOf(bool? isTruncated, string? next) => isTruncated switch
+    {
+        false => null,
+        true when !string.IsNullOrEmpty(next) => next,
+        _ => throw S3Failure.Foreign("It is not a complete page of a listing."),
+    };
+
     // An object that is too short for the random bytes is damaged. It is passed on whole, so that the caller's checksum fails and a repair overwrites it.
     private static long ContentLengthOf(long size) => size < S3Limits.NonceLength ? size : size - S3Limits.NonceLength;
 
@@ -141,17 +162,8 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
     // A token such as "*" would match every version.
     private static string ConditionOf(BlobVersion version) => $"\"{(S3Failure.IsWord(version.Token) ? version : NeverIssued).Token}\"";
 
-    private static S3Page PageOf(ListObjectsV2Response answer)
-    {
-        // The SDK reads any XML as an empty listing.
-        if (answer.IsTruncated is not { } isTruncated || (isTruncated && string.IsNullOrEmpty(answer.NextContinuationToken)))
-            throw S3Failure.Foreign("It is not a complete page of a listing.");
-        return new S3Page(
-            [.. (answer.S3Objects ?? []).Select(line => line is { Key: { } key, Size: { } size }
-                ? new S3Line(key, line.ETag, ContentLengthOf(size))
-                : throw S3Failure.Foreign("An entry of its listing has no name or no size."))],
-            isTruncated ? answer.NextContinuationToken : null);
-    }
+    private static S3Page WithoutNonces(S3Page page) =>
+        page with { Lines = [.. page.Lines.Select(line => line with { Length = ContentLengthOf(line.Length) })] };
 
     // Returns the default value if the server's refusal is an expected outcome.
     private async Task<T?> SendAsync<T>(

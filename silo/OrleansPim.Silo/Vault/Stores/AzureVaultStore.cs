@@ -55,10 +55,11 @@ internal sealed class AzureVaultStore : IPrunableVault, IDisposable
     {
         try
         {
-            // A range of nothing cannot be asked for.
-            var options = new BlobDownloadOptions { Range = new HttpRange(offset, Math.Max(1, length)) };
-            var content = (await container.GetBlobClient(name).DownloadContentAsync(options, cancellationToken)).Value.Content.ToArray();
-            return content.Length <= length ? content : content[..length];
+            var range = new VaultRange(offset, length);
+            var options = new BlobDownloadOptions { Range = new HttpRange(offset, range.Last - offset + 1) };
+            var answer = await container.GetBlobClient(name).DownloadContentAsync(options, cancellationToken);
+            return range.Take(answer.Value.Details.ContentRange, answer.GetRawResponse().Status == 200, answer.Value.Content.ToArray())
+                ?? throw AzureFailure.Foreign(VaultRange.Mismatch);
         }
         catch (RequestFailedException failure) when (failure.ErrorCode == BlobErrorCode.InvalidRange)
         {

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using OrleansPim.Replication.Stores;
@@ -8,6 +7,7 @@ using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Cloud;
 using OrleansPim.Stores.S3;
 using OrleansPim.Vault.Storage;
+using S3Bucket = OrleansPim.Stores.S3.S3Bucket;
 
 namespace OrleansPim.Silo.Vault.Stores;
 
@@ -51,13 +51,13 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = $"{folder}/", Delimiter = "/", MaxKeys = PageSize };
         while (true)
         {
-            var page = await _client.ListObjectsV2Async(request, cancellationToken);
-            files.AddRange((page.S3Objects ?? []).Select(file => new VaultFile(file.Key, file.Size ?? 0)));
-            if (page.IsTruncated != true)
+            var page = S3Bucket.PageOf(await _client.ListObjectsV2Async(request, cancellationToken));
+            files.AddRange(page.Lines.Select(line => new VaultFile(line.Name, line.Length)));
+            if (page.Continuation is null)
                 return [.. files.OrderBy(file => file.Name, StringComparer.Ordinal)];
-            if (string.IsNullOrEmpty(page.NextContinuationToken) || page.NextContinuationToken == request.ContinuationToken)
-                throw new AmazonClientException("The listing is truncated but has no continuation token.");
-            request.ContinuationToken = page.NextContinuationToken;
+            if (page.Continuation == request.ContinuationToken)
+                throw S3Failure.Foreign("Its listing makes no progress.");
+            request.ContinuationToken = page.Continuation;
         }
     }, cancellationToken);
 
@@ -66,12 +66,15 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     {
         try
         {
-            // A range of nothing cannot be asked for.
-            var request = new GetObjectRequest { BucketName = _bucket, Key = name, ByteRange = new ByteRange(offset, offset + Math.Max(1, length) - 1) };
+            var range = new VaultRange(offset, length);
+            var request = new GetObjectRequest { BucketName = _bucket, Key = name, ByteRange = new ByteRange(offset, range.Last) };
             using var answer = await _client.GetObjectAsync(request, cancellationToken);
             using var content = new MemoryStream();
             await answer.ResponseStream.CopyToAsync(content, cancellationToken);
-            return content.Length <= length ? content.ToArray() : content.ToArray()[..length];
+
+            // A proxy's own page has no request id.
+            var isWholeFile = answer.HttpStatusCode == HttpStatusCode.OK && !string.IsNullOrEmpty(answer.ResponseMetadata?.RequestId);
+            return range.Take(answer.ContentRange, isWholeFile, content.ToArray()) ?? throw S3Failure.Foreign(VaultRange.Mismatch);
         }
         catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {
@@ -118,8 +121,17 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     private async Task PutAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {
         using var stream = VaultContent.Join(content);
-        await _client.PutObjectAsync(
-            new PutObjectRequest { BucketName = _bucket, Key = name, InputStream = stream, IfNoneMatch = "*", UseChunkEncoding = false, MD5Digest = ChecksumOf(stream) }, cancellationToken);
+        var request = new PutObjectRequest
+        {
+            BucketName = _bucket,
+            Key = name,
+            InputStream = stream,
+            IfNoneMatch = "*",
+            UseChunkEncoding = false,
+            MD5Digest = ChecksumOf(stream),
+        };
+        if (string.IsNullOrEmpty((await _client.PutObjectAsync(request, cancellationToken)).ETag))
+            throw S3Failure.Foreign("It has no ETag, so it does not confirm the write.");
     }
 
     // A bucket with Object Lock takes nothing without one, and every server knows this one.
@@ -138,9 +150,9 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         {
             return await act();
         }
-        catch (Exception failure) when (S3Failure.IsOfStore(failure, cancellationToken))
+        catch (Exception failure) when (failure is RegionUnavailableException || S3Failure.IsOfStore(failure, cancellationToken))
         {
-            var told = S3Failure.From(failure, permission, owner: null, _connections.Findings);
+            var told = failure as RegionUnavailableException ?? S3Failure.From(failure, permission, owner: null, _connections.Findings);
             throw new VaultUnavailableException($"The vault {Place} cannot be {what}. {told.Message}{AdviceFor(told)}", failure);
         }
     }

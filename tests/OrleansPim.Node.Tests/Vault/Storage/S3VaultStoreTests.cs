@@ -65,7 +65,7 @@ public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract
     [Fact]
     public async Task An_answer_that_stops_in_the_middle_is_asked_for_again()
     {
-        var (time, answer) = (new TestClock(), ScriptedServer.Answer("206 Partial Content", "", "0123"));
+        var (time, answer) = (new TestClock(), ScriptedServer.Answer("206 Partial Content", "Content-Range: bytes 0-3/4\r\n", "0123"));
         await using var server = new ScriptedServer(ScriptedServer.FallSilent(answer), answer);
         using var store = new S3VaultStore(OptionsOf(server.Address), time);
 
