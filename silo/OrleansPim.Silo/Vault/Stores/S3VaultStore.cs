@@ -21,12 +21,15 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     /// <summary>How often a file is sent while others make the same one.</summary>
     private const int MaximumConflicts = 5;
 
+    private const string ProbeName = "probe.txt";
+
     private static readonly TimeSpan ConflictPause = TimeSpan.FromMilliseconds(200);
 
     private readonly S3Connections _connections;
     private readonly AmazonS3Client _client;
     private readonly string _bucket;
     private readonly TimeProvider _time;
+    private volatile bool _isProbed;
 
     /// <summary>Makes the client; sends nothing.</summary>
     /// <param name="options">Checked options.</param>
@@ -89,6 +92,51 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) => TryAsync(
         "written", "s3:PutObject", async () =>
     {
+        if (!_isProbed)
+            await ProbeAsync(cancellationToken);
+        return await TryPutAsync(name, content, cancellationToken);
+    }, cancellationToken);
+
+    /// <inheritdoc/>
+    /// <remarks>A bucket with Object Lock keeps the bytes until they may go: a rule of the bucket for noncurrent versions deletes them then.</remarks>
+    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => TryAsync("pruned", "s3:DeleteObject", async () =>
+    {
+        await _client.DeleteObjectAsync(_bucket, name, cancellationToken);
+        return true;
+    }, cancellationToken);
+
+    public void Dispose() => _connections.Dispose();
+
+    // The file stays, because the vault process may not delete. Concurrent probes are harmless: every second write must fail.
+    private async Task ProbeAsync(CancellationToken cancellationToken)
+    {
+        ReadOnlyMemory<byte>[] content = ["This file checks that the server refuses to overwrite it.\n"u8.ToArray()];
+        try
+        {
+            if (!await TryPutAsync(ProbeName, content, cancellationToken))
+            {
+                if (await ReadAsync(ProbeName, 0, 1, cancellationToken) is null)
+                    throw Unfit("refuses", "even for a new file");
+            }
+            else if (await TryPutAsync(ProbeName, content, cancellationToken))
+            {
+                throw Unfit("ignores", "so it would overwrite backups");
+            }
+        }
+        catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.NotImplemented || failure.ErrorCode == "NotImplemented")
+        {
+            throw Unfit("refuses", "as not implemented");
+        }
+
+        _isProbed = true;
+    }
+
+    private VaultUnavailableException Unfit(string verb, string detail) => new(
+        $"The vault {Place} cannot be written. Its server {verb} the condition 'If-None-Match: *' ({detail}). "
+        + "Check that no proxy changes that header, or move the vault to a provider that supports it (docs/s3.md, \"Which stores qualify\").");
+
+    private async Task<bool> TryPutAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
+    {
         for (var conflicts = 0; ; conflicts++)
         {
             try
@@ -106,17 +154,7 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
                 await Task.Delay(ConflictPause, _time, cancellationToken);
             }
         }
-    }, cancellationToken);
-
-    /// <inheritdoc/>
-    /// <remarks>A bucket with Object Lock keeps the bytes until they may go: a rule of the bucket for noncurrent versions deletes them then.</remarks>
-    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => TryAsync("pruned", "s3:DeleteObject", async () =>
-    {
-        await _client.DeleteObjectAsync(_bucket, name, cancellationToken);
-        return true;
-    }, cancellationToken);
-
-    public void Dispose() => _connections.Dispose();
+    }
 
     private async Task PutAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {

@@ -81,12 +81,12 @@ public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract
     [Fact]
     public async Task A_file_is_sent_as_every_server_of_s3_takes_it()
     {
-        await using var server = new ScriptedServer(ScriptedServer.Answer("200 OK", "ETag: \"1\"\r\n"));
+        await using var server = new ScriptedServer([.. S3VaultProbeTests.Passed, ScriptedServer.Answer("200 OK", "ETag: \"1\"\r\n")]);
         using var store = new S3VaultStore(OptionsOf(server.Address), TimeProvider.System);
 
         Assert.True(await store.TryCreateAsync("packs/one.pack", [Bytes("fir"), Bytes("st")], Stop));
 
-        var head = Assert.Single(server.Heads);
+        var head = Assert.Single(server.Heads.Skip(S3VaultProbeTests.Passed.Length));
         Assert.Contains("\r\nContent-MD5: iwTV43ddKY54RV78XKQE1Q==\r\n", head, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("\r\nContent-Length: 5\r\n", head, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("\r\nIf-None-Match: *\r\n", head, StringComparison.OrdinalIgnoreCase);
@@ -98,12 +98,13 @@ public sealed class S3VaultStoreTests(S3Fixture s3) : VaultStoreContract
     public async Task A_conflict_with_another_writer_is_tried_again(string then, bool isMade)
     {
         const string Conflict = "<Error><Code>ConditionalRequestConflict</Code><Message>a text of theirs</Message></Error>";
-        await using var server = new ScriptedServer(
-            ScriptedServer.Answer("409 Conflict", "Content-Type: application/xml\r\n", Conflict), ScriptedServer.Answer(then, "ETag: \"1\"\r\n"));
+        await using var server = new ScriptedServer([
+            .. S3VaultProbeTests.Passed,
+            ScriptedServer.Answer("409 Conflict", "Content-Type: application/xml\r\n", Conflict), ScriptedServer.Answer(then, "ETag: \"1\"\r\n")]);
         using var store = new S3VaultStore(OptionsOf(server.Address), TimeProvider.System);
 
         Assert.Equal(isMade, await store.TryCreateAsync("packs/one.pack", [Bytes("first")], Stop));
-        Assert.Equal(2, server.Requests.Count);
+        Assert.Equal(S3VaultProbeTests.Passed.Length + 2, server.Requests.Count);
     }
 
     private protected override async Task<IVaultStore> NewStoreAsync() => new S3VaultStore(await NewBucketAsync(), TimeProvider.System);
