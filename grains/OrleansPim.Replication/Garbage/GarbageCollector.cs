@@ -101,7 +101,12 @@ internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
         _result.Waiting = doomed.Count;
         if (doomed.Count == 0)
             return await CondemnAsync(heads, head, left, there.Keys.Where(key => !named.Contains(key)).Order(), cancellationToken);
-        if (settings.Time.GetUtcNow() - head.CondemnedAt < grace)
+
+        // A clock that was ahead must not postpone the deletion, and with it truncation and erasure, until its date. So the grace starts again.
+        var now = settings.Time.GetUtcNow();
+        if (head.CondemnedAt > now)
+            return await CommitAsync(heads, head.Condemning(head.Condemned.Order(), now));
+        if (now - head.CondemnedAt < grace)
             return null;
 
         // Once more, after this listing: only its versions may be deleted. What every region lacks now is forgotten.
@@ -181,7 +186,7 @@ internal sealed class CollectedGarbage
     /// <summary>Whether the history is close to its limit.</summary>
     public bool IsNearLimit { get; set; }
 
-    /// <summary>Why a region deleted nothing, or not all.</summary>
+    /// <summary>Why not everything was deleted, by the region or the ledger that is the cause.</summary>
     public SortedDictionary<string, string> Failures { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Adds what one region did, with the lengths of what it deleted.</summary>

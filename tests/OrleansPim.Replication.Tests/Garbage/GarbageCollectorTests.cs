@@ -58,6 +58,26 @@ public sealed class GarbageCollectorTests
         Assert.Equal(0, CopiesOf(world, PhotoKey));
     });
 
+    [Theory, InlineData(0), InlineData(10)]
+    public Task A_condemnation_dated_in_the_future_restarts_the_grace(int minutes) => RunAsync(async world =>
+    {
+        await UploadAsync(world);
+        var (grace, keys) = (TimeSpan.FromMinutes(minutes), new LedgerKeys(LedgerWorld.Id));
+        await using (var register = world.Settings.NewRegister(keys.Head))
+        {
+            var heads = new HeadRegister(register, world.Settings.NewBlobs(LedgerWorld.Id), world.Settings.Ids, world.Settings.Logger);
+            var head = await heads.OpenAsync(forWriting: true, Stop);
+            Assert.True(await heads.WriteAsync(head!.Condemning([PhotoKey], world.Cluster.Time.GetUtcNow().AddDays(400))));
+        }
+
+        await CollectAsync(world, grace);
+        Assert.Equal(minutes > 0, CopiesOf(world, PhotoKey) > 0);
+
+        world.Cluster.Time.Advance(grace);
+        await CollectAsync(world, grace);
+        Assert.Equal(0, CopiesOf(world, PhotoKey));
+    });
+
     [Fact]
     public Task Condemned_blob_that_is_named_again_is_written_anew_so_that_every_deletion_on_its_way_loses() => RunAsync(async world =>
     {
