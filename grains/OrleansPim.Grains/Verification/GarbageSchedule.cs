@@ -99,7 +99,8 @@ internal sealed class GarbageSchedule(LedgerSettings settings)
         if (state.Stored.Deletion is not { } deletion)
             return false;
         var deleted = StateViews.ToTime(deletion.AtUnixMs);
-        return state.ItemCount > 0 || (now - deleted > retention && (head.Beginning?.Sequence != head.Sequence || since - deleted <= retention + ErasureTime));
+        return state.ItemCount > 0 || deleted - now > SubscriberGarbage.ClockTolerance
+            || (now - deleted > retention && (head.Beginning?.Sequence != head.Sequence || since - deleted <= retention + ErasureTime));
     }
 
     private static DateTimeOffset NewestTime(LedgerHead head) => head switch

@@ -30,6 +30,9 @@ internal sealed class HistoryLength(long limit)
     /// <summary>Whether the account is deleted but still has items, because the deletion was interrupted.</summary>
     public bool IsLeaving { get; private set; }
 
+    /// <summary>When the account was deleted; <see langword="null"/> if it was not.</summary>
+    public DateTimeOffset? DeletedAt { get; private set; }
+
     /// <summary>Whether there are entries to drop.</summary>
     public bool NeedsTruncation => Beginning is { Entry.Sequence: > 0 };
 
@@ -67,6 +70,7 @@ internal sealed class HistoryLength(long limit)
     public void End(SubscriberState state)
     {
         Complete(state);
+        DeletedAt = state.Stored.Deletion is { } stored ? StateViews.ToTime(stored.AtUnixMs) : null;
         IsLeaving = state is { Stored.Deletion: not null, ItemCount: > 0 };
         IsNearLimit = Bytes + state.Bytes - limit > limit - (limit / GarbageSchedule.MarginsPerLimit);
         if (state is { Stored.Deletion: { } deletion, ItemCount: 0 } && StateViews.ToTime(deletion.AtUnixMs) < GoneBefore)

@@ -24,6 +24,9 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <summary>How long a blob stays condemned before it is deleted, unless asked otherwise: longer than an upload takes to be named.</summary>
     public static readonly TimeSpan DefaultGrace = TimeSpan.FromMinutes(10);
 
+    /// <summary>By how much the clocks of silos may differ.</summary>
+    public static readonly TimeSpan ClockTolerance = TimeSpan.FromDays(1);
+
     /// <summary>How far back every state can be restored after a collection.</summary>
     public TimeSpan Retention { get; init; } = DefaultRetention;
 
@@ -73,6 +76,8 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
             var collected = isThinned || hasAny ? await RunCollectorAsync(id, seen, grace, cancellationToken) : new CollectedGarbage();
             collected.IsTruncationPending = !isThinned && history is { NeedsTruncation: true };
             collected.IsNearLimit = history is { IsNearLimit: true };
+            if (IsInFuture(history?.DeletedAt))
+                collected.Failures[id.Value] = DescribeLateErasure(id, history!.DeletedAt);
             return collected;
         }
         catch (UnavailableException)
@@ -110,10 +115,17 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     {
         var history = NewHistory();
         var hasAny = await HasAnyAsync(id, seen: 0, history, cancellationToken);
-        if (history is { NeedsTruncation: true } or { IsLeaving: true })
+        if (history is { NeedsTruncation: true } or { IsLeaving: true } || IsInFuture(history?.DeletedAt))
             return GarbageFinding.Everything;
         return new GarbageFinding(hasAny ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
     }
+
+    // Either clock may be the wrong one, so an operator decides: erasing early cannot be undone.
+    private static string DescribeLateErasure(SubscriberId id, DateTimeOffset? deletedAt) => FormattableString.Invariant(
+        $"The account's deletion is dated {deletedAt:yyyy-MM-dd}, in the future, which postpones its erasure. ")
+        + $"If this silo's clock is right, run 'pim subscriber return {id.Value}' and at once 'pim subscriber delete {id.Value}'.";
+
+    private bool IsInFuture(DateTimeOffset? time) => time - settings.Time.GetUtcNow() > ClockTolerance;
 
     private HistoryLength? NewHistory() => HistoryLimit is { } limit ? new HistoryLength(limit) { GoneBefore = settings.Time.GetUtcNow() - Retention } : null;
 
@@ -199,9 +211,6 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// </remarks>
     private sealed class ContentWatch(DateTimeOffset since, HashSet<BlobHash> content)
     {
-        /// <summary>By how much the clocks of silos may differ.</summary>
-        private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
-
         private DateTimeOffset _newest = DateTimeOffset.MinValue;
         private bool _isInside;
         private bool _isSure;
@@ -209,7 +218,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         public void Take(SubscriberState before, Entry entry)
         {
             _isSure |= entry.Time >= since;
-            if (!_isSure && _newest - entry.Time <= Tolerance)
+            if (!_isSure && _newest - entry.Time <= ClockTolerance)
             {
                 _newest = entry.Time > _newest ? entry.Time : _newest;
                 _isInside = false;

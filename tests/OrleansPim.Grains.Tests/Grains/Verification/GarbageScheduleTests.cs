@@ -93,6 +93,22 @@ public sealed class GarbageScheduleTests
         Assert.False((await NextDayAsync()).IsExamined);
     });
 
+    [Theory, InlineData(400, true), InlineData(0.5, false)]
+    public Task Deletion_that_is_dated_in_the_future_is_reported_by_every_run(double days, bool isReported) => GrainScheduler.RunAsync(async () =>
+    {
+        await BeginAsync();
+        await new AccountRemoval(_world.Ledger, _world.Changes, _world.HistoryRestore).DeleteAsync(Stop);
+        await _world.Cluster.DriveAsync(_world.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+        var now = Now.AddDays(-days);
+        var corrected = _world.Ledger.Settings with { Time = new TestClock(now) };
+
+        var finding = await new GarbageSchedule(corrected).FindAsync(Ann, new GarbageQuestion(now, now, NoLimit, IsNearLimit: false), Stop);
+        var collected = await new SubscriberGarbage(corrected) { HistoryLimit = NoLimit }.CollectAsync(Ann, SubscriberGarbage.DefaultGrace, Stop);
+
+        Assert.Equal(isReported, finding.Work == GarbageWork.Everything);
+        Assert.Equal(isReported, collected.Failures.GetValueOrDefault("ann")?.Contains("pim subscriber return ann", StringComparison.Ordinal) == true);
+    });
+
     [Theory, InlineData(true), InlineData(false)]
     public Task Interrupted_deletion_is_found_by_the_next_run(bool hasSummary) => GrainScheduler.RunAsync(async () =>
     {
