@@ -286,9 +286,9 @@ def is_copy(path, footer, twins):
 
 
 def pieces_of(folder):
-    """All that the ends of the packs name, oldest first."""
+    """All that the ends of the packs name, oldest first. The other folders with subscribers' data (runs, bases) are caches of the packs."""
     names = sorted(name for name in os.listdir(folder) if name.endswith(".pack"))
-    by_time = collections.defaultdict(list)
+    by_time, previous, replaced, unreadable = collections.defaultdict(list), set(), set(), {}
     for name in names:
         by_time[name.split("-")[0]].append(os.path.join(folder, name))
     for name in names:
@@ -310,11 +310,17 @@ def pieces_of(folder):
                 continue
             if footer["format"] > 2:
                 sys.exit(f"A newer release wrote {name}: use its unpack.py.")
-            if footer["previous"] and footer["previous"] not in names:
-                report(f"{footer['previous']} is missing: whoever is in it lacks something")
+            previous.update(filter(None, [footer["previous"]]))
+            replaced.update(footer.get("replaces") or [])
             yield from ({**piece, "pack": path} for piece in footer["pieces"])
         except (OSError, ValueError, LookupError, OverflowError, TypeError, AttributeError) as fault:
+            unreadable[name] = fault
+    # A pruning has rewritten what is still needed of the packs that it replaces.
+    for name, fault in unreadable.items():
+        if name not in replaced:
             report(f"{name} cannot be read ({fault}): whoever is in it lacks something")
+    for name in sorted(previous - replaced - set(names), key=str):
+        report(f"{name} is missing: whoever is in it lacks something")
 
 
 def main(vault, folder, *wanted):

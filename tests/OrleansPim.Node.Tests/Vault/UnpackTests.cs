@@ -75,6 +75,31 @@ public sealed class UnpackTests : IDisposable
     }
 
     [Fact]
+    public async Task A_pruned_vault_is_whole_and_cache_folders_are_ignored()
+    {
+        var world = await PruneAsync(namesOldPacks: true);
+        foreach (var folder in (string[])["runs", "run-files", "bases", "prunings"])
+            await _vault.Store.TryCreateAsync($"{folder}/20260101T000000000Z-0.pack", ["no pack"u8.ToArray()], Stop);
+
+        var (exitCode, output) = await UnpackAsync();
+
+        Assert.True(exitCode == 0, output);
+        Assert.Equal("ann: 2 files", output.Trim());
+        Assert.Equal(ExpectedOf(world.State, photo: []), Unpacked());
+    }
+
+    [Fact]
+    public async Task A_missing_pack_that_no_pack_replaces_is_reported()
+    {
+        await PruneAsync(namesOldPacks: false);
+
+        var (exitCode, output) = await UnpackAsync();
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains(".pack is missing", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_lost_pack_costs_what_was_in_it_and_is_told_of()
     {
         var world = new StateWorld(seed: 83);
@@ -248,6 +273,23 @@ public sealed class UnpackTests : IDisposable
         var writer = new PackWriter(_vault.Store, VaultSample.Deployment, previous, keys);
         writer.Add(Ann, PieceKind.Entries, [.. entries]);
         return await writer.WriteAsync(VaultSample.Noon, Stop);
+    }
+
+    // Leaves the packs as a pruning does: the oldest is gone, and the newest has the state after it.
+    private async Task<StateWorld> PruneAsync(bool namesOldPacks)
+    {
+        var world = new StateWorld(seed: 92);
+        world.Change(StateWorld.NewContact("bob"));
+        var (count, state) = (world.Entries.Count, PackWriter.RecordsOf(world.State));
+        world.Change(StateWorld.NewContact("eve"));
+        await _vault.CreateAsync();
+        var old = await _vault.WriteAsync(null, ("ann", world.Entries.Take(count)));
+        var kept = await _vault.WriteAsync(old, ("ann", world.Entries.Skip(count)));
+        var writer = new PackWriter(_vault.Store, VaultSample.Deployment, kept) { Replaces = namesOldPacks ? [old.Name.ToString()] : ["another.pack"] };
+        writer.Add(Ann, world.Entries[count - 1].Chain, VaultSample.Noon, state);
+        await writer.WriteAsync(VaultSample.Noon, Stop);
+        File.Delete(_vault.PathOf(old));
+        return world;
     }
 
     private static PutItem NewPhoto(string name, byte[] photo)
