@@ -23,10 +23,27 @@ internal sealed class S3VaultOptions
     /// <summary>A file with the key as AWS's tools keep it, <c>[default]</c>; it is read again when it changes.</summary>
     public string? CredentialFile { get; set; }
 
+    /// <summary>What to do about files behind delete markers; <see cref="HiddenFiles.Report"/> by default.</summary>
+    public HiddenFiles HiddenFiles { get; set; }
+
     /// <summary>What is wrong; each text begins with the name of a setting.</summary>
-    public IEnumerable<string> Failures() => S3RegionStoreOptionsValidator.CommonFailuresOf(ToStoreOptions());
+    public IEnumerable<string> Failures() => S3RegionStoreOptionsValidator.CommonFailuresOf(ToStoreOptions())
+        .Concat(Enum.IsDefined(HiddenFiles) ? [] : ["HiddenFiles must be Report, Read or Ignore."]);
 
     /// <summary>The same settings in the form that the S3 client takes.</summary>
     public S3RegionStoreOptions ToStoreOptions() =>
         new() { Bucket = Bucket, Region = Region, Endpoint = Endpoint, AccessKey = AccessKey, SecretKey = SecretKey, CredentialFile = CredentialFile };
+}
+
+/// <summary>How a vault in S3 treats files behind delete markers.</summary>
+internal enum HiddenFiles
+{
+    /// <summary>Fail if files are hidden that no pruning deletes.</summary>
+    Report,
+
+    /// <summary>Read the first version of every file, hidden or not, and write nothing.</summary>
+    Read,
+
+    /// <summary>Treat hidden files as deleted.</summary>
+    Ignore,
 }

@@ -22,6 +22,7 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     private const int MaximumConflicts = 5;
 
     private const string ProbeName = "probe.txt";
+    private const string HiddenSetting = "Pim:Vault:S3:HiddenFiles";
 
     private static readonly TimeSpan ConflictPause = TimeSpan.FromMilliseconds(200);
 
@@ -29,6 +30,8 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     private readonly AmazonS3Client _client;
     private readonly string _bucket;
     private readonly TimeProvider _time;
+    private readonly HiddenFiles _hidden;
+    private readonly S3VaultVersions _versions;
     private volatile bool _isProbed;
 
     /// <summary>Makes the client; sends nothing.</summary>
@@ -40,6 +43,7 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         Place = $"s3://{_bucket}";
         _connections = S3Connections.ForVault(options.ToStoreOptions(), time);
         _client = _connections.Client;
+        (_hidden, _versions) = (options.HiddenFiles, new S3VaultVersions(_client, _bucket));
     }
 
     public string Place { get; }
@@ -47,8 +51,70 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     /// <summary>How many files one request lists; 1,000 at most, which is the default.</summary>
     public int PageSize { get; init; } = 1_000;
 
-    public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => TryAsync<IReadOnlyList<VaultFile>>(
-        "read", "s3:ListBucket", async () =>
+    public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => TryAsync(
+        "read", _hidden == HiddenFiles.Read ? "s3:ListBucketVersions" : "s3:ListBucket", async () =>
+    {
+        if (_hidden == HiddenFiles.Read)
+            return await _versions.ListFirstAsync(folder, PageSize, cancellationToken);
+        var files = await ListVisibleAsync(folder, cancellationToken);
+        if (_hidden == HiddenFiles.Report && await _versions.FindHiddenAsync(folder, files, PageSize, cancellationToken) is { } hidden)
+        {
+            throw new VaultUnavailableException(
+                $"The vault {Place} is incomplete. {hidden} The data stays in the bucket until a lifecycle rule expires it, so disable that rule now. "
+                + $"Then remove the markers, or restore with {HiddenSetting} set to Read "
+                + "(docs/backup-and-restore.md, \"Recover files behind delete markers\").");
+        }
+
+        return files;
+    }, cancellationToken);
+
+    public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken) => TryAsync(
+        "read", _hidden == HiddenFiles.Read ? "s3:GetObjectVersion or s3:ListBucketVersions" : "s3:GetObject", async () =>
+    {
+        var version = _hidden == HiddenFiles.Read ? await _versions.FindFirstAsync(name, PageSize, cancellationToken) : null;
+        try
+        {
+            var range = new VaultRange(offset, length);
+            var request = new GetObjectRequest { BucketName = _bucket, Key = name, VersionId = version, ByteRange = new ByteRange(offset, range.Last) };
+            using var answer = await _client.GetObjectAsync(request, cancellationToken);
+            using var content = new MemoryStream();
+            await answer.ResponseStream.CopyToAsync(content, cancellationToken);
+
+            // A proxy's own page has no request id.
+            var isWholeFile = answer.HttpStatusCode == HttpStatusCode.OK && !string.IsNullOrEmpty(answer.ResponseMetadata?.RequestId);
+            return range.Take(answer.ContentRange, isWholeFile, content.ToArray()) ?? throw S3Failure.Foreign(VaultRange.Mismatch);
+        }
+        catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
+        {
+            return [];
+        }
+        catch (AmazonS3Exception failure) when (failure.ErrorCode is "NoSuchKey" or "NoSuchVersion")
+        {
+            return null;
+        }
+    }, cancellationToken);
+
+    public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) => TryAsync(
+        "written", "s3:PutObject", async () =>
+    {
+        RefuseIfReadingHidden();
+        if (!_isProbed)
+            await ProbeAsync(cancellationToken);
+        return await TryPutAsync(name, content, cancellationToken);
+    }, cancellationToken);
+
+    /// <inheritdoc/>
+    /// <remarks>A bucket with Object Lock keeps the bytes until they may go: a rule of the bucket for noncurrent versions deletes them then.</remarks>
+    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => TryAsync("pruned", "s3:DeleteObject", async () =>
+    {
+        RefuseIfReadingHidden();
+        await _client.DeleteObjectAsync(_bucket, name, cancellationToken);
+        return true;
+    }, cancellationToken);
+
+    public void Dispose() => _connections.Dispose();
+
+    private async Task<IReadOnlyList<VaultFile>> ListVisibleAsync(string folder, CancellationToken cancellationToken)
     {
         var files = new List<VaultFile>();
         var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = $"{folder}/", Delimiter = "/", MaxKeys = PageSize };
@@ -62,50 +128,17 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
                 throw S3Failure.Foreign("Its listing makes no progress.");
             request.ContinuationToken = page.Continuation;
         }
-    }, cancellationToken);
+    }
 
-    public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken) => TryAsync(
-        "read", "s3:GetObject", async () =>
+    // Backups that continue on top of hidden files would look sound until the lifecycle rule destroys those files.
+    private void RefuseIfReadingHidden()
     {
-        try
+        if (_hidden == HiddenFiles.Read)
         {
-            var range = new VaultRange(offset, length);
-            var request = new GetObjectRequest { BucketName = _bucket, Key = name, ByteRange = new ByteRange(offset, range.Last) };
-            using var answer = await _client.GetObjectAsync(request, cancellationToken);
-            using var content = new MemoryStream();
-            await answer.ResponseStream.CopyToAsync(content, cancellationToken);
-
-            // A proxy's own page has no request id.
-            var isWholeFile = answer.HttpStatusCode == HttpStatusCode.OK && !string.IsNullOrEmpty(answer.ResponseMetadata?.RequestId);
-            return range.Take(answer.ContentRange, isWholeFile, content.ToArray()) ?? throw S3Failure.Foreign(VaultRange.Mismatch);
+            throw new VaultUnavailableException(
+                $"The vault {Place} is read-only while {HiddenSetting} is Read. Remove the delete markers, and then that setting.");
         }
-        catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
-        {
-            return [];
-        }
-        catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchKey")
-        {
-            return null;
-        }
-    }, cancellationToken);
-
-    public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) => TryAsync(
-        "written", "s3:PutObject", async () =>
-    {
-        if (!_isProbed)
-            await ProbeAsync(cancellationToken);
-        return await TryPutAsync(name, content, cancellationToken);
-    }, cancellationToken);
-
-    /// <inheritdoc/>
-    /// <remarks>A bucket with Object Lock keeps the bytes until they may go: a rule of the bucket for noncurrent versions deletes them then.</remarks>
-    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => TryAsync("pruned", "s3:DeleteObject", async () =>
-    {
-        await _client.DeleteObjectAsync(_bucket, name, cancellationToken);
-        return true;
-    }, cancellationToken);
-
-    public void Dispose() => _connections.Dispose();
+    }
 
     // The file stays, because the vault process may not delete. Concurrent probes are harmless: every second write must fail.
     private async Task ProbeAsync(CancellationToken cancellationToken)
