@@ -76,7 +76,12 @@ spec:
   schedule: "0 0 1 1 *"
   jobTemplate:
     spec:
-      backoffLimit: 6
+      # Each index restores one shard of the subscribers. To change the number of shards, change `completions` and the count in Pim__Restore__Shard.
+      completionMode: Indexed
+      completions: 8
+      # Shards are independent, so those that find no machine run after the others.
+      parallelism: 8
+      backoffLimitPerIndex: 6
       podFailurePolicy:
         rules:
           # A drain or a preemption is no failure of the job.
@@ -84,8 +89,8 @@ spec:
             onPodConditions:
               - type: DisruptionTarget
                 status: "True"
-          # An invalid setting (2) or a refusal (3) needs an operator: a retry would fail in the same way.
-          - action: FailJob
+          # An invalid setting (2) or a refusal (3) needs an operator: a retry would fail in the same way. The other shards continue.
+          - action: FailIndex
             onExitCodes:
               operator: In
               values: [2, 3]
@@ -119,12 +124,23 @@ spec:
               env:
                 - name: Pim__Role
                   value: restore
+                - name: SHARD_INDEX
+                  valueFrom:
+                    fieldRef:
+                      fieldPath: metadata.annotations['batch.kubernetes.io/job-completion-index']
+                - name: Pim__Restore__Shard
+                  value: $(SHARD_INDEX)/8
+                - name: Pim__Vault__ScratchPath
+                  value: /scratch
+                - name: DOTNET_gcServer
+                  value: "0"
+              # Sized for 100,000 subscribers; see docs/kubernetes.md. Pim__Vault__RestoreCores in k8s/vault/vault.env is the CPU of all shards.
               resources:
                 requests:
                   cpu: 500m
-                  memory: 1Gi
+                  memory: 512Mi
                 limits:
-                  memory: 4Gi
+                  memory: 1Gi
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
@@ -134,6 +150,8 @@ spec:
               volumeMounts:
                 - name: temporary
                   mountPath: /tmp
+                - name: scratch
+                  mountPath: /scratch
                 - name: credentials
                   mountPath: /credentials
                   readOnly: true
@@ -144,3 +162,6 @@ spec:
                 optional: true
             - name: temporary
               emptyDir: {}
+            - name: scratch
+              emptyDir:
+                sizeLimit: 16Gi

@@ -89,7 +89,12 @@ spec:
           volumeMounts:
             - name: temporary
               mountPath: /tmp
+            - name: scratch
+              mountPath: /scratch
       volumes:
+        - name: scratch
+          emptyDir:
+            sizeLimit: 16Gi
         - name: temporary
           emptyDir:
             medium: Memory
@@ -153,12 +158,16 @@ spec:
               env:
                 - name: Pim__Role
                   value: prune
+                - name: Pim__Vault__ScratchPath
+                  value: /scratch
+                - name: DOTNET_gcServer
+                  value: "0"
               resources:
                 requests:
                   cpu: 100m
                   memory: 512Mi
                 limits:
-                  memory: 2Gi
+                  memory: 1Gi
               securityContext:
                 allowPrivilegeEscalation: false
                 readOnlyRootFilesystem: true
@@ -168,7 +177,12 @@ spec:
               volumeMounts:
                 - name: temporary
                   mountPath: /tmp
+                - name: scratch
+                  mountPath: /scratch
           volumes:
+            - name: scratch
+              emptyDir:
+                sizeLimit: 16Gi
             - name: temporary
               emptyDir: {}
 ---

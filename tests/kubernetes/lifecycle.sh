@@ -17,6 +17,9 @@ fit_one_machine() {
     cat >>k8s/overlays/region-east/kustomization.yaml <<END
   - target: {kind: Deployment}
     patch: '[{"op": "replace", "path": "/spec/template/spec/containers/0/resources/requests/cpu", "value": "150m"}]'
+  - target: {kind: CronJob, name: orleanspim-vault-restore}
+    patch: '[{"op": "replace", "path": "/spec/jobTemplate/spec/parallelism", "value": 2},
+      {"op": "replace", "path": "/spec/jobTemplate/spec/template/spec/containers/0/resources/requests/cpu", "value": "150m"}]'
 END
     {
         for index in "${!REGIONS[@]}"; do echo "Pim__Regions__${index}__Azure__NetworkTimeoutMilliseconds=30000"; done

@@ -100,7 +100,7 @@ pods_are_admitted() {
     local name
     for name in collector region-init vault-restore; do west create job --from="cronjob/orleanspim-$name" "$name"; done
     kubectl --namespace orleanspim-vault create job --from=cronjob/orleanspim-vault-pruner pruner
-    await 120 prints 8 pod_count --namespace orleanspim-west
+    await 120 prints 15 pod_count --namespace orleanspim-west
     await 120 prints 3 pod_count --namespace orleanspim-vault
     fails_with 1 'violates PodSecurity "restricted' west run unrestricted --image none --dry-run=server
 }
@@ -127,11 +127,64 @@ budget_allows_one_eviction() {
     fails_with 1 'disruption budget' evict "${pods[1]}"
 }
 
-refused_restore_is_not_retried() {
-    west patch "$(west get pods --selector job-name=vault-restore --output name)" --subresource status --type merge --patch \
-        '{"status": {"phase": "Failed", "containerStatuses": [{"name": "restore", "state": {"terminated": {"exitCode": 3}}}]}}'
-    await 120 prints PodFailurePolicy west get job vault-restore --output jsonpath='{.status.conditions[?(@.type=="Failed")].reason}'
-    prints 1 pod_count --namespace orleanspim-west --selector job-name=vault-restore
+# shard_pods JOB INDEX [OPTION...]
+shard_pods() { west get pods --selector "job-name=$1,batch.kubernetes.io/job-completion-index=$2" "${@:3}" --output name; }
+
+has_pending_pod() { [[ -n $(shard_pods "$1" "$2" --field-selector status.phase=Pending) ]]; }
+
+# end_shard JOB INDEX CODE: reports the exit of a shard's current pod, as a kubelet would.
+end_shard() {
+    await 120 has_pending_pod "$1" "$2"
+    west patch "$(shard_pods "$1" "$2" --field-selector status.phase=Pending)" --subresource status --type merge --patch "$(jq -n --argjson code "$3" \
+        '{status: {phase: (if $code == 0 then "Succeeded" else "Failed" end),
+            containerStatuses: [{name: "restore", state: {terminated: {exitCode: $code}}}]}}')"
+}
+
+each_pod_gets_one_shard() {
+    prints '0/8 1/8 2/8 3/8 4/8 5/8 6/8 7/8' jq -r '[.items[] | .metadata.annotations as $annotations | .spec.containers[0].env | INDEX(.name)
+        | $annotations[.SHARD_INDEX.valueFrom.fieldRef.fieldPath | split("\u0027")[1]] as $index
+        | .Pim__Restore__Shard.value | sub("\\$\\(SHARD_INDEX\\)"; $index)] | sort | join(" ")' <(west get pods --selector job-name=vault-restore --output json)
+}
+
+# restore_ends_with CODE...: runs the script, and ends the shards in their order with these codes. A shard that fails with 1 succeeds in its second attempt.
+# No kubelet serves logs here, so a wrapper of kubectl answers for it.
+restore_ends_with() {
+    local script job code index=0
+    rm -f restore.log
+    mkdir -p wrapper
+    printf '#!/bin/sh\nif [ "$3 $4" = "logs --follow" ]; then printf "first of $5\\nlast of $5"; else exec %s "$@"; fi\n' \
+        "$(command -v kubectl)" >wrapper/kubectl
+    chmod +x wrapper/kubectl
+    PATH=$PWD/wrapper:$PATH k8s/scripts/run-job.sh orleanspim-west vault-restore >restore.log 2>&1 &
+    script=$!
+    await 120 grep -q created restore.log
+    job=$(sed -n 's|^job.batch/\(.*\) created|\1|p' restore.log)
+    for code; do
+        end_shard "$job" $index "$code" >&2
+        if ((code == 1)); then end_shard "$job" $index 0 >&2; fi
+        index=$((index + 1))
+    done
+    code=0
+    wait $script || code=$?
+    echo "$code $(west get job "$job" --output jsonpath='{.status.completedIndexes} {.status.failed}')"
+}
+
+failed_shard_stops_no_other() {
+    west create secret generic orleanspim-vault-reader
+    prints '3 1-4,6,7 3' restore_ends_with 3 0 1 0 0 2 0 0
+    grep 'Failed shards: 0,5\.' restore.log
+    prints 9 grep -c -E '^\[shard ([0-7])\] last of vault-restore-[0-9-]+-\1-' restore.log
+}
+
+retried_shard_completes_the_restore() {
+    prints '0 0-7 1' restore_ends_with 0 0 0 0 0 0 0 1
+    tail -n 1 restore.log | grep succeeded
+}
+
+one_shard_is_enough() {
+    sed -i 's|completions: 8|completions: 1|; s|(SHARD_INDEX)/8|(SHARD_INDEX)/1|' k8s/base/tasks.yaml
+    kubectl apply --server-side --kustomize k8s/overlays/region-west
+    prints '0 0 ' restore_ends_with 0
 }
 
 scripts_name_the_cause() {
@@ -157,7 +210,10 @@ require 'Pod Security "restricted" admits the pods of all Deployments and jobs' 
 check 'the Deployment and the Services select no collector' selectors_take_silos_only
 check 'one silo of three may be evicted while the collector runs, but not two' budget_allows_one_eviction silo 3
 check 'one gateway of two may be evicted, but not both' budget_allows_one_eviction gateway 2
-check 'a restore that exits with code 3 is not retried' refused_restore_is_not_retried
 check 'a missing Secret or a wrong namespace fails the scripts and is named' scripts_name_the_cause
+check 'each pod of the restore gets its own shard' each_pod_gets_one_shard
+check 'a shard that exits with 2 or 3 is not retried and stops no other; the script prints all logs and names it' failed_shard_stops_no_other
+check 'an interrupted shard is retried, and the restore succeeds' retried_shard_completes_the_restore
+check 'the restore also runs as one shard' one_shard_is_enough
 check 'after one cluster is deleted, the other still gets new pods' deleting_one_cluster_leaves_the_other
 summarize

@@ -199,7 +199,7 @@ public sealed partial class ManifestTests
     {
         string[] pods = ["orleanspim-vault", "orleanspim-vault-pruner", "orleanspim-vault-restore"];
 
-        Assert.Equal(["vault", "prune", "restore"], pods.Select(name => Assert.Single(Container(name).Env).Value));
+        Assert.Equal(["vault", "prune", "restore"], pods.Select(name => Container(name).Env.Single(variable => variable.Name == "Pim__Role").Value));
         Assert.Equal(pods.Length, pods.Select(name => Container(name).EnvFrom[^1].SecretRef.Name).Distinct().Count());
         Assert.DoesNotContain("Pim__Vault", Repository.Read("k8s/base/silo.env"), StringComparison.Ordinal);
     }

@@ -6,6 +6,11 @@ internal static class PodSettings
     /// <summary>What stands for the pod's own address.</summary>
     public const string PodAddress = "10.1.2.3";
 
+    /// <summary>What stands for the pod's index in an Indexed Job.</summary>
+    public const string ShardIndex = "0";
+
+    private const string IndexField = "metadata.annotations['batch.kubernetes.io/job-completion-index']";
+
     /// <summary>That of the node's container in a pod: where another program runs beside it, the node is the first to start.</summary>
     /// <param name="pod">What starts the pod.</param>
     /// <param name="deployment">The folder with <c>regions.env</c> and <c>collector.env</c>.</param>
@@ -16,8 +21,11 @@ internal static class PodSettings
         var told = new Dictionary<string, string>();
         foreach (var source in container.EnvFrom)
             Add(source.ConfigMapRef is { } map ? OfMap(map.Name, deployment) : OfSecret(source.SecretRef.Name, deployment));
-        Add(container.Env.Select(variable => KeyValuePair.Create(variable.Name, variable.Value ?? PodAddress)));
+        foreach (var variable in container.Env)
+            told[variable.Name] = variable.Value is { } value ? Expand(value) : variable.ValueFrom.FieldRef?.FieldPath == IndexField ? ShardIndex : PodAddress;
         return told;
+
+        string Expand(string value) => told.Aggregate(value, (text, earlier) => text.Replace($"$({earlier.Key})", earlier.Value, StringComparison.Ordinal));
 
         void Add(IEnumerable<KeyValuePair<string, string>> settings)
         {

@@ -56,7 +56,7 @@ public sealed class RestoreJobTests(ThreeAccounts accounts) : IClassFixture<Thre
     }
 
     [Fact]
-    public async Task Regions_that_were_initialized_by_mistake_are_refused_with_an_exit_code_that_ends_the_job()
+    public async Task Regions_that_were_initialized_by_mistake_are_refused_with_an_exit_code_that_is_not_retried()
     {
         var (initialized, failure) = await RunAsync("--Pim:Role=init");
         Assert.True(initialized == 0, failure);
@@ -64,7 +64,7 @@ public sealed class RestoreJobTests(ThreeAccounts accounts) : IClassFixture<Thre
         var (exitCode, error) = await RunAsync(Restore);
 
         Assert.Contains(exitCode, Manifests.Named<V1CronJob>("orleanspim-vault-restore").Spec.JobTemplate.Spec.PodFailurePolicy.Rules
-            .Single(rule => rule.Action == "FailJob").OnExitCodes.Values.Cast<int>());
+            .Single(rule => rule.Action == "FailIndex").OnExitCodes.Values.Cast<int>());
         Assert.Contains("Region gamma holds cluster records, but no subscriber.", error, StringComparison.Ordinal);
         Assert.Contains("Stop all silos", error, StringComparison.Ordinal);
     }

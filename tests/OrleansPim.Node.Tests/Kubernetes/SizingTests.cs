@@ -59,6 +59,38 @@ public sealed class SizingTests
         Assert.Equal("0", PodSettings.Of("orleanspim-vault")["DOTNET_gcServer"]);
     }
 
+    [Theory, InlineData("orleanspim-vault-restore"), InlineData("orleanspim-vault-pruner")]
+    public void Restore_and_pruning_have_their_heap_and_the_workstation_collector(string pod)
+    {
+        var request = Assert.Single(Manifests.Pods[pod].Spec.Containers).Resources.Requests["memory"].ToDecimal();
+        var planned = (256 << 20) + (500 * Number(Subscribers));
+
+        Assert.InRange(request, planned, 2 * planned);
+        Assert.Equal("0", PodSettings.Of(pod)["DOTNET_gcServer"]);
+    }
+
+    [Theory, InlineData("orleanspim-vault"), InlineData("orleanspim-vault-restore"), InlineData("orleanspim-vault-pruner")]
+    public void Scratch_space_is_a_limited_volume_on_disk(string pod)
+    {
+        var spec = Manifests.Pods[pod].Spec;
+        var mount = Assert.Single(spec.Containers).VolumeMounts.Single(mount => mount.MountPath == PodSettings.Of(pod)["Pim__Vault__ScratchPath"]);
+        var volume = spec.Volumes.Single(volume => volume.Name == mount.Name).EmptyDir;
+
+        Assert.Null(volume.Medium);
+        Assert.Contains($"`emptyDir` of up to {volume.SizeLimit} ", Repository.Read("docs/kubernetes.md"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Restore_has_one_index_for_each_shard_and_the_cores_that_the_estimate_assumes()
+    {
+        var job = Manifests.Named<V1CronJob>("orleanspim-vault-restore").Spec.JobTemplate.Spec;
+        var cores = Math.Min(job.Parallelism!.Value, job.Completions!.Value) * job.Template.Spec.Containers[0].Resources.Requests["cpu"].ToDecimal();
+
+        Assert.Equal("Indexed", job.CompletionMode);
+        Assert.Equal($"{PodSettings.ShardIndex}/{job.Completions}", PodSettings.Of("orleanspim-vault-restore")["Pim__Restore__Shard"]);
+        Assert.Equal(cores, Number(PodSettings.Of("orleanspim-vault")["Pim__Vault__RestoreCores"]));
+    }
+
     private static string Planned(string row) =>
         Row(Planning, "## Sizing examples", row)[Array.IndexOf(Row(Planning, "## Sizing examples", "subscribers"), Subscribers)];
 
