@@ -329,6 +329,18 @@ groups:
           runbook: runbooks/PimVaultNotVerified.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultNotVerified.md'
 
+      - alert: PimVaultRestoreTooSlow
+        expr: max by (namespace, instance) (pim_vault_restore_estimate_seconds > pim_vault_restore_objective_seconds)
+        for: 6h
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}A full restore from the backup vault on {{ $labels.instance }} would take
+            {{ $value | humanizeDuration }}, longer than its objective.
+          runbook: runbooks/PimVaultRestoreTooSlow.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultRestoreTooSlow.md'
+
       - alert: PimManyAccountsTouched
         expr: sum by (namespace) (increase(pim_orders_accounts_total[15m])) > 100
         labels:

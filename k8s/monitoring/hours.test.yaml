@@ -93,6 +93,33 @@ tests:
     alert_rule_test:
       - {alertname: PimVaultNotVerified, eval_time: 4h, exp_alerts: []}
 
+  - name: PimVaultRestoreTooSlow fires
+    interval: 5m
+    input_series:
+      - {series: 'pim_vault_restore_estimate_seconds{instance="a"}', values: 5400x80}
+      - {series: 'pim_vault_restore_objective_seconds{instance="a"}', values: 3600x80}
+    alert_rule_test:
+      - {alertname: PimVaultRestoreTooSlow, eval_time: 5h50m, exp_alerts: []}
+      - alertname: PimVaultRestoreTooSlow
+        eval_time: 6h10m
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: A full restore from the backup vault on a would take 1h 30m 0s, longer than its objective.
+              runbook: runbooks/PimVaultRestoreTooSlow.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultRestoreTooSlow.md
+
+  - name: PimVaultRestoreTooSlow is silent within a longer objective, and while the vault catches up for a few hours
+    interval: 5m
+    input_series:
+      - {series: 'pim_vault_restore_estimate_seconds{instance="a"}', values: 5400x80}
+      - {series: 'pim_vault_restore_objective_seconds{instance="a"}', values: 7200x80}
+      - {series: 'pim_vault_restore_estimate_seconds{instance="b"}', values: 5400x48 1200x31}
+      - {series: 'pim_vault_restore_objective_seconds{instance="b"}', values: 3600x80}
+    alert_rule_test:
+      - {alertname: PimVaultRestoreTooSlow, eval_time: 3h, exp_alerts: []}
+      - {alertname: PimVaultRestoreTooSlow, eval_time: 6h10m, exp_alerts: []}
+
   - name: PimCommitBudgetSlowBurn fires
     interval: 5m
     input_series:
