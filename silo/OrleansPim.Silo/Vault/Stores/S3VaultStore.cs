@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using OrleansPim.Replication.Stores;
@@ -8,6 +7,7 @@ using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Cloud;
 using OrleansPim.Stores.S3;
 using OrleansPim.Vault.Storage;
+using S3Bucket = OrleansPim.Stores.S3.S3Bucket;
 
 namespace OrleansPim.Silo.Vault.Stores;
 
@@ -21,12 +21,18 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     /// <summary>How often a file is sent while others make the same one.</summary>
     private const int MaximumConflicts = 5;
 
+    private const string ProbeName = "probe.txt";
+    private const string HiddenSetting = "Pim:Vault:S3:HiddenFiles";
+
     private static readonly TimeSpan ConflictPause = TimeSpan.FromMilliseconds(200);
 
     private readonly S3Connections _connections;
     private readonly AmazonS3Client _client;
     private readonly string _bucket;
     private readonly TimeProvider _time;
+    private readonly HiddenFiles _hidden;
+    private readonly S3VaultVersions _versions;
+    private volatile bool _isProbed;
 
     /// <summary>Makes the client; sends nothing.</summary>
     /// <param name="options">Checked options.</param>
@@ -37,6 +43,7 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         Place = $"s3://{_bucket}";
         _connections = S3Connections.ForVault(options.ToStoreOptions(), time);
         _client = _connections.Client;
+        (_hidden, _versions) = (options.HiddenFiles, new S3VaultVersions(_client, _bucket));
     }
 
     public string Place { get; }
@@ -44,40 +51,44 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     /// <summary>How many files one request lists; 1,000 at most, which is the default.</summary>
     public int PageSize { get; init; } = 1_000;
 
-    public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => TryAsync<IReadOnlyList<VaultFile>>(
-        "read", "s3:ListBucket", async () =>
+    public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => TryAsync(
+        "read", _hidden == HiddenFiles.Read ? "s3:ListBucketVersions" : "s3:ListBucket", async () =>
     {
-        var files = new List<VaultFile>();
-        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = $"{folder}/", Delimiter = "/", MaxKeys = PageSize };
-        while (true)
+        if (_hidden == HiddenFiles.Read)
+            return await _versions.ListFirstAsync(folder, PageSize, cancellationToken);
+        var files = await ListVisibleAsync(folder, cancellationToken);
+        if (_hidden == HiddenFiles.Report && await _versions.FindHiddenAsync(folder, files, PageSize, cancellationToken) is { } hidden)
         {
-            var page = await _client.ListObjectsV2Async(request, cancellationToken);
-            files.AddRange((page.S3Objects ?? []).Select(file => new VaultFile(file.Key, file.Size ?? 0)));
-            if (page.IsTruncated != true)
-                return [.. files.OrderBy(file => file.Name, StringComparer.Ordinal)];
-            if (string.IsNullOrEmpty(page.NextContinuationToken) || page.NextContinuationToken == request.ContinuationToken)
-                throw new AmazonClientException("The listing is truncated but has no continuation token.");
-            request.ContinuationToken = page.NextContinuationToken;
+            throw new VaultUnavailableException(
+                $"The vault {Place} is incomplete. {hidden} The data stays in the bucket until a lifecycle rule expires it, so disable that rule now. "
+                + $"Then remove the markers, or restore with {HiddenSetting} set to Read "
+                + "(docs/backup-and-restore.md, \"Recover files behind delete markers\").");
         }
+
+        return files;
     }, cancellationToken);
 
     public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken) => TryAsync(
-        "read", "s3:GetObject", async () =>
+        "read", _hidden == HiddenFiles.Read ? "s3:GetObjectVersion or s3:ListBucketVersions" : "s3:GetObject", async () =>
     {
+        var version = _hidden == HiddenFiles.Read ? await _versions.FindFirstAsync(name, PageSize, cancellationToken) : null;
         try
         {
-            // A range of nothing cannot be asked for.
-            var request = new GetObjectRequest { BucketName = _bucket, Key = name, ByteRange = new ByteRange(offset, offset + Math.Max(1, length) - 1) };
+            var range = new VaultRange(offset, length);
+            var request = new GetObjectRequest { BucketName = _bucket, Key = name, VersionId = version, ByteRange = new ByteRange(offset, range.Last) };
             using var answer = await _client.GetObjectAsync(request, cancellationToken);
             using var content = new MemoryStream();
             await answer.ResponseStream.CopyToAsync(content, cancellationToken);
-            return content.Length <= length ? content.ToArray() : content.ToArray()[..length];
+
+            // A proxy's own page has no request id.
+            var isWholeFile = answer.HttpStatusCode == HttpStatusCode.OK && !string.IsNullOrEmpty(answer.ResponseMetadata?.RequestId);
+            return range.Take(answer.ContentRange, isWholeFile, content.ToArray()) ?? throw S3Failure.Foreign(VaultRange.Mismatch);
         }
         catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {
             return [];
         }
-        catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchKey")
+        catch (AmazonS3Exception failure) when (failure.ErrorCode is "NoSuchKey" or "NoSuchVersion")
         {
             return null;
         }
@@ -85,6 +96,79 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
 
     public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) => TryAsync(
         "written", "s3:PutObject", async () =>
+    {
+        RefuseIfReadingHidden();
+        if (!_isProbed)
+            await ProbeAsync(cancellationToken);
+        return await TryPutAsync(name, content, cancellationToken);
+    }, cancellationToken);
+
+    /// <inheritdoc/>
+    /// <remarks>A bucket with Object Lock keeps the bytes until they may go: a rule of the bucket for noncurrent versions deletes them then.</remarks>
+    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => TryAsync("pruned", "s3:DeleteObject", async () =>
+    {
+        RefuseIfReadingHidden();
+        await _client.DeleteObjectAsync(_bucket, name, cancellationToken);
+        return true;
+    }, cancellationToken);
+
+    public void Dispose() => _connections.Dispose();
+
+    private async Task<IReadOnlyList<VaultFile>> ListVisibleAsync(string folder, CancellationToken cancellationToken)
+    {
+        var files = new List<VaultFile>();
+        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = $"{folder}/", Delimiter = "/", MaxKeys = PageSize };
+        while (true)
+        {
+            var page = S3Bucket.PageOf(await _client.ListObjectsV2Async(request, cancellationToken));
+            files.AddRange(page.Lines.Select(line => new VaultFile(line.Name, line.Length)));
+            if (page.Continuation is null)
+                return [.. files.OrderBy(file => file.Name, StringComparer.Ordinal)];
+            if (page.Continuation == request.ContinuationToken)
+                throw S3Failure.Foreign("Its listing makes no progress.");
+            request.ContinuationToken = page.Continuation;
+        }
+    }
+
+    // Backups that continue on top of hidden files would look sound until the lifecycle rule destroys those files.
+    private void RefuseIfReadingHidden()
+    {
+        if (_hidden == HiddenFiles.Read)
+        {
+            throw new VaultUnavailableException(
+                $"The vault {Place} is read-only while {HiddenSetting} is Read. Remove the delete markers, and then that setting.");
+        }
+    }
+
+    // The file stays, because the vault process may not delete. Concurrent probes are harmless: every second write must fail.
+    private async Task ProbeAsync(CancellationToken cancellationToken)
+    {
+        ReadOnlyMemory<byte>[] content = ["This file checks that the server refuses to overwrite it.\n"u8.ToArray()];
+        try
+        {
+            if (!await TryPutAsync(ProbeName, content, cancellationToken))
+            {
+                if (await ReadAsync(ProbeName, 0, 1, cancellationToken) is null)
+                    throw Unfit("refuses", "even for a new file");
+            }
+            else if (await TryPutAsync(ProbeName, content, cancellationToken))
+            {
+                throw Unfit("ignores", "so it would overwrite backups");
+            }
+        }
+        catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.NotImplemented || failure.ErrorCode == "NotImplemented")
+        {
+            throw Unfit("refuses", "as not implemented");
+        }
+
+        _isProbed = true;
+    }
+
+    private VaultUnavailableException Unfit(string verb, string detail) => new(
+        $"The vault {Place} cannot be written. Its server {verb} the condition 'If-None-Match: *' ({detail}). "
+        + "Check that no proxy changes that header, or move the vault to a provider that supports it (docs/s3.md, \"Which stores qualify\").");
+
+    private async Task<bool> TryPutAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {
         for (var conflicts = 0; ; conflicts++)
         {
@@ -103,23 +187,22 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
                 await Task.Delay(ConflictPause, _time, cancellationToken);
             }
         }
-    }, cancellationToken);
-
-    /// <inheritdoc/>
-    /// <remarks>A bucket with Object Lock keeps the bytes until they may go: a rule of the bucket for noncurrent versions deletes them then.</remarks>
-    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => TryAsync("pruned", "s3:DeleteObject", async () =>
-    {
-        await _client.DeleteObjectAsync(_bucket, name, cancellationToken);
-        return true;
-    }, cancellationToken);
-
-    public void Dispose() => _connections.Dispose();
+    }
 
     private async Task PutAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {
         using var stream = VaultContent.Join(content);
-        await _client.PutObjectAsync(
-            new PutObjectRequest { BucketName = _bucket, Key = name, InputStream = stream, IfNoneMatch = "*", UseChunkEncoding = false, MD5Digest = ChecksumOf(stream) }, cancellationToken);
+        var request = new PutObjectRequest
+        {
+            BucketName = _bucket,
+            Key = name,
+            InputStream = stream,
+            IfNoneMatch = "*",
+            UseChunkEncoding = false,
+            MD5Digest = ChecksumOf(stream),
+        };
+        if (string.IsNullOrEmpty((await _client.PutObjectAsync(request, cancellationToken)).ETag))
+            throw S3Failure.Foreign("It has no ETag, so it does not confirm the write.");
     }
 
     // A bucket with Object Lock takes nothing without one, and every server knows this one.
@@ -138,9 +221,9 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         {
             return await act();
         }
-        catch (Exception failure) when (S3Failure.IsOfStore(failure, cancellationToken))
+        catch (Exception failure) when (failure is RegionUnavailableException || S3Failure.IsOfStore(failure, cancellationToken))
         {
-            var told = S3Failure.From(failure, permission, owner: null, _connections.Findings);
+            var told = failure as RegionUnavailableException ?? S3Failure.From(failure, permission, owner: null, _connections.Findings);
             throw new VaultUnavailableException($"The vault {Place} cannot be {what}. {told.Message}{AdviceFor(told)}", failure);
         }
     }
