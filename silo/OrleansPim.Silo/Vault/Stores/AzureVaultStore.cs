@@ -58,7 +58,7 @@ internal sealed class AzureVaultStore : IPrunableVault, IDisposable
             var range = new VaultRange(offset, length);
             var options = new BlobDownloadOptions { Range = new HttpRange(offset, range.Last - offset + 1) };
             var answer = await container.GetBlobClient(name).DownloadContentAsync(options, cancellationToken);
-            return range.Take(answer.Value.Details.ContentRange, answer.GetRawResponse().Status == 200, answer.Value.Content.ToArray())
+            return range.Take(answer.Value.Details.ContentRange, answer.GetRawResponse().Status, answer.Value.Content.ToArray())
                 ?? throw AzureFailure.Foreign(VaultRange.Mismatch);
         }
         catch (RequestFailedException failure) when (failure.ErrorCode == BlobErrorCode.InvalidRange)

@@ -81,8 +81,8 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
             await answer.ResponseStream.CopyToAsync(content, cancellationToken);
 
             // A proxy's own page has no request id.
-            var isWholeFile = answer.HttpStatusCode == HttpStatusCode.OK && !string.IsNullOrEmpty(answer.ResponseMetadata?.RequestId);
-            return range.Take(answer.ContentRange, isWholeFile, content.ToArray()) ?? throw S3Failure.Foreign(VaultRange.Mismatch);
+            var status = string.IsNullOrEmpty(answer.ResponseMetadata?.RequestId) ? 0 : (int)answer.HttpStatusCode;
+            return range.Take(answer.ContentRange, status, content.ToArray()) ?? throw S3Failure.Foreign(VaultRange.Mismatch);
         }
         catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {

@@ -13,15 +13,15 @@ internal readonly record struct VaultRange(long Offset, int Length)
 
     /// <summary>Returns the part from a response, or <see langword="null"/> if the response holds other bytes, which would pass for a damaged file.</summary>
     /// <param name="contentRange">The header <c>Content-Range</c>, if the response has one.</param>
-    /// <param name="isWholeFile">Whether the storage itself has responded with 200.</param>
+    /// <param name="status">The response's status, or 0 if it is not from the storage itself.</param>
     /// <param name="body">The response's body.</param>
-    public byte[]? Take(string? contentRange, bool isWholeFile, byte[] body)
+    public byte[]? Take(string? contentRange, int status, byte[] body)
     {
         // Azurite answers a range that begins at the end of the file with no bytes, where others answer 416.
         if (body.Length == 0 && contentRange == FormattableString.Invariant($"bytes {Offset}-{Offset - 1}/{Offset}"))
             return body;
         var matches = string.IsNullOrEmpty(contentRange)
-            ? isWholeFile && Offset == 0
+            ? (status == 200 && Offset == 0) || (status == 206 && body.Length <= Last - Offset + 1)
             : ContentRangeHeaderValue.TryParse(contentRange, out var range) && range.From == Offset
                 && range.To == Math.Min(Last, (range.Length ?? long.MaxValue) - 1) && body.Length == range.To - Offset + 1;
         return !matches ? null : body.Length <= Length ? body : body[..Length];
