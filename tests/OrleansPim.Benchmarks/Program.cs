@@ -3,6 +3,7 @@ using OrleansPim.Benchmarks.Clusters;
 using OrleansPim.Benchmarks.Commit;
 using OrleansPim.Benchmarks.Commit.Bare;
 using OrleansPim.Benchmarks.Dav;
+using OrleansPim.Benchmarks.Disaster;
 using OrleansPim.Benchmarks.GrainStorages;
 using OrleansPim.Benchmarks.Growth;
 using OrleansPim.Benchmarks.Layers;
@@ -41,7 +42,7 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["provision"] = ProvisionBenchmark.RunAsync,
     ["scale"] = stop => ScaleBenchmark.RunAsync(ScaleBenchmark.Sizes, stop),
     ["recover"] = RecoverBenchmark.RunAsync,
-    ["restore"] = RestoreBenchmark.RunAsync,
+    ["disaster"] = stop => DisasterBenchmark.RunAsync([], stop),
     ["grain-storage"] = GrainStorageBenchmark.RunAsync,
     ["vault"] = stop => VaultBenchmark.RunAsync(VaultBenchmark.Subscribers, stop),
     ["vault-memory"] = stop => ScaleBenchmark.RunVaultAsync(ScaleBenchmark.Sizes[^1], stop),
@@ -91,6 +92,16 @@ if (args is ["push", "--seconds", var seconds])
 // The bill may have other prices and another workload.
 if (args is ["bill", "--inputs", var inputs])
     return await BillBenchmark.RunAsync(inputs, CancellationToken.None);
+
+// The disaster may have another size, and runs its measured steps in this program again.
+if (args is ["disaster", ['-', ..], ..])
+    return await DisasterBenchmark.RunAsync(args[1..], CancellationToken.None);
+
+if (args is [DisasterStep.Name, var step, var vault, var work, var count])
+{
+    await DisasterStep.RunAsync(step, vault, work, count, CancellationToken.None);
+    return 0;
+}
 
 // That of phones has options of its own.
 if (args is ["phones", ['-', ..], ..])

@@ -7,7 +7,7 @@ namespace OrleansPim.Vault.Rehearsing;
 internal sealed class ReadBudget(IVaultStore store) : IVaultStore
 {
     /// <summary>Cloud stores charge about this many reads for a write or a page of a listing.</summary>
-    private const int ReadsPerPage = 13;
+    public const int ReadsPerPage = 13;
 
     /// <summary>The shortest page of a cloud store.</summary>
     private const int PageLength = 1_000;

@@ -32,7 +32,7 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
     private const char PositionMark = '#';
 
     /// <summary>How long a round takes if the budget allows. A subscriber who is added during a round may be tested only in the next.</summary>
-    private static readonly TimeSpan Length = TimeSpan.FromDays(14);
+    public static readonly TimeSpan Length = TimeSpan.FromDays(14);
 
     private static readonly TimeSpan ListingAge = TimeSpan.FromHours(4);
     private static readonly TimeSpan NoteAge = TimeSpan.FromDays(1);

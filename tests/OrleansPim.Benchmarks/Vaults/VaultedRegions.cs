@@ -33,7 +33,10 @@ internal sealed class VaultedRegions : IAsyncDisposable
             new SqliteRegionStoreOptions { Folder = Path.Combine(folder, $"r{index}") }, _ids, NullLogger<SqliteRegionStore>.Instance))];
         Stores = [.. _embedded.Select(store => new MeasuredStore(store))];
         var regions = new RegionSet([.. Stores.Select((store, index) => new Region(new RegionName($"r{index}"), store))]);
-        Settings = new LedgerSettings(regions, _ids, TimeProvider.System, new RegisterOptions(), new LedgerOptions(), "benchmark", NullLogger.Instance);
+
+        // A busy machine must not look like a failed region.
+        var options = new RegisterOptions { ReplicaTimeout = TimeSpan.FromSeconds(30) };
+        Settings = new LedgerSettings(regions, _ids, TimeProvider.System, options, new LedgerOptions(), "benchmark", NullLogger.Instance);
     }
 
     /// <summary>The stores, whose requests are counted.</summary>
@@ -42,16 +45,21 @@ internal sealed class VaultedRegions : IAsyncDisposable
     /// <summary>What all ledgers share.</summary>
     public LedgerSettings Settings { get; }
 
+    /// <summary>Creates the regions for a restore, or finds the restore for which they were created.</summary>
+    public async Task<RestoreAttempt> FormAsync(Guid deployment, CancellationToken cancellationToken)
+    {
+        var supervisor = new RegionSupervisor(Settings.Regions, _ids, Settings.Time, Settings.RegisterOptions, new SupervisorOptions(), NullLogger.Instance);
+        await supervisor.FormAsync(deployment, new ClusterRecovery(_ids.NextId(), Settings.Time.GetUtcNow(), RecoveryCause.Restored), cancellationToken);
+        return new RestoreAttempt(supervisor.Configuration!.Recovery!.Id, supervisor.Configuration.Recovery.Since);
+    }
+
     /// <summary>Makes the regions and brings everybody back into them.</summary>
     public async Task RestoreAsync(string vault, CancellationToken cancellationToken)
     {
-        var (store, options) = (new VaultFolder(vault), new RegisterOptions());
+        var store = new VaultFolder(vault);
         using var scratch = ScratchSpace.In();
         await using var reader = await VaultReader.OpenAsync(store, scratch, IdRange.All, cancellationToken);
-        var supervisor = new RegionSupervisor(Settings.Regions, _ids, TimeProvider.System, options, new SupervisorOptions(), NullLogger.Instance);
-        var attempt = new RestoreAttempt(_ids.NextId(), TimeProvider.System.GetUtcNow());
-        await supervisor.FormAsync(reader.View.Identity.Deployment, new ClusterRecovery(attempt.Id, attempt.StartedAt, RecoveryCause.Restored), cancellationToken);
-        await supervisor.InspectAsync(cancellationToken);
+        var attempt = await FormAsync(reader.View.Identity.Deployment, cancellationToken);
         var writeBack = new DeploymentWriteBack(Settings, reader, attempt, new RestoreListener(lack => throw new InvalidOperationException(lack)));
         await new ShardRestore(reader, writeBack, new MemoryRestoreBoard(), IdRange.All, TimeProvider.System).RunAsync(static _ => Task.CompletedTask, cancellationToken);
         Settings.Regions.Learn(null);
