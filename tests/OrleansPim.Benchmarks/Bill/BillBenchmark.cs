@@ -49,14 +49,15 @@ internal static class BillBenchmark
             ("comparison of a subscriber", measured.Comparison), ("quick loss check of a subscriber", measured.LossCheck),
             ("full loss search of a subscriber", measured.LossSearch),
             ("deep verification of a subscriber", measured.Verification), ("backup run", measured.Backup), ("backup of a change", measured.BackedUpChange),
-            ("restore test of a subscriber", measured.RestoreTest),
+            ("idle merge pass", measured.IdleMerge), ("restore test of a subscriber", measured.RestoreTest),
         ];
         var table = new Table().AddColumns("measured", "reads", "writes", "listings", "bytes between regions");
         foreach (var (name, usage) in rows)
             table.AddRow(name, $"{usage.Reads:N1}", $"{usage.Writes:N1}", $"{usage.Listings:N1}", $"{usage.RemoteBytes:N0}");
         AnsiConsole.Write(table);
         AnsiConsole.WriteLine($"A subscriber has {measured.Blobs:N0} blobs and {measured.Bytes:N0} bytes in each region.");
-        AnsiConsole.WriteLine($"Its {measured.VaultBytes:N0} bytes in the vault, and its restore test, are extrapolated from the month's growth.");
+        AnsiConsole.WriteLine($"Its {measured.VaultBytes:N0} bytes in packs and {measured.RunBytes:N0} in runs are extrapolated from the month's growth.");
+        AnsiConsole.WriteLine($"Its current and its replaced base have {measured.BaseBytes:N0} bytes.");
     }
 
     private static void Print(string placement, List<MonthlyBill> bills, IReadOnlyList<int> sizes)

@@ -2,6 +2,8 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Monitoring.Capacity;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Sorted;
 
 namespace OrleansPim.Benchmarks.Bill;
 
@@ -17,6 +19,9 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
 
     /// <summary>The length of one read when a pack is verified.</summary>
     private const double PackSlice = 4 * 1024 * 1024;
+
+    /// <summary>The merger lists the vault every hour, and the restore tests every four hours.</summary>
+    private const double MergesPerDay = 24, TestListingsPerDay = 6;
 
     /// <summary>A poll is two PROPFINDs and two syncs.</summary>
     private const int RequestsPerPoll = 4;
@@ -106,8 +111,20 @@ internal sealed class MonthlyBill(Measurements measured, BillInputs inputs, Bill
             new("census", Computed, Price(Census(Blobs, Blobs))),
             new("vault: backups", Measured, Price(backups + backedUp)),
             new("vault: restore tests", Measured, Price(measured.RestoreTest * RestoreTests)),
+            new("vault: runs and bases", Computed, Price(Merging()) + Storage(subscribers * (measured.RunBytes + measured.BaseBytes))),
             new("vault: verification", Computed, Price(packs * _deployment.VerificationsPerMonth)),
         ];
+    }
+
+    // Each new pack is read once: its footer with two requests, and the rest in slices. A day's run has a manifest and at least one file.
+    private Usage Merging()
+    {
+        var months = _workload.AgeInDays / Days;
+        var (bytes, runBytes) = (subscribers * measured.VaultBytes / months, subscribers * measured.RunBytes / months);
+        var packs = _deployment.BackupsPerMonth + (bytes / PackWriter.FullLength);
+        var listing = measured.IdleMerge + new Usage(Listings: packs * months / _providers[0].KeysPerListing);
+        return (listing * Days * (MergesPerDay + TestListingsPerDay))
+            + new Usage(Reads: (2 * packs) + (bytes / PackSlice), Writes: (2 * Days) + (runBytes / SortedFileWriter.FileLength));
     }
 
     // Each gateway and the vault process count as a whole idle node, which is an upper bound.

@@ -11,7 +11,9 @@ using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
 using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.Intake;
+using OrleansPim.Vault.Runs;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Benchmarks.Bill;
@@ -110,10 +112,16 @@ internal sealed class SampleMonth
 
     private async Task PlayMonthAsync(BillWorkload workload)
     {
-        var writer = await _scheduler.StartNew(() => VaultWriter.OpenAsync(Settings, _vault, Supervisor.Configuration!.Deployment, _stop), _stop).Unwrap();
+        await using var writer = await _scheduler.StartNew(() => VaultWriter.OpenAsync(Settings, _vault, Supervisor.Configuration!.Deployment, _stop), _stop).Unwrap();
         var (changes, backups) = (Days * workload.ChangesPerDay, Days * (workload.ChangesPerDay + 1));
         await BackUpAsync(writer);
-        var (idleBackup, firstTest) = (await BackUpAsync(writer), await TestRestoreAsync(writer));
+        var idleBackup = await BackUpAsync(writer);
+
+        // The first restore test writes the base, which needs packs of two days.
+        _node.Services.GetRequiredService<ShiftedClock>().Offset += TimeSpan.FromDays(1);
+        await ColdAsync(phone => phone.PutAsync(_stop));
+        await BackUpAsync(writer);
+        await TestRestoreAsync(writer);
         var (firstBytes, vaultUsage) = (_vault.Bytes, _vault.Usage);
         for (var day = 0; day < Days; day++)
         {
@@ -138,8 +146,26 @@ internal sealed class SampleMonth
         _result.LastUse -= _result.Poll * 2;
         _result.Backup = idleBackup + ((_vault.Usage - vaultUsage) / backups);
         _result.VaultBytes = (firstBytes + ((_vault.Bytes - firstBytes) * months)) / Subscribers;
-        var lastTest = await TestRestoreAsync(writer);
-        _result.RestoreTest = (lastTest.Regions + firstTest.Vault + ((lastTest.Vault - firstTest.Vault) * months)) / Subscribers;
+        await MeasureCachesAsync(writer, months);
+    }
+
+    private async Task MeasureCachesAsync(VaultWriter writer, double months)
+    {
+        using var scratch = ScratchSpace.In();
+        var merger = new RunMerger(_vault, scratch, Settings.Time);
+        await merger.RunAsync(_stop);
+        var before = _vault.Usage;
+        await merger.RunAsync(_stop);
+        _result.IdleMerge = _vault.Usage - before;
+
+        // An upper bound: the base is a month old, and so few subscribers share the reads of its runs and the write of the next base.
+        before = _vault.Usage;
+        var regions = await TestRestoreAsync(writer);
+        _result.RestoreTest = (regions + ((_vault.Usage - before) with { Listings = 0 })) / Subscribers;
+
+        // The replaced base counts too, because it stays until the next pruning.
+        _result.BaseBytes = (double)(await _vault.ListAsync(BaseCatalog.Folder, _stop)).Sum(file => file.Length) / Subscribers;
+        _result.RunBytes = (await _vault.ListAsync(RunManifest.FileFolder, _stop)).Sum(file => file.Length) * months / Subscribers;
     }
 
     // Returns the usage of one subscriber, including the upkeep when its activation ends.
@@ -175,12 +201,7 @@ internal sealed class SampleMonth
 
     private Task<Usage> BackUpAsync(VaultWriter writer) => CountAsync(() => writer.RunAsync(new Dictionary<string, byte[]>(), _stop));
 
-    private async Task<(Usage Regions, Usage Vault)> TestRestoreAsync(VaultWriter writer)
-    {
-        var before = _vault.Usage;
-        var regions = await CountAsync(() => writer.RehearseAsync(TimeSpan.FromDays(Days), _stop));
-        return (regions, new Usage(Reads: (_vault.Usage - before).Reads));
-    }
+    private Task<Usage> TestRestoreAsync(VaultWriter writer) => CountAsync(() => writer.RehearseAsync(TimeSpan.FromDays(Days), _stop));
 
     private Task CompareAsync() => new Scrub(Settings.Regions, Settings.Regions.Regions, Settings.NewContext()).RunAsync(_stop);
 
@@ -233,6 +254,9 @@ internal sealed class Measurements
 
     public Usage BackedUpChange { get; set; }
 
+    /// <summary>One pass of the merger that finds nothing to do, for all subscribers.</summary>
+    public Usage IdleMerge { get; set; }
+
     public Usage RestoreTest { get; set; }
 
     /// <summary>In one region.</summary>
@@ -241,5 +265,10 @@ internal sealed class Measurements
     /// <summary>In one region.</summary>
     public double Bytes { get; set; }
 
+    /// <summary>In packs.</summary>
     public double VaultBytes { get; set; }
+
+    public double RunBytes { get; set; }
+
+    public double BaseBytes { get; set; }
 }
