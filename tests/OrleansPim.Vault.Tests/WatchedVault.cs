@@ -3,8 +3,8 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault;
 
-/// <summary>An append-only view of a vault that records its reads, and can fail them.</summary>
-internal sealed class WatchedVault(IVaultStore store) : IVaultStore
+/// <summary>A view of a vault that records its reads, and can fail them.</summary>
+internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
 {
     public ConcurrentQueue<string> Reads { get; } = [];
 
@@ -25,4 +25,6 @@ internal sealed class WatchedVault(IVaultStore store) : IVaultStore
 
     public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>
         store.TryCreateAsync(name, content, cancellationToken);
+
+    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => ((IPrunableVault)store).TryDeleteAsync(name, cancellationToken);
 }

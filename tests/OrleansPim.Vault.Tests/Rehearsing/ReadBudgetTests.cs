@@ -45,7 +45,7 @@ public sealed class ReadBudgetTests : IDisposable
 
         // Without the budget, the round would end on the fourth day.
         Assert.All(notes.Take(6), note => Assert.Null(note.CompleteSince));
-        Assert.Equal(notes[0].RoundBegan, notes[^1].CompleteSince);
+        Assert.Equal(notes[0].RoundBegan, notes.First(note => note.CompleteSince is not null).CompleteSince);
     });
 
     /// <summary>The interval is a whole round, so all subscribers are due. The listings alone exceed a budget of one read a day.</summary>

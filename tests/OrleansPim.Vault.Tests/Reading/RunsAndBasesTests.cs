@@ -1,0 +1,226 @@
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Collections;
+using OrleansPim.Contracts.Content;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Items;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Contracts.Sync;
+using OrleansPim.Grains.Accounts;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.Subscribers;
+using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Bases;
+using OrleansPim.Vault.Checkpoints;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Intake;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Rehearsing;
+using OrleansPim.Vault.Restoring;
+using OrleansPim.Vault.Runs;
+using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Sorted;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Tests.Vault.Reading;
+
+/// <summary>Goal: runs and bases make a restore cheap, and never change its result. Method: real ledgers and the real vault process, over days.</summary>
+public sealed class RunsAndBasesTests : IDisposable
+{
+    private readonly AgedVault _aged = new();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _aged.Dispose();
+
+    [Fact]
+    public async Task The_reads_until_phones_are_served_do_not_grow_with_the_age_of_the_vault()
+    {
+        using var old = new AgedVault();
+        var (young, older) = (await CountAsync(_aged, days: 3), await CountAsync(old, days: 40));
+
+        Assert.Equal(young, older);
+
+        static async Task<int> CountAsync(AgedVault aged, int days)
+        {
+            var (store, reads) = (new WatchedVault(aged.Vault.Store), 0);
+            await GrainScheduler.RunAsync(async () =>
+            {
+                await aged.LiveAsync(days);
+                var regions = new RestoredRegions(store)
+                {
+                    Served = _ => Task.FromResult(reads = store.Reads.Count(name => name.Split('/')[0] is "packs" or "runs" or "run-files" or "bases")),
+                };
+                await regions.RunAsync();
+                await aged.AssertRestoredAsync(regions);
+            });
+            return reads;
+        }
+    }
+
+    [Theory]
+    [InlineData(BaseCatalog.Folder, "rotten"), InlineData(BaseCatalog.Folder, "truncated"), InlineData(BaseCatalog.Folder, "unreadable")]
+    [InlineData(RunManifest.Folder, "rotten"), InlineData(RunManifest.Folder, "gone"), InlineData(RunManifest.Folder, "unreadable")]
+    [InlineData(RunManifest.FileFolder, "rotten"), InlineData(RunManifest.FileFolder, "gone"), InlineData(RunManifest.FileFolder, "unreadable")]
+    public Task A_damaged_run_or_base_costs_no_data(string folder, string fault) => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var store = new WatchedVault(_aged.Vault.Store) { IsUnreadable = name => fault == "unreadable" && name.StartsWith($"{folder}/", StringComparison.Ordinal) };
+        Assert.NotEmpty(_aged.FilesIn(folder));
+        foreach (var path in _aged.FilesIn(folder))
+        {
+            if (fault == "rotten")
+                AgedVault.Rot(path);
+            else if (fault == "truncated")
+                await File.WriteAllBytesAsync(path, (await File.ReadAllBytesAsync(path, Stop))[..100], Stop);
+            else if (fault == "gone")
+                File.Delete(path);
+        }
+
+        var regions = new RestoredRegions(store);
+        await regions.RunAsync();
+
+        await _aged.AssertRestoredAsync(regions);
+        Assert.Empty(regions.Audit!.Gaps);
+    });
+
+    /// <summary>The base says that the vault had no subscriber so far, which would hide all packs.</summary>
+    [Fact]
+    public Task A_forged_base_hides_no_subscriber() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var listing = await PackListing.ReadAsync(_aged.Vault.Store, Stop);
+        var forger = await BaseCatalog.ReadAsync(_aged.Vault.Store, VaultSeals.None, listing, Stop);
+        await forger.NewWriter(listing.Days[^1].Packs[^1].Name.Time, 0, _aged.Cluster.Time.GetUtcNow()).CompleteAsync(IdRange.Positions, Stop);
+
+        var regions = new RestoredRegions(_aged.Vault.Store);
+        await regions.RunAsync();
+
+        await _aged.AssertRestoredAsync(regions);
+    });
+
+    [Fact]
+    public Task A_day_is_merged_again_when_its_packs_change_or_its_run_is_damaged() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var merger = new RunMerger(_aged.Vault.Store, ScratchSpace.In(), _aged.Cluster.Time);
+        Assert.Equal(0, await merger.RunAsync(Stop));
+
+        var first = (await _aged.Vault.ReadIndexAsync()).Packs[0];
+        await new PackWriter(_aged.Vault.Store, VaultSample.Deployment, first, await _aged.Vault.OpenKeysAsync()).WriteAsync(first.Name.Time, Stop);
+        Assert.Equal(1, await merger.RunAsync(Stop));
+
+        AgedVault.Rot(_aged.FilesIn(RunManifest.FileFolder).Last(path => path.EndsWith(".pieces", StringComparison.Ordinal)));
+        await _aged.Kept.AskAsync(writer => Task.FromResult(writer.Rehearsals.OnUnusableRun = merger.Reject));
+        Assert.Empty((await _aged.RehearseAsync()).Differing);
+        _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal(1, await merger.RunAsync(Stop));
+        Assert.Equal(0, await merger.RunAsync(Stop));
+    });
+
+    [Fact]
+    public Task A_base_is_renewed_after_twenty_days_and_a_pruning_deletes_the_one_before() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        await _aged.RehearseAsync();
+        var first = Assert.Single(_aged.FilesIn(BaseCatalog.Folder));
+
+        await _aged.PassAsync(RehearsalRound.BaseDays);
+        await _aged.RehearseAsync();
+        Assert.Equal(2, _aged.FilesIn(BaseCatalog.Folder).Length);
+        await _aged.PruneAsync();
+
+        Assert.NotEqual(first, Assert.Single(_aged.FilesIn(BaseCatalog.Folder)));
+    });
+
+    [Fact]
+    public Task A_base_holds_no_text_of_a_subscriber_and_opens_only_with_that_subscriber_s_key() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        await using var reader = await VaultReader.OpenAsync(_aged.Vault.Store, ScratchSpace.In(), IdRange.All, Stop);
+        var history = (await reader.FindAsync(new LedgerId("ann"), ReadDepth.Recent, Stop))!.TryLoad()!;
+        Assert.NotNull(await BaseImage.TryOpenAsync(history, reader.Keys, mayBePartial: false, Stop));
+
+        reader.Keys.Forget(reader.Keys.IdsOf("ann"));
+
+        Assert.Null(await BaseImage.TryOpenAsync(history, reader.Keys, mayBePartial: false, Stop));
+        Assert.All(
+            _aged.FilesIn(BaseCatalog.Folder).Concat(_aged.FilesIn(RunManifest.FileFolder)),
+            path => Assert.True(File.ReadAllBytes(path).AsSpan().IndexOf("friend"u8) < 0 && File.ReadAllBytes(path).AsSpan().IndexOf("OPIM"u8) < 0));
+    });
+
+    [Fact]
+    public Task A_vault_without_runs_is_sorted_on_disk_with_one_read_for_each_small_pack() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync(days: 20);
+        foreach (var folder in (string[])[RunManifest.Folder, RunManifest.FileFolder, BaseCatalog.Folder])
+            Directory.Delete(Path.Combine(_aged.Vault.Root, folder), recursive: true);
+        using var disk = new VaultSample();
+        var (store, spilled) = (new WatchedVault(_aged.Vault.Store), 0);
+        var regions = new RestoredRegions(store)
+        {
+            Scratch = new ScratchSpace(disk.Store) { SortLength = 1_000, RangeLength = 1_000 },
+            Served = _ => Task.FromResult(spilled = Directory.GetFiles(disk.Root, "*", SearchOption.AllDirectories).Length),
+        };
+
+        await regions.RunAsync();
+
+        await _aged.AssertRestoredAsync(regions);
+        Assert.InRange(spilled, 2, 31);
+        Assert.Empty(Directory.GetFiles(disk.Root, "*", SearchOption.AllDirectories));
+        // One more is for the photo.
+        Assert.Equal(_aged.FilesIn(PackName.Folder).Length + 1, store.Reads.Count(name => name.StartsWith(PackName.Folder, StringComparison.Ordinal)));
+    });
+
+    [Fact]
+    public Task A_scratch_folder_that_cannot_be_written_is_named_with_the_setting() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        using var scratch = new ScratchSpace(new ScratchFolder(Path.Combine(_aged.Vault.Root, "vault.json"))) { SortLength = 100 };
+
+        var failure = await Assert.ThrowsAsync<VaultUnavailableException>(new RestoredRegions(_aged.Vault.Store) { Scratch = scratch }.RunAsync);
+
+        Assert.Contains("Pim:Vault:ScratchPath", failure.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public async Task The_scratch_folder_of_a_killed_process_is_removed_and_that_of_a_running_one_stays()
+    {
+        var dead = Directory.CreateDirectory(Path.Combine(_aged.Vault.Root, "orleanspim-scratch-0", "sort")).Parent!.FullName;
+        using var running = new ScratchFolder(_aged.Vault.Root);
+        await running.TryCreateAsync("sort/1", [new byte[1]], Stop);
+
+        using (var other = new ScratchFolder(_aged.Vault.Root))
+            await other.TryCreateAsync("sort/1", [new byte[1]], Stop);
+
+        Assert.False(Directory.Exists(dead));
+        Assert.Equal([running.Place], Directory.GetDirectories(_aged.Vault.Root));
+    }
+
+    [Fact]
+    public Task The_estimate_of_a_restore_rises_without_runs_and_bases() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync(days: 10);
+        var (estimate, view) = (new RestoreEstimate(), await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, Stop));
+        var cached = estimate.Of(view, added: 0, subscribers: 1_000_000, pieces: 2_190_000_000);
+        foreach (var folder in (string[])[RunManifest.Folder, BaseCatalog.Folder])
+            Directory.Delete(Path.Combine(_aged.Vault.Root, folder), recursive: true);
+        view = await VaultView.ReadAsync(_aged.Vault.Store, _aged.Vault.Store, Stop);
+
+        var bare = estimate.Of(view, added: 0, subscribers: 1_000_000, pieces: 2_190_000_000);
+
+        Assert.True(cached.On(32) < TimeSpan.FromHours(1) && bare.On(32) > TimeSpan.FromHours(1) && bare.EachProcess > cached.EachProcess, $"{cached}; {bare}");
+    });
+}

@@ -1,0 +1,151 @@
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Collections;
+using OrleansPim.Contracts.Content;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Items;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Contracts.Sync;
+using OrleansPim.Grains.Accounts;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.Subscribers;
+using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Bases;
+using OrleansPim.Vault.Checkpoints;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Intake;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Rehearsing;
+using OrleansPim.Vault.Restoring;
+using OrleansPim.Vault.Runs;
+using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Sorted;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Tests.Vault.Restoring;
+
+/// <summary>Goal: a restore never hides a gap, and the vault fills the gaps that it finds. Method: packs that are gone, unreadable or cut differently.</summary>
+public sealed class RestoreGapTests : IDisposable
+{
+    private readonly AgedVault _aged = new();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _aged.Dispose();
+
+    /// <summary>As after an interrupted copy of the vault. Only the files of one kind name the lost packs.</summary>
+    [Theory, InlineData(RunManifest.Folder), InlineData(BaseCatalog.Folder), InlineData(Checkpoint.Folder)]
+    public Task Lost_newest_packs_are_reported_with_the_time_that_was_restored(string witness) => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var index = await _aged.Kept.AskAsync(writer => Task.FromResult(writer.Index));
+        await Checkpoint.WriteAsync(_aged.Vault.Store, index.Seals, index, _aged.Cluster.Time.GetUtcNow(), Stop);
+        foreach (var folder in ((string[])[RunManifest.Folder, BaseCatalog.Folder, Checkpoint.Folder]).Except([witness]))
+            Directory.Delete(Path.Combine(_aged.Vault.Root, folder), recursive: true);
+        Assert.Empty((await _aged.Vault.AuditAsync()).Gaps);
+        Array.ForEach(_aged.FilesIn(PackName.Folder)[2..], File.Delete);
+
+        var audit = await _aged.Vault.AuditAsync();
+
+        Assert.Contains($"{witness}/", Assert.Single(audit.Gaps), StringComparison.Ordinal);
+        Assert.Equal(index.Packs[1].Name.Time, audit.AsOf);
+    });
+
+    [Fact]
+    public Task One_unreadable_pack_is_named_and_stops_neither_a_restore_nor_the_backups() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var newest = Path.GetFileName(_aged.FilesIn(PackName.Folder)[^1]);
+        var store = new WatchedVault(_aged.Vault.Store) { IsUnreadable = name => name.EndsWith(newest, StringComparison.Ordinal) };
+
+        var regions = new RestoredRegions(store);
+        await regions.RunAsync();
+        Assert.Contains(newest, Assert.Single(regions.Audit!.Gaps), StringComparison.Ordinal);
+        Assert.Equal(3, regions.Board.State.CountAll());
+
+        Assert.Empty(await new VaultedSubscriber(_aged.Cluster, store).KeepAsync());
+        regions = new RestoredRegions(store);
+        await regions.RunAsync();
+        await _aged.AssertRestoredAsync(regions);
+    });
+
+    [Fact]
+    public Task An_outage_of_the_vault_interrupts_a_restore_and_makes_no_pack_damaged() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var store = new WatchedVault(_aged.Vault.Store);
+        var regions = new RestoredRegions(store) { Serve = _ => Task.FromResult(store.IsUnreadable = _ => true) };
+
+        await Assert.ThrowsAsync<VaultUnavailableException>(regions.RunAsync);
+
+        Assert.Empty(regions.Lacks);
+        Assert.Empty(regions.Board.State.Current.Done);
+    });
+
+    /// <summary>The pack with the last changes fails during the test, and is readable again afterwards.</summary>
+    [Fact]
+    public Task No_base_is_written_while_a_pack_is_unreadable() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        Directory.Delete(Path.Combine(_aged.Vault.Root, BaseCatalog.Folder), recursive: true);
+        var (store, newest) = (new WatchedVault(_aged.Vault.Store), Path.GetFileName(_aged.FilesIn(PackName.Folder)[^1]));
+        var writer = await VaultWriter.OpenAsync(_aged.Ann.World.Ledger.Settings, store, VaultSample.Deployment, Stop);
+        store.IsUnreadable = name => name.EndsWith(newest, StringComparison.Ordinal);
+
+        var note = await _aged.Cluster.DriveAsync(writer.RehearseAsync(TimeSpan.FromDays(14), Stop));
+
+        Assert.Equal(AgedVault.Ids, note.Differing.Keys);
+        Assert.Empty(_aged.FilesIn(BaseCatalog.Folder));
+    });
+
+    /// <summary>The pack with only the photo is deleted, and no other pack names it, as after a pruning that the process did not notice.</summary>
+    [Fact]
+    public Task A_photo_that_a_restore_test_finds_missing_is_backed_up_again() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.Cluster.DriveAsync(_aged.Ann.World.ProvisionAsync());
+        await _aged.Ann.PutPhotoAsync();
+        var ledger = await _aged.Ann.World.Ledger.OpenAsync(Stop);
+        await _aged.Vault.CreateAsync();
+        await _aged.Vault.WriteAsync(null, ("ann", ledger.Head.Tail.Select(Entry.Read)));
+        await _aged.Kept.RunAsync();
+        Assert.Contains("parts of photos", (await _aged.RehearseAsync()).Differing["ann"], StringComparison.Ordinal);
+
+        await _aged.Kept.RunAsync();
+
+        Assert.Empty((await _aged.RehearseAsync()).Differing);
+        await (await new RestoredRegions(_aged.Vault.Store).RunAsync()).AssertWholeAsync();
+    });
+
+    /// <summary>One process stores change 2, and the other the changes 2 and 3.</summary>
+    [Fact]
+    public Task Two_processes_that_cut_a_history_differently_pass_the_restore_test_and_the_pruning() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.Cluster.DriveAsync(_aged.Ann.World.ProvisionAsync());
+        await _aged.Kept.RunAsync();
+        await _aged.Ann.ChangeAsync("two");
+        await _aged.Ann.KeepAsync();
+        await _aged.Ann.ChangeAsync("three");
+        _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(1));
+        await _aged.Kept.RunAsync();
+
+        Assert.Empty((await _aged.RehearseAsync()).Differing);
+
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.Ann.ChangeAsync("four");
+        await _aged.Kept.RunAsync();
+        Assert.Equal(3, (await _aged.PruneAsync()).Packs);
+        Assert.Equal(await _aged.Ann.ReadContentsAsync(), await (await new RestoredRegions(_aged.Vault.Store).RunAsync()).ReadContentsAsync());
+    });
+}

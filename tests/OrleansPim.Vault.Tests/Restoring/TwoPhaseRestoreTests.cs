@@ -1,0 +1,219 @@
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Collections;
+using OrleansPim.Contracts.Content;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Items;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Contracts.Sync;
+using OrleansPim.Grains.Accounts;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.State;
+using OrleansPim.Tests.Grains.Subscribers;
+using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Bases;
+using OrleansPim.Vault.Checkpoints;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Intake;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Reading;
+using OrleansPim.Vault.Rehearsing;
+using OrleansPim.Vault.Restoring;
+using OrleansPim.Vault.Runs;
+using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Sorted;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Tests.Vault.Restoring;
+
+/// <summary>Goal: phones sync after the first phase, and nothing pending looks absent. Method: silos between the phases and beside shards.</summary>
+public sealed class TwoPhaseRestoreTests : IDisposable
+{
+    private readonly AgedVault _aged = new();
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _aged.Dispose();
+
+    [Fact]
+    public Task After_the_first_phase_a_poll_is_answered_from_the_summary_and_history_and_photos_are_unavailable() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var before = await _aged.Ann.ReadAsync();
+        var photo = new ChunkId(before.Chunks().Single().ToString());
+        RestoredRegions? regions = null;
+        regions = new RestoredRegions(_aged.Vault.Store) { Served = MeetAsync };
+
+        var restored = await regions.RunAsync();
+
+        await _aged.AssertRestoredAsync(regions);
+        Assert.NotNull(await new ContentChunks(restored.World.Ledger.Blobs).ReadAsync(photo, Stop));
+
+        async Task MeetAsync(CancellationToken stop)
+        {
+            var silo = regions!.NewSilo();
+            var settings = silo.World.Ledger.Settings;
+            Assert.True((await silo.World.Ledger.ReadSummaryAsync(ReadConsistency.Bounded, stop)).IsSummary);
+            var state = await silo.World.Ledger.WitnessAsync(new LedgerSighting(before.Epoch, before.Sequence), SubscriberWorld.Device, stop);
+            Assert.Equal(VaultedSubscriber.ContentsOf(before), VaultedSubscriber.ContentsOf(state));
+
+            await Assert.ThrowsAsync<QuorumUnavailableException>(() => new ContentChunks(silo.World.Ledger.Blobs).ReadAsync(photo, stop));
+            await Assert.ThrowsAsync<QuorumUnavailableException>(() => AgedVault.ReadHistoryAsync(silo));
+            await Assert.ThrowsAsync<UnavailableException>(() => new SubscriberGarbage(settings).CollectAsync(SubscriberId.Parse("ann"), TimeSpan.Zero, stop));
+            await Assert.ThrowsAsync<UnavailableException>(() => new SubscriberVerification(settings).RunAsync(SubscriberId.Parse("ann"), stop));
+            Assert.Equal(["ann"], settings.Regions.Waiting.Take());
+            Assert.Empty(await regions.NewSilo().KeepAsync());
+        }
+    });
+
+    /// <summary>There are so many that the ledger writes snapshots, and indexes on top of the placeholder.</summary>
+    [Fact]
+    public Task Changes_between_the_phases_stay_and_follow_the_restored_history() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        IReadOnlyList<string> changed = [];
+        RestoredRegions? regions = null;
+        regions = new RestoredRegions(_aged.Vault.Store)
+        {
+            Served = async _ =>
+            {
+                var silo = regions!.NewSilo();
+                await silo.ChangeManyTimesAsync(1_500);
+                changed = await silo.ReadContentsAsync();
+            },
+        };
+
+        var restored = await regions.RunAsync();
+
+        var (lost, history) = (await AgedVault.ReadHistoryAsync(_aged.Ann), await AgedVault.ReadHistoryAsync(restored));
+        Assert.Equal(changed, await restored.ReadContentsAsync());
+        Assert.Equal(lost, history.Take(lost.Count));
+        Assert.Equal(lost.Count + 1 + 1_500, history.Count);
+        await restored.AssertWholeAsync();
+    });
+
+    [Fact]
+    public Task A_long_contact_is_restored_in_the_first_phase() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var body = new byte[100_000];
+        var chunk = await _aged.Cluster.DriveAsync(new ContentChunks(_aged.Ann.World.Ledger.Blobs).WriteAsync(body, condemnationsSeen: 0, Stop));
+        var content = new ContentReference { Sha256 = chunk.Value, Length = body.Length, Chunks = [chunk] };
+        Assert.True((await _aged.Cluster.DriveAsync(_aged.Ann.World.ChangeAsync(StateWorld.NewContact("long") with { Body = null, Content = content }))).IsCommitted);
+        await _aged.Kept.RunAsync();
+        byte[]? read = null;
+        RestoredRegions? regions = null;
+        regions = new RestoredRegions(_aged.Vault.Store)
+        {
+            Served = async stop => read = await new ContentChunks(regions!.NewSilo().World.Ledger.Blobs).ReadAsync(chunk, stop),
+        };
+
+        await regions.RunAsync();
+
+        Assert.Equal(body, read);
+    });
+
+    [Fact]
+    public Task The_subscribers_of_a_shard_that_did_not_run_are_on_hold_and_another_count_of_shards_finishes() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var regions = new RestoredRegions(_aged.Vault.Store);
+
+        await regions.RunAsync(IdRange.Shard(0, 2));
+
+        var (bob, stranger) = (regions.NewSilo("bob").World, regions.NewSilo("stranger").World);
+        Assert.Equal([1], regions.Board.State.FindUnfinished(RestorePhase.Current, shards: 2));
+        Assert.Equal(await _aged.Ann.ReadContentsAsync(), await regions.NewSilo().ReadContentsAsync());
+        await Assert.ThrowsAsync<UnavailableException>(() => bob.Ledger.ReadAsync(ReadConsistency.Bounded, Stop).AsTask());
+        await Assert.ThrowsAsync<UnavailableException>(bob.ProvisionAsync);
+        await Assert.ThrowsAsync<UnavailableException>(stranger.ProvisionAsync);
+        Assert.Equal(["bob"], bob.Ledger.Settings.Regions.Waiting.Take());
+
+        foreach (var shard in (int[])[2, 0, 1])
+            await regions.RunAsync(IdRange.Shard(shard, 3));
+
+        Assert.Equal((true, 3), (regions.Board.State.IsComplete(), regions.Board.State.CountAll()));
+        await _aged.AssertRestoredAsync(regions);
+        stranger.Ledger.Settings.Regions.Learn(null);
+        regions.Cluster.Time.Advance(2 * Hold.RecheckInterval);
+        Assert.True((await stranger.ProvisionAsync()).Created);
+        Assert.Null(stranger.Ledger.Hold);
+    });
+
+    [Fact]
+    public Task A_subscriber_whose_phone_waits_is_restored_before_its_turn() => GrainScheduler.RunAsync(async () =>
+    {
+        List<string> ids = [.. Enumerable.Range(0, 300).Select(index => $"user-{index}").OrderBy(IdRange.PositionOf)];
+        await _aged.Cluster.DriveAsync(_aged.Ann.World.ProvisionAsync());
+        var (state, pack) = (await _aged.Ann.ReadAsync(), new PackWriter(_aged.Vault.Store, VaultSample.Deployment, previous: null));
+        ids.ForEach(id => pack.Add(new LedgerId(id), new EntryChain(1, Entry.Origin(new LedgerId(id))), VaultSample.Noon, PackWriter.RecordsOf(state)));
+        await _aged.Vault.CreateAsync();
+        await pack.WriteAsync(VaultSample.Noon, Stop);
+        var regions = new RestoredRegions(_aged.Vault.Store);
+        regions.Board.Waiting = [ids[^50], "not an id", "unknown"];
+        for (var region = 0; region < 3; region++)
+            regions.Cluster.Faults[region].Latency = TimeSpan.FromMilliseconds(20);
+
+        var running = regions.RunAsync();
+        while (regions.Cluster.RecordAt(0, $"heads/{ids[^50]}") is null && !running.IsCompleted)
+            await Task.Yield();
+        var isNeighbourThere = regions.Cluster.RecordAt(0, $"heads/{ids[^51]}") is not null;
+        await running;
+
+        Assert.False(isNeighbourThere);
+        Assert.Equal(ids.Count, regions.Board.State.CountAll());
+    });
+
+    [Fact]
+    public Task An_old_pack_that_is_gone_costs_only_the_history_and_is_reported() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        File.Delete(_aged.FilesIn(PackName.Folder)[1]);
+        var regions = new RestoredRegions(_aged.Vault.Store);
+
+        var restored = await regions.RunAsync();
+
+        Assert.Equal(await _aged.Ann.ReadContentsAsync(), await restored.ReadContentsAsync());
+        await restored.AssertWholeAsync();
+        Assert.Contains(regions.Lacks, lack => lack.StartsWith("ann is missing the history up to change", StringComparison.Ordinal));
+        Assert.Contains("is missing", Assert.Single(regions.Audit!.Gaps), StringComparison.Ordinal);
+        Assert.Equal(3, regions.Board.State.Incomplete);
+    });
+
+    [Fact]
+    public Task The_restore_of_one_subscriber_adds_a_history_that_an_abandoned_restore_left_pending() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var regions = new RestoredRegions(_aged.Vault.Store) { Served = _ => throw new OperationCanceledException() };
+        await Assert.ThrowsAsync<OperationCanceledException>(regions.RunAsync);
+        var ann = new VaultedSubscriber(regions.Cluster, _aged.Vault.Store);
+
+        await new VaultRestore(ann.World.Ledger, _aged.Vault.Store).RunAsync(await _aged.Vault.ReadIndexAsync(), default, onlyMissing: true, isDryRun: false, Stop);
+
+        await ann.AssertWholeAsync();
+        Assert.Equal(await AgedVault.ReadHistoryAsync(_aged.Ann), (await AgedVault.ReadHistoryAsync(ann)).SkipLast(1));
+    });
+
+    [Fact]
+    public void Progress_counts_a_range_once_and_estimates_the_rest_from_its_rate()
+    {
+        var (began, quarter) = (VaultSample.Noon, new RestoredRange(IdRange.Shard(1, 4), Subscribers: 10, Incomplete: 1));
+
+        var state = RestoreState.Empty.Begin(RestorePhase.Current, began).Add(RestorePhase.Current, quarter).Add(RestorePhase.Current, quarter);
+
+        Assert.Equal((10, 1), (state.Current.Subscribers, state.Incomplete));
+        Assert.Equal(TimeSpan.FromMinutes(30), state.Current.EstimateRemaining(began.AddMinutes(10)));
+        Assert.Equal([0, 2, 3], state.FindUnfinished(RestorePhase.Current, shards: 4));
+    }
+}
