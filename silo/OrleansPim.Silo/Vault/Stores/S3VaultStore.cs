@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Cloud;
@@ -33,6 +34,7 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     private readonly HiddenFiles _hidden;
     private readonly S3VaultVersions _versions;
     private volatile bool _isProbed;
+    private volatile bool _isIgnored;
 
     /// <summary>Makes the client; sends nothing.</summary>
     /// <param name="options">Checked options.</param>
@@ -98,8 +100,12 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         "written", "s3:PutObject", async () =>
     {
         RefuseIfReadingHidden();
-        if (!_isProbed)
-            await ProbeAsync(cancellationToken);
+
+        // A name with its content's hash is only ever overwritten with the same bytes. So an existing vault continues on a server that ignores the
+        // condition, and no new one begins there: the names of its first files have no hash.
+        var isHashed = name.Split('/', '-', '.').Any(part => BlobHash.TryParse(part, out _));
+        if (!_isProbed && !(_isIgnored && isHashed))
+            await ProbeAsync(mayIgnore: isHashed, cancellationToken);
         return await TryPutAsync(name, content, cancellationToken);
     }, cancellationToken);
 
@@ -141,7 +147,7 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     }
 
     // The file stays, because the vault process may not delete. Concurrent probes are harmless: every second write must fail.
-    private async Task ProbeAsync(CancellationToken cancellationToken)
+    private async Task ProbeAsync(bool mayIgnore, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte>[] content = ["This file checks that the server refuses to overwrite it.\n"u8.ToArray()];
         try
@@ -153,7 +159,8 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
             }
             else if (await TryPutAsync(ProbeName, content, cancellationToken))
             {
-                throw Unfit("ignores", "so it would overwrite backups");
+                _isIgnored = mayIgnore ? true : throw Unfit("ignores", "so it would overwrite backups");
+                return;
             }
         }
         catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.NotImplemented || failure.ErrorCode == "NotImplemented")

@@ -5,7 +5,9 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Feeds;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.Replication;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault;
 using OrleansPim.TestKit;
@@ -13,6 +15,8 @@ using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.Subscribers;
 using OrleansPim.Tests.Vault;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Checkpoints;
+using OrleansPim.Vault.Index;
 
 namespace OrleansPim.Tests.Silo.Vault;
 
@@ -181,6 +185,77 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
         Assert.Equal(3, exitCode);
         Assert.Contains("is not a backup vault", error, StringComparison.Ordinal);
         Assert.Empty(Snapshot());
+    }
+
+    [Theory, InlineData("8/8"), InlineData("3"), InlineData("-1/4"), InlineData("0/0"), InlineData("$(INDEX)/8")]
+    public async Task An_invalid_shard_is_refused_with_the_valid_form(string shard)
+    {
+        var (exitCode, error, _) = await RunAsync(Restore, $"--Pim:Restore:Shard={shard}");
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains("0/8 to 7/8", error, StringComparison.Ordinal);
+        Assert.Empty(Snapshot());
+    }
+
+    /// <summary>Ann is in shard 0. The shards use one data folder, one after the other.</summary>
+    [Fact]
+    public async Task A_shard_that_has_not_run_is_named_and_no_node_starts_before_it_has()
+    {
+        var (exitCode, error, output) = await RunAsync(Restore, "--Pim:Restore:Shard=1/2");
+        Assert.True(exitCode == 0, error);
+        Assert.Contains("still on hold: 0/2.", output, StringComparison.Ordinal);
+        Assert.Contains("is unfinished", (await RunAsync()).Error, StringComparison.Ordinal);
+
+        (exitCode, error, output) = await RunAsync(Restore, "--Pim:Restore:Shard=0/2");
+
+        Assert.True(exitCode == 0, error);
+        Assert.Contains("1 subscriber restored", output, StringComparison.Ordinal);
+        Assert.Null(RestoreNote.Read(new NodeOptions { DataPath = Data }));
+    }
+
+    [Fact]
+    public async Task A_restore_prints_its_time_and_fails_if_a_checkpoint_names_a_newer_pack()
+    {
+        var index = await _vault.ReadIndexAsync();
+        var lost = await _vault.WriteAsync(index.Newest, ("ann", [VaultSample.NewFaultyEntry(index.Subscribers["ann"].Tip)]));
+        var tips = await VaultIndex.ReadScopeAsync(_vault.Store, [], IndexScope.Names with { Tips = new VaultTips() }, Stop);
+        await Checkpoint.WriteAsync(_vault.Store, tips.Seals, tips, VaultSample.Noon, Stop);
+        File.Delete(_vault.PathOf(lost));
+
+        var (exitCode, error, output) = await RunAsync(Restore);
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains(FormattableString.Invariant($"Restored as of {index.Newest!.Name.Time:u}"), output, StringComparison.Ordinal);
+        Assert.Contains("The newest packs are missing", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_resumed_restore_knows_that_a_node_may_be_running_on_its_folder()
+    {
+        Directory.CreateDirectory(Data);
+        var options = new NodeOptions { DataPath = Data };
+        var note = new RestoreFolder(options).Claim(_vault.Root, "1.0", sharesRegions: false, new RandomIdSource(), TimeProvider.System);
+
+        new RestoreFolder(options).MakeServable(note);
+
+        Assert.Equal(note with { IsServable = true }, new RestoreFolder(options).Claim(_vault.Root, "1.0", false, new RandomIdSource(), TimeProvider.System));
+    }
+
+    [Fact]
+    public void Status_shows_both_phases_with_their_remaining_times_and_the_unfinished_shards()
+    {
+        var now = VaultSample.Noon;
+        var recovery = new ClusterRecovery(Guid.Empty, now, RecoveryCause.Restored)
+        {
+            Back = 1_200,
+            Total = 30_000,
+            Outlook = new RestoreOutlook(40, now.AddMinutes(12), now.AddHours(5), "3/8, 5/8", now),
+        };
+
+        Assert.Equal(
+            "1,200 of 30,000 subscribers are served (about 12 min left); the others get 503 until they are restored. "
+            + "History and photos are restored for 40 (about 5 h left). Unfinished shards: 3/8, 5/8. Last progress report: 2026-12-01 12:00:00Z.",
+            RecoveryReporter.ProgressOf(recovery)!.Describe());
     }
 
     private static async Task ShareAndInviteAsync(VaultedSubscriber ann)

@@ -18,6 +18,18 @@ public sealed class S3VaultProbeTests
     public Task A_server_that_ignores_the_condition_gets_no_file() => IsRefusedAsync("ignores", Created, Created);
 
     [Fact]
+    public async Task An_existing_vault_continues_on_a_server_that_ignores_the_condition()
+    {
+        await using var server = new ScriptedServer(Created, Created, Created, Created);
+        using var store = Open(server);
+
+        foreach (var digit in "ab")
+            Assert.True(await store.TryCreateAsync($"packs/1-{new string(digit, 64)}.pack", ["first"u8.ToArray()], TestContext.Current.CancellationToken));
+
+        Assert.Equal([false, false, true, true], server.Requests.Select(request => request.Contains("packs/", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public Task A_server_that_does_not_implement_the_condition_gets_no_file() => IsRefusedAsync("refuses", Error("501 Not Implemented", "NotImplemented"));
 
     [Fact]
