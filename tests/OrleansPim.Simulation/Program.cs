@@ -14,7 +14,9 @@ if (RunSettings.Read(args) is not { } settings)
 
 if (settings.IsTraced && !settings.TriesMutants)
 {
-    var result = SeedResult.Run(settings.FirstSeed, isTraced: true, settings.Limits);
+    var result = settings.ScenarioOf is { } mutant
+        ? MutantTrial.RunScenarioOf(mutant, settings.FirstSeed, settings.Limits, isTraced: true)
+        : SeedResult.Run(settings.FirstSeed, isTraced: true, settings.Limits);
     result.World.Trace.ForEach(Console.WriteLine);
     Console.WriteLine($"digest {result.Digest:x16} after {result.Steps} steps: {result.Violation?.Message ?? "nothing was violated"}");
     return result.Violation is null ? 0 : 1;
@@ -32,9 +34,9 @@ if (settings.TriesMutants)
     var trial = new MutantTrial(settings, Console.Out);
     if (!trial.IsPossible)
         return new MutantBuild(Console.Out).Run(args);
-    var (caught, survived) = trial.Run();
-    Console.WriteLine($"{caught} passed, {survived} failed");
-    return survived == 0 ? 0 : 1;
+    var (caught, failures) = trial.Run();
+    Console.WriteLine($"{caught} passed, {failures} failed");
+    return failures == 0 && caught > 0 ? 0 : 1;
 }
 
 var (wrong, difference) = CheckerTrial.Run(settings.FirstSeed);

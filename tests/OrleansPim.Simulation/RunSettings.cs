@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Simulation.Mutants;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.TestKit.Simulation;
 
@@ -15,6 +16,9 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
 
     /// <summary>Only mutants whose names contain this are tried.</summary>
     public string Only { get; init; } = string.Empty;
+
+    /// <summary>The mutant whose kind of scenario a traced seed plays; <see langword="null"/> if the seed selects the kind.</summary>
+    public Mutant? ScenarioOf { get; init; }
 
     /// <summary>So many seeds meet every kind of fault: a kind that none of them met is a failure.</summary>
     public const int SeedsThatMeetAll = 2_000;
@@ -33,6 +37,7 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
         --identity       run seeds (12) in processes of different culture, time zone, processors, memory management: traces have to be equal
         --mutants        try the checkers on known faults of the protocol
         --only TEXT      only those with this in their names
+        --scenario-of M  with --seed and --trace: play the kind of scenario that mutant M is tried on, without the mutant
         --workers N      how many seeds at a time (as many as processors)
         """;
 
@@ -57,6 +62,9 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
                 case "--only" when index + 1 < arguments.Length:
                     settings = settings with { Only = arguments[++index] };
                     break;
+                case "--scenario-of" when index + 1 < arguments.Length && FindMutant(arguments[++index]) is { } mutant:
+                    settings = settings with { ScenarioOf = mutant };
+                    break;
                 case "--without" when index + 1 < arguments.Length && ReadKinds(arguments[++index]) is { } kinds:
                     settings = settings with { Limits = settings.Limits with { Without = kinds } };
                     break;
@@ -75,6 +83,8 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
 
         return settings;
     }
+
+    private static Mutant? FindMutant(string name) => MutantCatalog.All.FirstOrDefault(mutant => mutant.Name == name);
 
     private static FaultKind[]? ReadKinds(string text)
     {

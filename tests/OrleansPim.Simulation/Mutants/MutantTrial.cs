@@ -16,12 +16,15 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     private readonly FieldInfo? _active = typeof(QuorumRegister).Assembly.GetType("OrleansPim.Replication.Mutation")?.GetField("Active");
     private readonly Stopwatch _watch = Stopwatch.StartNew();
 
+    // The mutants of one kind of scenario meet the same failing seed, which is reported once.
+    private readonly HashSet<(ulong Seed, ulong Digest)> _failuresWithoutMutant = [];
+
     /// <summary>Whether this program was built with the mutants in it.</summary>
     public bool IsPossible => _active is not null;
 
     /// <summary>Tries all mutants.</summary>
-    /// <returns>How many were caught and how many survived.</returns>
-    public (int Caught, int Survived) Run()
+    /// <returns>How many were caught, and the number of failures: mutants that survived, and seeds that fail without a mutant.</returns>
+    public (int Caught, int Failed) Run()
     {
         var survivors = new List<string>();
         output.WriteLine($"{"mutant",-66} {"caught by",-18} after seeds");
@@ -35,11 +38,26 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
         }
 
         output.WriteLine($"{_watch.Elapsed.TotalSeconds:F0} s; {survivors.Count} mutants survived{string.Concat(survivors.Select(name => $"\n  SURVIVED {name}"))}");
-        return (mutants.Count - survivors.Count, survivors.Count);
+        return (mutants.Count - survivors.Count, survivors.Count + _failuresWithoutMutant.Count);
+    }
+
+    /// <summary>Runs one seed of the kind of scenario that a mutant is tried on. It does not activate the mutant.</summary>
+    public static SeedResult RunScenarioOf(Mutant mutant, ulong seed, RunLimits limits, bool isTraced)
+    {
+        if (mutant.IsOfBackground)
+            return SeedResult.Run(BackgroundScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfGarbage)
+            return SeedResult.RunSubscribers(seed, isTraced, limits with { HasMuchGarbage = true });
+        if (mutant.IsOfShares)
+            return SeedResult.RunShares(seed, isTraced, limits);
+        if (mutant.IsOfSubscribers)
+            return SeedResult.RunSubscribers(seed, isTraced, limits);
+        var scenario = mutant.Scenario is { } name ? DirectedCatalog.Named(name) : DirectedCatalog.Of(seed);
+        return SeedResult.Run(seed, isTraced, limits, scenario);
     }
 
     // A mutant with a scenario of its own is tried on that alone: what ordinary seeds meet once in ten thousand is no test. A seed
-    // that fails without the mutant has not caught it.
+    // that fails without the mutant has not caught it, and fails the run.
     private (string? Checker, int Seeds) Try(Mutant mutant)
     {
         var from = 0;
@@ -52,29 +70,23 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             _active.SetValue(null, string.Empty);
             if (checker is null)
                 return (null, SeedsOf(mutant));
-            if (Run(index, mutant, RunLimits.None, isTraced: false).Violation is not { } fault)
+            if (Run(index, mutant, RunLimits.None, isTraced: false) is not { Violation: { } fault } plain)
                 return (checker, index + 1);
-            output.WriteLine($"seed {settings.FirstSeed + (ulong)index} fails without any mutant: {fault.Message}");
+            if (_failuresWithoutMutant.Add((plain.Seed, plain.Digest)))
+            {
+                var seed = settings.FirstSeed + (ulong)index;
+                output.WriteLine($"seed {seed} FAILED without any mutant: {fault.Checker}: {fault.Message}");
+                output.WriteLine($"replay: dotnet run --project tests/OrleansPim.Simulation -- --seed {seed} --scenario-of \"{mutant.Name}\" --trace");
+            }
+
             from = index + 1;
         }
     }
 
     private int SeedsOf(Mutant mutant) => mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds : settings.Seeds;
 
-    private SeedResult Run(int index, Mutant mutant, RunLimits limits, bool isTraced)
-    {
-        var seed = settings.FirstSeed + (ulong)index;
-        if (mutant.IsOfBackground)
-            return SeedResult.Run(BackgroundScenario.FirstSeed + seed, isTraced, limits);
-        if (mutant.IsOfGarbage)
-            return SeedResult.RunSubscribers(seed, isTraced, limits with { HasMuchGarbage = true });
-        if (mutant.IsOfShares)
-            return SeedResult.RunShares(seed, isTraced, limits);
-        if (mutant.IsOfSubscribers)
-            return SeedResult.RunSubscribers(seed, isTraced, limits);
-        var scenario = mutant.Scenario is { } name ? DirectedCatalog.Named(name) : DirectedCatalog.Of(seed);
-        return SeedResult.Run(seed, isTraced, limits, scenario);
-    }
+    private SeedResult Run(int index, Mutant mutant, RunLimits limits, bool isTraced) =>
+        RunScenarioOf(mutant, settings.FirstSeed + (ulong)index, limits, isTraced);
 
     private (string? Checker, int Index) FindFirst(Mutant mutant, int from)
     {
