@@ -3,6 +3,7 @@ using OrleansPim.ClusterTests.Faults;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
 using OrleansPim.TestKit.Azurite;
+using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.ClusterTests.Clusters;
 
@@ -25,6 +26,9 @@ public sealed class ClusterProcesses : IAsyncDisposable
 
     /// <summary>What runs the program; the one that was built if <see langword="null"/>.</summary>
     internal IReadOnlyList<string>? Command { get; init; }
+
+    /// <inheritdoc cref="NodeProcess.IsPatient"/>
+    internal bool IsPatient { get; init; } = !FaultTestSettings.IsFull;
 
     /// <summary>The folder of one region, if the regions are folders.</summary>
     internal string RegionFolder(string region) => Path.Combine(_folder.Path, "regions", region);
@@ -101,16 +105,18 @@ public sealed class ClusterProcesses : IAsyncDisposable
 
     private NodeProcess New(IReadOnlyList<string>? command, string role, string cluster, IEnumerable<(string Name, string Value)> settings) => new(
     [
-        ("Pim__Role", role), ("Pim__Cluster__Id", cluster), ("Pim__DataPath", _folder.Path), .. FaultTestSettings.Membership,
+        ("Pim__Role", role), ("Pim__Cluster__Id", cluster), ("Pim__DataPath", _folder.Path),
         .. _accounts.SelectMany(SettingsOf), .. settings,
     ])
     {
         Command = command,
+        IsPatient = IsPatient,
     };
 
-    private static IEnumerable<(string Name, string Value)> SettingsOf(AzuriteProcess account, int index) =>
+    private IEnumerable<(string Name, string Value)> SettingsOf(AzuriteProcess account, int index) =>
     [
         ($"Pim__Regions__{index}__Azure__ConnectionString", account.ConnectionString),
         ($"Pim__Regions__{index}__Azure__Container", Container),
+        .. IsPatient ? PatientTimeouts.OfAzureRegion(index) : [],
     ];
 }

@@ -47,7 +47,7 @@ public sealed class ClusterStartTests
     public async Task A_silo_and_a_gateway_outwait_regions_that_do_not_answer_when_they_start()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
-        await using var cluster = new ClusterProcesses();
+        await using var cluster = new ClusterProcesses { IsPatient = false };
         await cluster.StartAccountsAsync();
         await cluster.InitializeRegionsAsync();
         await EachAsync(cluster, account => account.FreezeAsync(Stop));

@@ -103,8 +103,12 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         Assert.Equal(DrillOutcome.Passed, report.Outcome);
     }
 
+    /// <summary>The drill that the CI gate runs. It has its own name because <c>.ci/parts</c> selects tests by name.</summary>
+    [Fact]
+    public Task Total_loss_drill_passes_under_load() => What_a_vault_is_for_passes_under_load("total-loss", 2);
+
     /// <summary>Each starts a node of its own, whatever it is told to run against.</summary>
-    [Theory, InlineData("total-loss", 2), InlineData("forged-vault", 2), InlineData("silent-corruption", 5), InlineData("angry-employee", 60)]
+    [Theory, InlineData("forged-vault", 2), InlineData("silent-corruption", 5), InlineData("angry-employee", 60)]
     public async Task What_a_vault_is_for_passes_under_load(string drill, int seconds)
     {
         using var folder = new TemporaryFolder();
@@ -253,7 +257,8 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     public async Task Cluster_that_dies_during_a_drill_leaves_it_inconclusive()
     {
         using var folder = new TemporaryFolder();
-        await using var node = await NodeProcess.StartNewAsync(("Pim__Faults__Allowed", "true"));
+        await using var node = new NodeProcess(("Pim__Faults__Allowed", "true")) { IsPatient = false };
+        await node.StartAsync();
         await node.AllRegionsVoteAsync();
         using var drill = Begin(node, folder, "--file", ShortDrill.Write(folder, "region-latency", 6));
         await Eventually.HoldsAsync(

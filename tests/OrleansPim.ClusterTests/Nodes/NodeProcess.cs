@@ -34,7 +34,11 @@ internal sealed class NodeProcess : IAsyncDisposable
     }
 
     /// <summary>What runs the program; the one that was built if <see langword="null"/>.</summary>
-    public IReadOnlyList<string>? Command { get; init; }
+    /// <remarks>A change takes effect at the next start.</remarks>
+    public IReadOnlyList<string>? Command { get; set; }
+
+    /// <summary>Whether it runs with <see cref="PatientTimeouts"/>. A test about a timeout turns this off, and gets the product's defaults.</summary>
+    public bool IsPatient { get; init; } = true;
 
     /// <summary>Whether its settings name regions.</summary>
     public bool KnowsRegions { get; init; } = true;
@@ -204,6 +208,7 @@ internal sealed class NodeProcess : IAsyncDisposable
         ("Pim__Silo__Port", $"{_ports.Silo}"),
         ("Pim__Silo__GatewayPort", $"{_ports.SiloGateway}"),
         ("Pim__Demo__Subscriber", ""),
+        .. IsPatient ? PatientTimeouts.Variables : [],
         .. RegionNames.Where(_ => KnowsRegions).Select((name, index) => ($"Pim__Regions__{index}__Name", name)),
     ];
 }

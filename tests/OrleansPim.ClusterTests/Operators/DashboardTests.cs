@@ -13,7 +13,8 @@ public sealed class DashboardTests
     [Fact]
     public async Task Every_query_of_every_dashboard_returns_data_and_alerts_fire_for_faults_only()
     {
-        await using var node = await NodeProcess.StartNewAsync(("Pim__Replication__RebuildsByItself", "false"));
+        await using var node = new NodeProcess(("Pim__Replication__RebuildsByItself", "false")) { IsPatient = false };
+        await node.StartAsync();
         var account = await node.Administration.AddSubscriberAsync("fritz", "phone", TestContext.Current.CancellationToken);
         using var phone = new DavClient(node.Gateway, account);
         await node.AllRegionsVoteAsync();

@@ -11,7 +11,8 @@ public sealed class FiguresTests
     [Fact]
     public async Task Region_that_takes_no_writes_shows_as_under_replication_until_it_has_caught_up()
     {
-        await using var node = await NodeProcess.StartNewAsync();
+        await using var node = new NodeProcess { IsPatient = false };
+        await node.StartAsync();
         using var phone = new DavClient(
             node.Gateway, await node.Administration.AddSubscriberAsync("fritz", "phone", TestContext.Current.CancellationToken));
         await node.AllRegionsVoteAsync();

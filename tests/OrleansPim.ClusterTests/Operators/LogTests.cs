@@ -16,8 +16,12 @@ public sealed class LogTests
     [Fact]
     public async Task Log_names_neither_subscribers_nor_items_nor_contents_and_leads_to_the_trace()
     {
-        await using var node = await NodeProcess.StartNewAsync(
-            ("Logging__Console__FormatterName", "pim-json"), ("Pim__Traces__Endpoint", "http://127.0.0.1:9"), ("Pim__Traces__Share", "1"));
+        await using var node = new NodeProcess(
+            ("Logging__Console__FormatterName", "pim-json"), ("Pim__Traces__Endpoint", "http://127.0.0.1:9"), ("Pim__Traces__Share", "1"))
+        {
+            IsPatient = false,
+        };
+        await node.StartAsync();
         await RunSessionAsync(node);
 
         // The session left lines about this very subscriber.

@@ -98,7 +98,8 @@ public sealed partial class PimTests
     [Fact]
     public async Task Scrub_and_rebuild_draw_on_a_terminal_how_far_they_are()
     {
-        await using var node = await NodeProcess.StartNewAsync();
+        await using var node = new NodeProcess { IsPatient = false };
+        await node.StartAsync();
         await node.AllRegionsVoteAsync();
 
         Assert.Matches("done, [0-9]+ per second ━+ 100%", await RunOnTerminalAsync(node, "scrub"));

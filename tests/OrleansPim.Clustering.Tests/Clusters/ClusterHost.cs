@@ -1,7 +1,10 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 using OrleansPim.Clustering.Hosting;
+using OrleansPim.Replication.Register;
+using OrleansPim.TestKit.Programs;
 using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Clustering.Clusters;
@@ -14,6 +17,7 @@ internal static class ClusterHost
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
+        builder.Services.Configure<RegisterOptions>(options => options.ReplicaTimeout = PatientTimeouts.Replica);
         builder.Services.AddQuorumRegions(regions =>
         {
             regions.MayForm = mayForm;

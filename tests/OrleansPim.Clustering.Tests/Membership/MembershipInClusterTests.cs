@@ -124,7 +124,13 @@ public sealed class MembershipInClusterTests : IAsyncLifetime
         builder.UseOrleans(silo => silo
             .Configure<ClusterOptions>(Name)
             .ConfigureEndpoints(IPAddress.Loopback, FreePort.Take(), FreePort.Take())
-            .UsePimMembership(membership => (membership.IAmAlive, membership.TableRefresh) = (TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1)))
+            .UsePimMembership(membership =>
+            {
+                (membership.IAmAlive, membership.TableRefresh) = (TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
+
+                // The tests count probes, so these stay frequent. A pause of a busy machine must not make a silo suspect.
+                membership.MissedProbes = 8;
+            })
             .AddQuorumGrainStorage("counters"));
         return await StartAsync(builder.Build());
     }

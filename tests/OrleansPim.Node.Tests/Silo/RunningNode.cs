@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.Tests.Silo;
 
@@ -32,6 +33,9 @@ public sealed class RunningNode : IAsyncLifetime
     /// <summary>Settings beside those that every test needs.</summary>
     public string[] MoreArguments { get; init; } = [];
 
+    /// <summary>Whether it runs with <see cref="PatientTimeouts"/>. A test about a timeout turns this off, and gets the product's defaults.</summary>
+    public bool IsPatient { get; init; } = true;
+
     internal PimNode Node => _node ?? throw new InvalidOperationException("The node does not run.");
 
     /// <inheritdoc/>
@@ -46,7 +50,7 @@ public sealed class RunningNode : IAsyncLifetime
     [
         $"--Pim:DataPath={DataPath}", "--Pim:Gateway:Url=http://127.0.0.1:0", "--Pim:Admin:Url=http://127.0.0.1:0",
         "--Pim:Silo:Port=0", "--Pim:Silo:GatewayPort=0", "--Logging:LogLevel:OrleansPim=None", "--Logging:LogLevel:Orleans=None",
-        .. MoreArguments,
+        .. IsPatient ? PatientTimeouts.Arguments : [], .. MoreArguments,
     ];
 
     /// <summary>Starts it, again if it was stopped.</summary>
@@ -71,12 +75,12 @@ public sealed class RunningNode : IAsyncLifetime
     /// <summary>Asks the administration until it answers as expected.</summary>
     /// <param name="path">What is asked.</param>
     /// <param name="isExpected">Whether the answer will do.</param>
-    /// <param name="patience">How long it may take, 60 s by default.</param>
+    /// <param name="patience">How long it may take, 2 minutes by default.</param>
     public async Task AwaitAsync(string path, Func<HttpResponseMessage, string, bool> isExpected, TimeSpan? patience = null)
     {
         using var client = NewAdministrationClient();
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        using var limit = new CancellationTokenSource(patience ?? TimeSpan.FromSeconds(60));
+        using var limit = new CancellationTokenSource(patience ?? TimeSpan.FromMinutes(2));
         while (true)
         {
             using var response = await client.GetAsync(new Uri(path, UriKind.Relative), limit.Token);

@@ -42,9 +42,6 @@ public sealed class AccountHost : IAsyncLifetime
                 .AddSingleton<IStartupFilter>(_proxy)
                 .AddSingleton<IIncomingGrainCallFilter>(new CallFilter(this))
                 .Configure<MailOptions>(Mail.Configure)
-
-                // No hedged attempts: tests delay grain calls and count them.
-                .Configure<PimClientOptions>(client => client.AnswerPatience = PimClientOptions.LongestPatience)
                 .Configure<GatewayOptions>(gateway => (gateway.MassDeletionPause, gateway.DenialWindow) = (TimeSpan.Zero, TimeSpan.FromHours(1))),
         };
         await Gateway.InitializeAsync();

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orleans.Configuration;
 using OrleansPim.Client;
 using OrleansPim.Clustering.Hosting;
 using OrleansPim.Contracts.Identity;
@@ -76,6 +77,7 @@ public sealed class GatewayHost : IAsyncLifetime
         builder.Services.Configure<PimClientOptions>(client => client.RefusalBudget = client.RetryBudget = TimeSpan.Zero);
         builder.Host.UseOrleans(silo => silo.UseLocalhostClustering(_siloPort = FreePort.Take(), FreePort.Take(), First is null ? null : new IPEndPoint(IPAddress.Loopback, First._siloPort)).AddPimGrains()
             .AddIncomingGrainCallFilter(CountAsync));
+        UsePatientTimeouts(builder.Services);
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         Configure?.Invoke(builder.Services);
         _application = builder.Build();
@@ -115,6 +117,16 @@ public sealed class GatewayHost : IAsyncLifetime
             Cluster.Stores[index].Restore(snapshots[index]);
         var management = _application!.Services.GetRequiredService<IGrainFactory>().GetGrain<IManagementGrain>(0);
         await management.ForceActivationCollection(TimeSpan.Zero);
+    }
+
+    // The regions are in memory and fail at once, so only a busy machine could reach a timeout or cause a hedged call.
+    private static void UsePatientTimeouts(IServiceCollection services)
+    {
+        var timeout = PimClientOptions.LongestPatience;
+        services.Configure<PimGrainsOptions>(grains => grains.Register.ReplicaTimeout = timeout);
+        services.Configure<PimClientOptions>(client => client.AnswerPatience = timeout);
+        services.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = 2 * timeout);
+        services.Configure<ClusterMembershipOptions>(membership => membership.NumMissedProbesLimit = 100);
     }
 
     private Task CountAsync(IIncomingGrainCallContext call)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Xml.Linq;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
@@ -99,20 +98,19 @@ public sealed class QueryTests(GatewayHost host)
         Assert.Empty(answer.Xml.Descendants(CalendarData));
     }
 
+    /// <summary>The third rule has no instance in any year. A query lists it only because the step budget ended the search.</summary>
     [Fact]
-    public async Task Recurrence_bombs_cost_milliseconds()
+    public async Task Recurrence_bombs_are_skipped_or_cut_off_by_the_step_budget()
     {
         var phone = await host.NewPhoneAsync();
         string[] rules = ["FREQ=SECONDLY;COUNT=1000000000", "FREQ=SECONDLY", "FREQ=SECONDLY;BYMONTH=2;BYMONTHDAY=30", "FREQ=YEARLY;BYDAY=MO;BYHOUR=1,2;BYSECOND=1,2,3;BYSETPOS=-1"];
         for (var index = 0; index < rules.Length; index++)
             Assert.Equal(201, (await phone.PutEventAsync($"{phone.Calendar}{index}.ics", Samples.Event($"{index}", more: $"RRULE:{rules[index]}\r\n"))).Code);
-        await QueryAsync(phone, "<c:comp-filter name='VEVENT'><c:time-range start='20360101T000000Z' end='20360102T000000Z'/></c:comp-filter>");
 
-        var start = Stopwatch.GetTimestamp();
         var answer = await QueryAsync(phone, "<c:comp-filter name='VEVENT'><c:time-range start='20980101T000000Z' end='20980102T000000Z'/></c:comp-filter>");
 
         Assert.Equal(207, answer.Code);
-        Assert.True(Stopwatch.GetElapsedTime(start) < TimeSpan.FromSeconds(5));
+        Assert.Equal([$"{phone.Calendar}1.ics", $"{phone.Calendar}2.ics"], answer.Hrefs);
     }
 
     [Fact]

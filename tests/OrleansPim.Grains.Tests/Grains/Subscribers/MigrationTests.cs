@@ -8,6 +8,7 @@ using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;
+using OrleansPim.TestKit.Programs;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;
 
@@ -31,7 +32,7 @@ public sealed class MigrationTests : IAsyncLifetime
             silo.Services.AddSingleton(_regions.NewProcess());
             // Its clock stands still, so that it never forgets what it heard.
             silo.Services.AddSingleton(new MembershipWatch(_regions.Time));
-            silo.AddPimGrains();
+            silo.AddPimGrains(options => options.Register.ReplicaTimeout = PatientTimeouts.Replica);
         });
         _cluster = builder.Build();
     }

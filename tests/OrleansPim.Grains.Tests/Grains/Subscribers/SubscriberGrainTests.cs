@@ -13,6 +13,7 @@ using OrleansPim.Grains.Hosting;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.TestKit.Programs;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;
 
@@ -31,7 +32,7 @@ public sealed class SubscriberGrainTests : IAsyncLifetime
         builder.ConfigureSilo((_, silo) =>
         {
             silo.Services.AddSingleton(_regions.Regions);
-            silo.AddPimGrains(options => options.Register.ReplicaTimeout = TimeSpan.FromMilliseconds(500));
+            silo.AddPimGrains(options => options.Register.ReplicaTimeout = PatientTimeouts.Replica);
         });
         _cluster = builder.Build();
     }

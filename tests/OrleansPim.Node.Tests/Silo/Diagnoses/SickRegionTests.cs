@@ -17,7 +17,11 @@ public sealed class SickRegionTests : IAsyncLifetime
     private const string Sick = "beta";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    private readonly RunningNode _node = new() { MoreArguments = ["--Pim:Faults:Allowed=true", "--Logging:LogLevel:OrleansPim.Silo.Diagnoses=Information"] };
+    private readonly RunningNode _node = new()
+    {
+        MoreArguments = ["--Pim:Faults:Allowed=true", "--Logging:LogLevel:OrleansPim.Silo.Diagnoses=Information"],
+        IsPatient = false,
+    };
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
