@@ -31,6 +31,22 @@ internal sealed class DavClient : IDisposable
         HttpMethod.Put, PathOf("contacts", name))
     { Content = new StringContent(text, Encoding.UTF8, "text/vcard") });
 
+    /// <summary>Stores one contact if it still has the expected ETag, or if it is absent and none is expected.</summary>
+    /// <inheritdoc cref="PutContactAsync"/>
+    public Task<HttpResponseMessage?> PutContactIfUnchangedAsync(string name, string text, EntityTagHeaderValue? expected)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Put, PathOf("contacts", name)) { Content = new StringContent(text, Encoding.UTF8, "text/vcard") };
+        (expected is null ? request.Headers.IfNoneMatch : request.Headers.IfMatch).Add(expected ?? EntityTagHeaderValue.Any);
+        return SendAsync(request);
+    }
+
+    /// <summary>Returns a contact's ETag, or <see langword="null"/> if the request fails.</summary>
+    public async Task<EntityTagHeaderValue?> FindETagAsync(string name)
+    {
+        using var answer = await SendAsync(new HttpRequestMessage(HttpMethod.Get, PathOf("contacts", name)));
+        return answer?.Headers.ETag;
+    }
+
     /// <summary>Stores one event.</summary>
     /// <inheritdoc cref="PutContactAsync"/>
     public Task<HttpResponseMessage?> PutEventAsync(string name, string text) => SendAsync(new HttpRequestMessage(

@@ -1,12 +1,17 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
+using System.Net.Http.Headers;
 using System.Net.Sockets;
 using OrleansPim.ClusterTests.Data;
 
 namespace OrleansPim.ClusterTests.Faults;
 
 /// <summary>Writes versions of contacts without pause, and remembers which of them were acknowledged.</summary>
+/// <remarks>
+/// The writes are conditional, like a phone's. A write that got 503 may still complete, for example when a hung silo resumes (docs/limits.md). Without a
+/// condition it would then replace later versions.
+/// </remarks>
 /// <param name="client">The phone.</param>
 /// <param name="writer">Which writer this is; each has contacts of its own.</param>
 internal sealed class AcknowledgedWrites(DavClient client, int writer)
@@ -19,7 +24,9 @@ internal sealed class AcknowledgedWrites(DavClient client, int writer)
     private readonly SampleItem[] _contacts = [.. new ContactSource(seed: 1_000 + writer).Take(ContactsPerWriter)];
     private readonly ConcurrentDictionary<string, int> _acknowledged = new();
     private readonly ConcurrentDictionary<string, int> _sent = new();
+    private readonly HashSet<string> _uncertain = [];
     private readonly ConcurrentQueue<(string Uid, int Version, long At)> _history = new();
+    private readonly Dictionary<string, EntityTagHeaderValue?> _tags = [];
     private int _count;
 
     /// <summary>Is told of every answer how long it took, and what it was; <see langword="null"/> if the connection broke.</summary>
@@ -38,16 +45,27 @@ internal sealed class AcknowledgedWrites(DavClient client, int writer)
             var contact = _contacts[version % ContactsPerWriter];
             _sent[contact.Uid] = version;
             var begun = Stopwatch.GetTimestamp();
-            using var answer = await client.PutContactAsync(contact.Uid + ".vcf", TextOf(contact, version));
+            using var answer = await client.PutContactIfUnchangedAsync(contact.Uid + ".vcf", TextOf(contact, version), _tags.GetValueOrDefault(contact.Uid));
+            if (answer is { StatusCode: HttpStatusCode.PreconditionFailed } && _uncertain.Contains(contact.Uid))
+            {
+                // An earlier write with an unknown outcome has completed.
+                _tags[contact.Uid] = await client.FindETagAsync(contact.Uid + ".vcf");
+                continue;
+            }
+
+            Assert.False(answer is { StatusCode: HttpStatusCode.PreconditionFailed }, $"{contact.Uid} no longer has the ETag of its last acknowledged write.");
             Answered?.Invoke(Stopwatch.GetElapsedTime(begun), answer?.StatusCode);
             if (answer is { IsSuccessStatusCode: true })
             {
+                _tags[contact.Uid] = answer.Headers.ETag;
+                _uncertain.Remove(contact.Uid);
                 _acknowledged[contact.Uid] = version;
                 _history.Enqueue((contact.Uid, version, Stopwatch.GetTimestamp()));
                 Interlocked.Increment(ref _count);
             }
             else
             {
+                _uncertain.Add(contact.Uid);
                 await Task.Delay(TimeSpan.FromMilliseconds(10), CancellationToken.None);
             }
         }
@@ -86,7 +104,8 @@ internal sealed class AcknowledgedWrites(DavClient client, int writer)
         var contact = _contacts.Single(candidate => candidate.Uid == uid);
         Assert.True(
             stored is not null && Enumerable.Range(floor, _sent[uid] - floor + 1).Any(version => TextOf(contact, version) == stored),
-            $"{uid} was acknowledged at version {floor} over {Staleness.TotalSeconds:0} s before it was read as {(stored is null ? "missing" : NoteOf(stored))}.");
+            $"{uid} was acknowledged at version {floor} over {Staleness.TotalSeconds:0} s before it was read as {(stored is null ? "missing" : NoteOf(stored))}. "
+            + $"Acknowledged versions: {string.Join(", ", _history.Where(written => written.Uid == uid).Select(written => written.Version))}.");
     }
 
     /// <summary>Which contacts there are.</summary>

@@ -87,6 +87,7 @@ public sealed class RegionLossTests
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Fault")]
     public async Task Two_regions_that_take_no_writes_answer_503_and_service_resumes_by_itself()
     {
         await using var node = await NodeProcess.StartNewAsync(("Pim__Replication__ReplicaTimeout", $"{ReplicaTimeout}"));
@@ -102,7 +103,7 @@ public sealed class RegionLossTests
             {
                 var clock = Stopwatch.StartNew();
                 using var refused = await client.PutContactAsync(contacts[1].Uid + ".vcf", contacts[1].Text);
-                Assert.InRange(clock.Elapsed, TimeSpan.Zero, MaximumWait);
+                FaultTestSettings.AssertPromise(clock.Elapsed, MaximumWait);
                 Assert.Equal(HttpStatusCode.ServiceUnavailable, refused?.StatusCode);
                 Assert.NotNull(refused!.Headers.RetryAfter);
             }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using OrleansPim.ClusterTests.Clusters;
+using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
 
 namespace OrleansPim.ClusterTests.Faults;
@@ -19,14 +20,14 @@ public sealed class SiloFaultTests(AzuriteCluster cluster)
     {
         await cluster.IsWholeAsync();
         await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
-        await load.AcknowledgesAsync(FaultTestSettings.WarmUp, cluster.Processes);
+        var victim = await WarmUpAndFindBusiestSiloAsync(load);
 
         var fault = Stopwatch.GetTimestamp();
-        await cluster.Silos[0].KillAsync();
-        await ClusterLoad.ForAsync(FaultTestSettings.Watch);
+        await victim.KillAsync();
+        await Task.WhenAll(load.EachAcknowledgesAsync(cluster.Processes), ClusterLoad.ForAsync(FaultTestSettings.Watch));
         await load.AcknowledgesAsync(Warm, cluster.Processes);
 
-        Assert.InRange(await load.StopAsync(fault, "kill -9 of a silo"), TimeSpan.Zero, FaultTestSettings.AfterKill);
+        FaultTestSettings.AssertPromise(await load.StopAsync(fault, "kill -9 of a silo"), FaultTestSettings.AfterKill);
     }
 
     /// <summary>Goal: a hung silo is replaced, and answers nothing from the past when it wakes up. Method: SIGSTOP, and a client that asks it alone.</summary>
@@ -35,9 +36,8 @@ public sealed class SiloFaultTests(AzuriteCluster cluster)
     public async Task A_silo_that_hangs_is_replaced_and_ends_or_rejoins_when_it_goes_on()
     {
         await cluster.IsWholeAsync();
-        var victim = cluster.Silos[1];
         await using var load = await ClusterLoad.StartAsync(Subscribers, cluster.Gateways);
-        await load.AcknowledgesAsync(FaultTestSettings.WarmUp, cluster.Processes);
+        var victim = await WarmUpAndFindBusiestSiloAsync(load);
 
         // Asked at every moment, and so also with requests that it finds when it wakes up.
         await using var alone = await SingleSiloClient.ConnectAsync(victim, AzuriteCluster.Name);
@@ -46,22 +46,30 @@ public sealed class SiloFaultTests(AzuriteCluster cluster)
 
         var fault = Stopwatch.GetTimestamp();
         await victim.SignalAsync("STOP");
-        await ClusterLoad.ForAsync(FaultTestSettings.Hang);
-        await load.AcknowledgesAsync(Warm, cluster.Processes);
-        var woken = Stopwatch.GetTimestamp();
-        await victim.SignalAsync("CONT");
+        long woken;
+        try
+        {
+            // The victim's subscribers can commit only if the other silos declare it dead and take them over.
+            await Task.WhenAll(load.EachAcknowledgesAsync(cluster.Processes), ClusterLoad.ForAsync(FaultTestSettings.Hang));
+
+            // After this pause, the victim's memory is older than a read may be.
+            await ClusterLoad.ForAsync(AcknowledgedWrites.Staleness);
+        }
+        finally
+        {
+            woken = Stopwatch.GetTimestamp();
+            await victim.SignalAsync("CONT");
+        }
+
         await ClusterLoad.ForAsync(TimeSpan.FromSeconds(6));
-        await load.AcknowledgesAsync(Warm, cluster.Processes);
+        await load.EachAcknowledgesAsync(cluster.Processes);
 
         await enough.CancelAsync();
         var answers = await reading;
         var afterWaking = load.Meter.After(woken);
-
-        // With patient failure detection a short hang may be over before it is noticed.
-        var end = FaultTestSettings.IsFull ? woken : long.MaxValue;
-        var recovery = await load.StopAsync(fault, $"a silo that hangs for {FaultTestSettings.Hang.TotalSeconds:0} s", end);
-        Assert.InRange(recovery, TimeSpan.Zero, FaultTestSettings.AfterHang);
-        Assert.InRange(afterWaking, TimeSpan.Zero, FaultTestSettings.AfterHang);
+        var recovery = await load.StopAsync(fault, $"a silo that hangs for {Stopwatch.GetElapsedTime(fault, woken).TotalSeconds:0} s", woken);
+        FaultTestSettings.AssertPromise(recovery, FaultTestSettings.AfterHang);
+        FaultTestSettings.AssertPromise(afterWaking, FaultTestSettings.AfterHang);
         await Eventually.HoldsAsync("the silo has ended, or serves again", async () => victim.HasExited || await victim.IsReadyAsync(), victim.Log.ToString);
         TestContext.Current.TestOutputHelper?.WriteLine($"After it went on: 99 % after {afterWaking.TotalSeconds:0.0} s; asked alone it answered {answers} times, never from the past; the silo {(victim.HasExited ? $"ended with {victim.ExitCode}" : "serves again")}.");
     }
@@ -119,6 +127,24 @@ public sealed class SiloFaultTests(AzuriteCluster cluster)
         await load.StopAsync(begun, "a rolling restart of three silos");
         Assert.Equal(0, load.Meter.FailedSince(begun));
     }
+
+    // Placement may leave a silo without any of the load's subscribers, and the loss of such a silo would prove nothing.
+    private async Task<NodeProcess> WarmUpAndFindBusiestSiloAsync(ClusterLoad load)
+    {
+        var before = await CountCommitsAsync();
+        await load.AcknowledgesAsync(FaultTestSettings.WarmUp, cluster.Processes);
+        await load.EachAcknowledgesAsync(cluster.Processes);
+        var busiest = (Silo: cluster.Silos[0], Commits: 0.0);
+        await Eventually.HoldsAsync("a silo's metrics show commits of the load", async () =>
+        {
+            var after = await CountCommitsAsync();
+            busiest = cluster.Silos.Select((silo, index) => (Silo: silo, Commits: after[index] - before[index])).MaxBy(silo => silo.Commits);
+            return busiest.Commits > 0;
+        });
+        return busiest.Silo;
+    }
+
+    private Task<double[]> CountCommitsAsync() => Task.WhenAll(cluster.Silos.Select(async silo => CommitsIn(await silo.ReadAsync("metrics"))));
 
     private static double CommitsIn(string metrics) => metrics.Split('\n')
         .Where(line => line.StartsWith("pim_commits_total{", StringComparison.Ordinal) && line.Contains("committed", StringComparison.Ordinal))
