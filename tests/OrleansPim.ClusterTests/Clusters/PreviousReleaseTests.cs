@@ -1,105 +1,109 @@
 using System.Net;
 using OrleansPim.Client.Administration;
+using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.ClusterTests.Operators;
 
 namespace OrleansPim.ClusterTests.Clusters;
 
-/// <summary>Goal: an upgrade from release 0.2.0 is safe at every step. Method: a real build of that release beside this one.</summary>
-[Trait("Category", "Long")]
-public sealed class PreviousReleaseTests : IAsyncLifetime
+/// <summary>Goal: an upgrade from the previous release, and a rollback to it, lose nothing. Method: a real build of that release beside this one.</summary>
+[Trait("Category", "Slow")]
+public sealed class PreviousReleaseTests
 {
-    private const string Variable = "PIM_PREVIOUS_PROGRAM";
-    private const string Contact = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:bob\r\nFN:Bob\r\nN:Bob;;;;\r\nEND:VCARD\r\n";
+    private const string Version = "0.3.0";
+    private const int ContactsPerStep = 10;
 
-    private readonly ClusterProcesses _cluster = new();
-    private readonly string? _program = Environment.GetEnvironmentVariable(Variable);
+    private readonly Queue<SampleItem> _unused = new(new ContactSource(seed: 52).Take(10 * ContactsPerStep));
+    private readonly List<SampleItem> _acknowledged = [];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync()
+    [Fact]
+    public async Task Cluster_keeps_every_contact_through_a_rolling_upgrade_and_a_rollback()
     {
-        Assert.SkipWhen(_program is null, $"Set {Variable} to the OrleansPim.Silo.dll of release 0.2.0.");
-        var init = Previous("init");
+        var previous = Checkout.RequireRelease(Version);
+        await using var cluster = new ClusterProcesses();
+        var init = cluster.NewOfProgram(previous, "init");
         init.Launch();
         Assert.Equal(0, await init.WaitForExitAsync());
+        var (oldSilo, oldGateway) = (cluster.NewOfProgram(previous, "silo"), cluster.NewOfProgram(previous, "gateway"));
+        var (newSilo, newGateway) = (cluster.NewSilo(), cluster.NewGateway());
+        await Task.WhenAll(oldSilo.StartAsync(), oldGateway.StartAsync());
+        var account = await oldSilo.Administration.AddSubscriberAsync("ann", "phone", Stop);
+        await WriteAndReadAllAsync(oldGateway, account);
+
+        // Both versions are members of one cluster, and then the old gateway calls the new silo.
+        await newSilo.StartAsync();
+        await WriteAndReadAllAsync(oldGateway, account);
+        Assert.Equal(0, await oldSilo.StopAsync());
+        await WriteAndReadAllAsync(oldGateway, account);
+
+        await newGateway.StartAsync();
+        Assert.Equal(0, await oldGateway.StopAsync());
+        await WriteAndReadAllAsync(newGateway, account);
+
+        // The rollback: the old silo reads what the new one stored, and the new gateway calls it.
+        await oldSilo.StartAsync();
+        Assert.Equal(0, await newSilo.StopAsync());
+        await WriteAndReadAllAsync(newGateway, account);
+        await oldSilo.AllRegionsVoteAsync();
     }
 
-    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
-
-    /// <summary>The older silo keeps the head's summary, with the password's hash, as an unknown field.</summary>
     [Fact]
-    public async Task Password_that_the_previous_release_revokes_stops_working_at_this_one()
+    public async Task Upgraded_node_continues_the_old_vault_and_restores_the_backups_of_both_versions()
     {
-        var (older, newer, gateway) = (Previous("silo"), _cluster.NewSilo(), _cluster.NewGateway());
-        await Task.WhenAll(older.StartAsync(), newer.StartAsync(), gateway.StartAsync());
+        await using var node = new NodeProcess { Command = ["dotnet", Checkout.RequireRelease(Version)] };
+        await node.StartAsync();
+        var untouched = await node.Administration.AddSubscriberAsync("bob", "phone", Stop);
+        var bobsContact = _unused.Dequeue();
+        using var bobsPhone = new DavClient(node.Gateway, untouched);
+        await PutAsync(node, bobsPhone, bobsContact);
+        var account = await node.Administration.AddSubscriberAsync("ann", "phone", Stop);
+        await WriteAndReadAllAsync(node, account);
+        await BackUpAndStopAsync(node);
 
-        // A subscriber is activated on the silo that gets the first call.
-        using var phone = new DavClient(gateway.Gateway, await newer.Administration.AddSubscriberAsync("ann", "phone", Stop));
-        using var laptop = new DavClient(gateway.Gateway, await newer.Administration.AddDeviceAsync("ann", "laptop", Stop));
-        Assert.Equal(HttpStatusCode.Created, await AnswerAsync(() => phone.PutContactAsync("bob.vcf", Contact)));
-        await newer.StopAsync();
-        await older.Administration.RevokeDeviceAsync("ann", "phone", Stop);
-        await newer.StartAsync();
-        await older.StopAsync();
+        node.Command = null;
+        await node.StartAsync();
+        await WriteAndReadAllAsync(node, account);
+        await BackUpAndStopAsync(node);
 
-        Assert.Equal(HttpStatusCode.Unauthorized, await AnswerAsync(() => phone.ListAsync("contacts")));
-        Assert.Equal(Contact, await laptop.GetAsync("contacts", "bob.vcf"));
+        Directory.Delete(node.DataFolder, recursive: true);
+        node.Set("Pim__Role", "restore");
+        node.Launch();
+        Assert.True(await node.WaitForExitAsync() == 0, node.Log.ToString());
+        node.Unset("Pim__Role");
+        await node.StartAsync();
+        await WriteAndReadAllAsync(node, account);
+        Assert.Equal(bobsContact.Text, await bobsPhone.GetAsync("contacts", bobsContact.Uid + ".vcf"));
     }
 
-    [Fact]
-    public async Task Finalizing_waits_for_every_older_process_and_then_keeps_the_previous_release_out()
+    private static async Task BackUpAndStopAsync(NodeProcess node)
     {
-        var (silo, gateway, vault) = (Previous("silo"), Previous("gateway"), Previous("vault"));
-        var newer = _cluster.NewSilo("east", ("Pim__Vault__Url", vault.AdministrationAddress.ToString()));
-        await Task.WhenAll(silo.StartAsync(), gateway.StartAsync(), vault.StartAsync(), newer.StartAsync());
-
-        await RefusesAsync(newer, "These silos run an older version");
-        await silo.StopAsync();
-        await RefusesAsync(newer, "These gateways run an older version");
-        await gateway.StopAsync();
-        await RefusesAsync(newer, "runs an older version");
-        await vault.StopAsync();
-        await RefusesAsync(newer, "does not respond");
-        _cluster.NewVault(("Pim__Admin__Url", vault.AdministrationAddress.GetLeftPart(UriPartial.Authority))).Launch();
-        await Eventually.HoldsAsync("the upgrade is finalized", async () => await TryFinalizeAsync(newer) is null, _cluster.ToString);
-
-        silo.Launch();
-        await Eventually.HoldsAsync("the older silo says why it does not start", () => Task.FromResult(silo.Log.Contains("needs reader 4")), silo.Log.ToString);
-        Assert.False(await silo.IsReadyAsync());
-        await newer.AllRegionsVoteAsync();
+        var vault = await node.Administration.RunVaultAsync(Stop);
+        Assert.True(vault.Healthy, $"{vault}");
+        Assert.Equal(0, await node.StopAsync());
     }
 
-    private static Task RefusesAsync(NodeProcess silo, string reason) => Eventually.HoldsAsync($"finalizing is refused with '{reason}'", async () =>
+    private async Task WriteAndReadAllAsync(NodeProcess gateway, SubscriberAdded account)
     {
-        var refusal = await TryFinalizeAsync(silo);
-        Assert.NotNull(refusal);
-        return refusal.Contains(reason, StringComparison.Ordinal);
-    }, silo.Log.ToString);
-
-    private static async Task<string?> TryFinalizeAsync(NodeProcess silo)
-    {
-        try
+        using var phone = new DavClient(gateway.Gateway, account);
+        for (var index = 0; index < ContactsPerStep; index++)
         {
-            Assert.True((await silo.Administration.FinalizeUpgradeAsync(Stop)).Finalized);
-            return null;
+            var contact = _unused.Dequeue();
+            await PutAsync(gateway, phone, contact);
+            _acknowledged.Add(contact);
         }
-        catch (AdministrationException exception) when (exception.Error == AdministrationError.Refused)
-        {
-            return exception.Message;
-        }
+
+        Assert.Equal(_acknowledged.Count, (await phone.NamesAsync("contacts")).Count);
+        foreach (var contact in _acknowledged)
+            Assert.Equal(contact.Text, await phone.GetAsync("contacts", contact.Uid + ".vcf"));
     }
 
-    // While silos come and go, a gateway answers 503.
-    private async Task<HttpStatusCode?> AnswerAsync(Func<Task<HttpResponseMessage?>> send)
+    // While a silo joins or leaves, a gateway may answer 503, and a phone then repeats its request. Any other failure fails the test.
+    private static Task PutAsync(NodeProcess gateway, DavClient phone, SampleItem contact) => Eventually.HoldsAsync("a contact is stored", async () =>
     {
-        HttpStatusCode? status = null;
-        await Eventually.HoldsAsync("the gateway answers", async () =>
-        {
-            using var answer = await send();
-            return (status = answer?.StatusCode) is not (null or HttpStatusCode.ServiceUnavailable);
-        }, _cluster.ToString);
-        return status;
-    }
-
-    private NodeProcess Previous(string role) => _cluster.NewOfProgram(_program!, role);
+        using var answer = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(answer is { IsSuccessStatusCode: true } or { StatusCode: HttpStatusCode.ServiceUnavailable }, $"{answer?.StatusCode}\n{gateway.Log}");
+        return answer is { IsSuccessStatusCode: true };
+    }, gateway.Log.ToString);
 }

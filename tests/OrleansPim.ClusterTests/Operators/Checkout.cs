@@ -29,4 +29,12 @@ internal static class Checkout
 
     /// <summary>The configuration of this build.</summary>
     public static string Build => new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
+
+    /// <summary>Returns the node's program of a released version, or skips the test if <c>.ci/release</c> has not built it.</summary>
+    public static string RequireRelease(string version)
+    {
+        var program = Path.Combine(Root, ".ci", "bin", "releases", version, "OrleansPim.Silo.dll");
+        Assert.SkipUnless(File.Exists(program), $"Version {version} is not built. Run 'bash .ci/release {version}'.");
+        return program;
+    }
 }
