@@ -74,7 +74,7 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var done = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
-        var waiting = ServeWaitingAsync(phase, done.Token, stop.Token);
+        var waiting = ServeWaitingAsync(phase, done, stop.Token);
         var running = new Queue<Task<RestoredRange>>();
         try
         {
@@ -133,7 +133,7 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
     }
 
     // A subscriber that is restored here is done again in its turn, which finds the head and only reports.
-    private async Task ServeWaitingAsync(RestorePhase phase, CancellationToken done, CancellationToken cancellationToken)
+    private async Task ServeWaitingAsync(RestorePhase phase, CancellationTokenSource done, CancellationToken cancellationToken)
     {
         var served = new HashSet<string>(StringComparer.Ordinal);
         while (!done.IsCancellationRequested)
@@ -153,7 +153,10 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
             }
 
             if (next.Count < WaitingLanes)
-                await Task.Delay(WaitingInterval, time, done).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            {
+                await Task.Delay(WaitingInterval, time, done.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            }
         }
     }
 

@@ -20,8 +20,11 @@ internal readonly record struct VaultRange(long Offset, int Length)
         // Azurite answers a range that begins at the end of the file with no bytes, where others answer 416.
         if (body.Length == 0 && contentRange == FormattableString.Invariant($"bytes {Offset}-{Offset - 1}/{Offset}"))
             return body;
+
+        // Without the header, a short part from the middle of a file cannot be told from one that a proxy cut.
+        var requested = Last - Offset + 1;
         var matches = string.IsNullOrEmpty(contentRange)
-            ? (status == 200 && Offset == 0) || (status == 206 && body.Length <= Last - Offset + 1)
+            ? (status == 200 && Offset == 0) || (status == 206 && (Offset == 0 ? body.Length <= requested : body.Length == requested))
             : ContentRangeHeaderValue.TryParse(contentRange, out var range) && range.From == Offset
                 && range.To == Math.Min(Last, (range.Length ?? long.MaxValue) - 1) && body.Length == range.To - Offset + 1;
         return !matches ? null : body.Length <= Length ? body : body[..Length];

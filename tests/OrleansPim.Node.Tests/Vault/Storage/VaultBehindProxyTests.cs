@@ -28,7 +28,8 @@ public sealed class VaultBehindProxyTests
         [
             ScriptedServer.Answer("200 OK", "", Html),
             ScriptedServer.Answer("200 OK", Own, "0123456789"),
-            ScriptedServer.Answer("206 Partial Content", Own, "4567"),
+            ScriptedServer.Answer("206 Partial Content", Own, "45"),
+            ScriptedServer.Answer("206 Partial Content", Own, "456789"),
             ScriptedServer.Answer("206 Partial Content", $"{Own}Content-Range: bytes 0-3/10\r\n", "0123"),
             ScriptedServer.Answer("206 Partial Content", $"{Own}Content-Range: bytes 4-5/10\r\n", "45"),
             ScriptedServer.Answer("206 Partial Content", $"{Own}Content-Range: bytes 4-7/10\r\n", "45"),
@@ -79,6 +80,16 @@ public sealed class VaultBehindProxyTests
         using var connection = (IDisposable)store;
 
         Assert.Equal("0123", Encoding.ASCII.GetString((await store.ReadAsync("packs/1", 0, 4, Stop))!));
+    }
+
+    [Theory, InlineData("S3"), InlineData("Azure")]
+    public async Task A_part_of_the_requested_length_needs_no_range_header(string kind)
+    {
+        await using var server = new ScriptedServer(ScriptedServer.Answer("206 Partial Content", Own, "4567"));
+        var store = Open(kind, server);
+        using var connection = (IDisposable)store;
+
+        Assert.Equal("4567", Encoding.ASCII.GetString((await store.ReadAsync("packs/1", 4, 4, Stop))!));
     }
 
     private static async Task BlamesTheProxyAsync(string kind, ScriptedServer server, Func<IVaultStore, Task> act)
