@@ -17,11 +17,12 @@ internal static class SnapshotReader
     /// <exception cref="CorruptReplicasException">Lost, or not what the reference names.</exception>
     public static Task<TState> ReadAsync<TState>(LedgerBlobs blobs, SnapshotReference reference, bool mayBePartial, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState> =>
-        ReadAsync<TState>(hash => blobs.Blobs.ReadAsync(blobs.Keys.Snapshot(hash), hash, cancellationToken), reference, mayBePartial);
+        ReadAsync(hash => blobs.Blobs.ReadAsync(blobs.Keys.Snapshot(hash), hash, cancellationToken), reference, mayBePartial, TState.NewBuilder());
 
-    /// <summary>Reads a snapshot from any source of blobs.</summary>
+    /// <summary>Reads a snapshot from any source of blobs into a new builder.</summary>
     /// <exception cref="CorruptReplicasException">Lost, or not what the reference names.</exception>
-    public static async Task<TState> ReadAsync<TState>(Func<BlobHash, Task<ReadOnlyMemory<byte>>> readAsync, SnapshotReference reference, bool mayBePartial)
+    public static async Task<TState> ReadAsync<TState>(
+        Func<BlobHash, Task<ReadOnlyMemory<byte>>> readAsync, SnapshotReference reference, bool mayBePartial, ILedgerStateBuilder<TState> builder)
         where TState : class, ILedgerState<TState>
     {
         var hash = BlobHash.Of(reference.Sha256);
@@ -34,7 +35,6 @@ internal static class SnapshotReader
             throw new CorruptReplicasException($"Snapshot {hash} defers more chunks than it has.");
 
         var skipped = mayBePartial ? (int)snapshot.DeferredChunks : 0;
-        var builder = TState.NewBuilder();
         Add(builder, snapshot.Records);
         foreach (var run in snapshot.Chunks.SkipLast(skipped).Chunk(LedgerBlobs.ReadConcurrency))
         {

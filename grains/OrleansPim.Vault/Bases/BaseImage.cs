@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
@@ -27,7 +28,7 @@ internal sealed record BaseImage(SnapshotReference Reference, IReadOnlyDictionar
     /// <summary>Decrypts and parses the state of a history's base.</summary>
     /// <param name="history">A history that has a base.</param>
     /// <param name="keys">The subscribers' keys.</param>
-    /// <param name="mayBePartial">Whether the bodies of items stay unparsed.</param>
+    /// <param name="mayBePartial">Whether the bodies of items and the remembered requests stay unparsed. Such a state must never be stored.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns><see langword="null"/> if its key is gone, or this version cannot use it.</returns>
     /// <exception cref="Storage.VaultUnavailableException">The keys cannot be read.</exception>
@@ -44,10 +45,11 @@ internal sealed record BaseImage(SnapshotReference Reference, IReadOnlyDictionar
             var snapshot = BaseSnapshot.Parser.ParseFrom(bytes);
             var reference = SnapshotReference.Parser.ParseFrom(snapshot.Reference);
             var blobs = snapshot.Blobs.Select(blob => (Hash: BlobHash.Of(blob.Span), blob.Memory)).DistinctBy(blob => blob.Hash).ToDictionary();
-            var state = await SnapshotReader.ReadAsync<SubscriberState>(
+            var state = await SnapshotReader.ReadAsync(
                 hash => Task.FromResult(blobs.TryGetValue(hash, out var blob) ? blob : throw new CorruptReplicasException("A base lacks a blob.")),
                 reference,
-                mayBePartial);
+                mayBePartial,
+                mayBePartial ? new BuilderWithoutRequests() : SubscriberState.NewBuilder());
             return new BaseImage(reference, blobs, new LedgerMemory<SubscriberState>(state, stored.Chain));
         }
         catch (Exception exception) when (exception is InvalidProtocolBufferException or CorruptReplicasException)
@@ -103,5 +105,23 @@ internal sealed record BaseImage(SnapshotReference Reference, IReadOnlyDictionar
         if (history.Acceptance is { } acceptance)
             (record.AcceptedAt, record.AcceptedReason) = (acceptance.At.UtcTicks, acceptance.Reason);
         return record;
+    }
+
+    /// <summary>Skips the remembered requests, which take half of the parsing. A restore copies them with the snapshot, and a summary has none.</summary>
+    private sealed class BuilderWithoutRequests : ILedgerStateBuilder<SubscriberState>
+    {
+        private static readonly byte RequestTag = (byte)WireFormat.MakeTag(StateRecord.RequestFieldNumber, WireFormat.WireType.LengthDelimited);
+
+        private readonly SubscriberStateBuilder _builder = new();
+
+        public void Add(ReadOnlyMemory<byte> record)
+        {
+            if (!record.Span.StartsWith(RequestTag))
+                _builder.Add(record);
+        }
+
+        public SubscriberState Build() => _builder.Build();
+
+        public SubscriberState BuildPartial() => _builder.BuildPartial();
     }
 }
