@@ -36,7 +36,9 @@ internal static class SaltedCipher
         using var aes = Open(secret, bytes, out var vector);
         try
         {
-            return aes.DecryptCbc(bytes[start..], vector);
+            // Without a destination, the shared pool would keep a buffer of this size for each thread.
+            var padded = new byte[bytes.Length - start];
+            return padded[..aes.DecryptCbc(bytes[start..], vector, padded)];
         }
         catch (CryptographicException)
         {

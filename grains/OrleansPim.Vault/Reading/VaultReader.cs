@@ -129,7 +129,9 @@ internal sealed class VaultReader : IAsyncDisposable
         await OpenAsync(days, cancellationToken);
 
         var runs = days.Where(day => _days[day.Date] is not null).Select(day => (day.Date, _days[day.Date]!.Value.Files)).ToList();
-        range = range.Take(Scratch.RangeLength, part => bases.Estimate(part) + _sort.Estimate(part) + runs.Sum(run => run.Files.Estimate(part)));
+
+        // Scratch files count twice: a smaller range costs no requests there, and a range of few long histories may be twice its estimate.
+        range = range.Take(Scratch.RangeLength, part => bases.Estimate(part) + (2 * _sort.Estimate(part)) + runs.Sum(run => run.Files.Estimate(part)));
         var reading = TryReadBasesAsync(bases, range, cancellationToken);
         var pieces = TryReadRunsAsync(runs, range, cancellationToken);
         await Task.WhenAll(reading, pieces);

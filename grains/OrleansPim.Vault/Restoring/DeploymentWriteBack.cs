@@ -45,12 +45,14 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
         var lanes = (int)Math.Clamp(ParsedLength * range.Subscribers.Count / (1 + range.Subscribers.Sum(backup => backup.Length)), 2, MaximumLanes);
         await Parallel.ForEachAsync(range.Subscribers, Among(lanes, cancellationToken), async (backup, stop) =>
         {
-            if (await RetryAsync(phase, backup, isLight: true, stop) is { } outcome)
+            if (backup.Length <= ParsedLength / 4 && await RetryAsync(phase, backup, isLight: true, stop) is { } outcome)
                 outcomes[backup.Subscriber.Value] = outcome;
             else
                 heavy.Enqueue(backup);
         });
-        await Parallel.ForEachAsync(heavy, Among(phase == RestorePhase.Current ? 2 : 4, cancellationToken), async (backup, stop) =>
+
+        // Two ranges overlap, and the replay of a year's history takes some 20 MB.
+        await Parallel.ForEachAsync(heavy, Among(phase == RestorePhase.Current ? 1 : 4, cancellationToken), async (backup, stop) =>
             outcomes[backup.Subscriber.Value] = (await RetryAsync(phase, backup, isLight: false, stop))!.Value);
 
         foreach (var id in phase == RestorePhase.Current ? expected.Where(id => !outcomes.ContainsKey(id)) : [])
@@ -85,7 +87,7 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
     private async Task<Outcome?> TryRestoreAsync(SubscriberBackup backup, bool isLight, CancellationToken cancellationToken)
     {
         var history = backup.TryLoad();
-        if (isLight && (history is null || LengthOf(history) > LightLength || backup.Length > ParsedLength / 4))
+        if (isLight && (history is null || LengthOf(history) > LightLength))
             return null;
         if (history is { Base: not null } && await BaseImage.TryOpenAsync(history, vault.Keys, mayBePartial: true, cancellationToken) is { } image
             && await _current.TryRunAsync(history, image, cancellationToken))
