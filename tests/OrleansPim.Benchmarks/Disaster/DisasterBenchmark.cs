@@ -112,7 +112,7 @@ internal sealed class DisasterBenchmark(int subscribers, string kept, string wor
     {
         var step = await DisasterStep.MeasureAsync(kind, vault, work, count, stop);
         AnsiConsole.WriteLine(
-            $"{kind} of {count:N0}: {step.Elapsed.TotalSeconds:0.0} s, {step.Cpu.TotalSeconds:0.0} s of CPU, {step.RegionRequests:N0} region requests; "
+            $"{kind}: {step.Elapsed.TotalSeconds:0.0} s, {step.Cpu.TotalSeconds:0.0} s of CPU, {step.RegionRequests:N0} region requests; "
             + $"vault: {step.Vault}, {step.Vault.ReadBytes / 1e6:N0} MB read; live heap {step.MedianHeap >> 20} MiB, at most {step.PeakHeap >> 20}");
         return step;
     }

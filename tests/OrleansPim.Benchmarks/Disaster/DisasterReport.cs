@@ -72,14 +72,16 @@ internal sealed class DisasterReport(int subscribers, TestFigures tests, StepFig
 
     private (string, string)[] SecondPhase()
     {
-        var scale = Million * PhotoBytes / photos.Bytes;
+        var (scale, megabytes) = (Million * PhotoBytes / photos.Bytes, photos.Bytes / 1e6);
+        var count = Math.Min(subscribers, DisasterStep.HistorySample);
+        var (cpu, elapsed) = (older.Cpu / count, older.Elapsed / count);
         return
         [
-            ("phase 2: requests per subscriber", $"{(double)older.Vault.Count() / subscribers:0} to the vault, {older.RegionRequests / subscribers} to regions"),
-            ("phase 2: CPU per subscriber", $"{older.Cpu.TotalMilliseconds / subscribers:0} ms"),
-            ("phase 2: time, and CPU", $"{Text(older.Elapsed)}, {Text(older.Cpu)}"),
-            ("a million: history, by CPU and at this process's rate", $"{Text(older.Cpu * Scale / Cores)}, {Text(older.Elapsed * Scale / Machines)}"),
-            ("photos: MB a second, and per CPU second", $"{photos.Bytes / 1e6 / photos.Step.Elapsed.TotalSeconds:0}, {photos.Bytes / 1e6 / photos.Step.Cpu.TotalSeconds:0}"),
+            ("phase 2: requests per subscriber", $"{older.Vault.Count() / count} to the vault, {older.RegionRequests / count} to regions"),
+            ("phase 2: CPU per subscriber", $"{cpu.TotalMilliseconds:0} ms"),
+            ($"phase 2 of {count}: time, and CPU", $"{Text(older.Elapsed)}, {Text(older.Cpu)}"),
+            ("a million: history, by CPU and at this process's rate", $"{Text(cpu * Million / Cores)}, {Text(elapsed * Million / Machines)}"),
+            ("photos: MB a second, and per CPU second", $"{megabytes / photos.Step.Elapsed.TotalSeconds:0}, {megabytes / photos.Step.Cpu.TotalSeconds:0}"),
             ($"a million with {PhotoBytes / 1e6} MB of photos: by CPU", Text(photos.Step.Cpu * scale / Cores)),
             ("the same at this process's rate", Text(photos.Step.Elapsed * scale / Machines)),
             ("the same by a network of 10 Gbit/s a machine", Text(TimeSpan.FromSeconds(Million * PhotoBytes * Regions / Machines / BytesPerSecond))),

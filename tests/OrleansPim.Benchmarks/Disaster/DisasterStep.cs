@@ -24,6 +24,9 @@ internal sealed class DisasterStep(MeasuredVault vault, string work, int subscri
 
     /// <summary>The machines of the extrapolation, each of which restores one shard.</summary>
     public const int Shards = 8;
+
+    /// <summary>The second phase is measured on at most this many subscribers, because it takes several times as long as the first.</summary>
+    public const int HistorySample = 200;
     private const string ResultFile = "step.json";
 
     /// <summary>What is added to each request to the vault or a region.</summary>
@@ -48,10 +51,13 @@ internal sealed class DisasterStep(MeasuredVault vault, string work, int subscri
     {
         var result = Path.Combine(work, ResultFile);
         File.Delete(result);
+
+        // The node's settings of the garbage collector decide what fits into the limit.
+        var (settings, program) = (MeasuredProcess.PathOf("OrleansPim.Silo.runtimeconfig.json"), MeasuredProcess.PathOf("OrleansPim.Benchmarks.dll"));
         await using var process = MeasuredProcess.Start(
             work,
-            [MeasuredProcess.PathOf("OrleansPim.Benchmarks.dll"), Name, $"{kind}", vault, work, $"{subscribers}"],
-            ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"), ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0"));
+            ["exec", "--runtimeconfig", settings, program, Name, $"{kind}", vault, work, $"{subscribers}"],
+            ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"));
         await process.WaitForExitAsync(cancellationToken);
         return File.Exists(result)
             ? JsonSerializer.Deserialize<StepFigures>(await File.ReadAllBytesAsync(result, cancellationToken))!
@@ -87,7 +93,10 @@ internal sealed class DisasterStep(MeasuredVault vault, string work, int subscri
         await using var reader = await VaultReader.OpenAsync(vault, scratch, IdRange.All, stop);
         var attempt = await regions.FormAsync(reader.View.Identity.Deployment, stop);
         var writeBack = new DeploymentWriteBack(regions.Settings, reader, attempt, new RestoreListener(lack => throw new InvalidOperationException(lack)));
-        var restore = new ShardRestore(reader, writeBack, board, IdRange.All, TimeProvider.System);
+        var end = kind == StepKind.History && subscribers > HistorySample
+            ? IdRange.PositionOf(InOrder(subscribers).ElementAt(HistorySample).Value)
+            : IdRange.Positions;
+        var restore = new ShardRestore(reader, writeBack, board, new IdRange(0, end), TimeProvider.System);
         if (kind == StepKind.History)
         {
             await restore.RunAsync(static _ => Task.CompletedTask, stop);

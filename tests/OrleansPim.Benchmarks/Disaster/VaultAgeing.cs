@@ -63,7 +63,7 @@ internal sealed class VaultAgeing
                 note = await TestAsync(writer, CountTested(note), cancellationToken);
             }
 
-            if (day % 30 == 0 || due > 0)
+            if (day % (due > 0 ? 7 : 60) == 0)
                 AnsiConsole.WriteLine($"  day {day + 1}: {CountTested(note)} bases, {Environment.CpuUsage.TotalTime.TotalSeconds:0} s of CPU");
         }
 
