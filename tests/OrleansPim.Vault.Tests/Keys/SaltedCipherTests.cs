@@ -19,7 +19,7 @@ public sealed class SaltedCipherTests
             Assert.NotEqual(encrypted, SaltedCipher.Encrypt(mine, content));
             Assert.Equal(content, SaltedCipher.TryDecrypt(mine, encrypted));
             Assert.False(content.Length > 0 && SaltedCipher.TryDecrypt(other, encrypted) is { } wrong && wrong.AsSpan().SequenceEqual(content));
-            Assert.Null(SaltedCipher.TryDecrypt(mine, encrypted[..(encrypted.Length - 1)]));
+            Assert.Null(SaltedCipher.TryDecrypt(mine, encrypted.AsSpan(..^1)));
         }
     }
 }

@@ -9,7 +9,6 @@ using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;
 using OrleansPim.Tests.Grains.Subscribers;
 using OrleansPim.Tests.Vault.Restoring;
-using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Rehearsing;
 using OrleansPim.Vault.Seals;

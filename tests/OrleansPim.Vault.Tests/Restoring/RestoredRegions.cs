@@ -1,6 +1,5 @@
 using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit.Regions;
-using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Sorted;
