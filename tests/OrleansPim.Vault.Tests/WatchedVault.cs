@@ -12,15 +12,18 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
 
     public Predicate<string> IsUnreadable { get; set; } = _ => false;
 
+    public Func<string, Task> BeforeRead { get; init; } = _ => Task.CompletedTask;
+
     public string Place => store.Place;
 
     public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => store.ListAsync(folder, cancellationToken);
 
-    public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken)
+    public async Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken)
     {
         Reads.Enqueue(name);
         ReadLengths.Enqueue(length);
-        return IsUnreadable(name) ? throw new VaultUnavailableException($"{name} cannot be read.") : store.ReadAsync(name, offset, length, cancellationToken);
+        await BeforeRead(name);
+        return IsUnreadable(name) ? throw new VaultUnavailableException($"{name} cannot be read.") : await store.ReadAsync(name, offset, length, cancellationToken);
     }
 
     public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>

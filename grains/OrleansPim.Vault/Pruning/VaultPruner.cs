@@ -124,7 +124,9 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         else if (!isDryRun)
         {
             var replacement = new PackReplacement(reader, source, plan, expired, newest);
-            expired = await replacement.RunAsync(time.GetUtcNow(), cancellationToken);
+
+            // Dated before the listing, so that the packs written since count later: a state after the end of an account would begin it anew.
+            expired = await replacement.RunAsync(horizon + retention, cancellationToken);
             result = result with { Written = replacement.Length };
         }
 

@@ -125,6 +125,32 @@ public sealed class PruningByRangeTests : IDisposable
         Assert.Equal(await _aged.Ann.ReadContentsAsync(), await (await new RestoredRegions(_aged.Vault.Store).RunAsync()).ReadContentsAsync());
     });
 
+    /// <summary>A state that follows the end of an account would begin it anew.</summary>
+    [Fact]
+    public Task An_account_that_ends_while_a_pruning_reads_stays_ended() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.PassAsync(days: 1);
+        var (index, keys) = (await _aged.Vault.ReadIndexAsync(), await _aged.Vault.OpenKeysAsync());
+        var end = new PackWriter(_aged.Vault.Store, VaultSample.Deployment, index.Newest, keys);
+        end.End(new LedgerId("bob"), index.Subscribers["bob"].Tip, keys.IdsOf("bob")[0]);
+        Task? ending = null;
+        var store = new WatchedVault(_aged.Vault.Store) { BeforeRead = name => name == index.Packs[0].Name.Path ? ending ??= EndAsync() : Task.CompletedTask };
+
+        var result = await new VaultPruner(store, _aged.Cluster.Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop);
+
+        Assert.NotEqual(0, result.Packs);
+        Assert.True((await _aged.Vault.ReadIndexAsync()).Subscribers["bob"].IsEnded);
+
+        async Task EndAsync()
+        {
+            _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(5));
+            await end.WriteAsync(_aged.Cluster.Time.GetUtcNow(), Stop);
+            _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(5));
+        }
+    });
+
     private async Task DeletePhotoLongAgoAsync()
     {
         await _aged.LiveAsync();
