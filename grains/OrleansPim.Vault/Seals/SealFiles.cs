@@ -44,12 +44,18 @@ internal sealed class SealFiles(IVaultStore store)
     public async Task<SealSheet?> ReadFirstAsync(CancellationToken cancellationToken)
     {
         var files = (await store.ListAsync(SealSheet.Folder, cancellationToken)).Where(file => file.Name is First or FirstCopy).OrderByDescending(file => file.Name == First).ToList();
+        var failures = new Dictionary<string, VaultUnavailableException>(StringComparer.Ordinal);
         foreach (var file in files)
         {
-            if (await TryReadAsync(file, cancellationToken) is { } bytes && SealSheet.TryRead(file.Name, bytes) is { Secret: { } secret } sheet && new SealKey(secret).HasSealed(SealSheet.Folder, bytes))
+            if (await TryReadAsync(file, failures, cancellationToken) is { } bytes && SealSheet.TryRead(file.Name, bytes) is { Secret: { } secret } sheet
+                && new SealKey(secret).HasSealed(SealSheet.Folder, bytes))
+            {
                 return sheet;
+            }
         }
 
+        if (failures.Values.FirstOrDefault() is { } failure)
+            throw failure;
         return files.Count == 0 ? null : throw new VaultRefusedException(
             $"{First} and {FirstCopy} in the vault {store.Place} are damaged, so forged files cannot be detected. "
             + "Restore one of them from a copy of the vault. "
@@ -62,20 +68,34 @@ internal sealed class SealFiles(IVaultStore store)
     public async Task<IReadOnlyList<SealSheet>> ReadMoreAsync(IReadOnlyList<string> secrets, CancellationToken cancellationToken)
     {
         var found = new Dictionary<string, SealSheet>(StringComparer.Ordinal);
+        var failures = new Dictionary<string, VaultUnavailableException>(StringComparer.Ordinal);
         foreach (var file in (await store.ListAsync(SealSheet.Folder, cancellationToken)).Where(file => file.Name is not (First or FirstCopy) && file.Name.EndsWith(".json", StringComparison.Ordinal)))
         {
             // A copy says the same.
-            var stem = file.Name.Split('.')[0];
-            if (!found.ContainsKey(stem) && await TryReadAsync(file, cancellationToken) is { } bytes && secrets.Any(secret => new SealKey(secret).HasSealed(PlaceOf(file.Name), bytes))
+            var stem = StemOf(file);
+            if (!found.ContainsKey(stem) && await TryReadAsync(file, failures, cancellationToken) is { } bytes
+                && secrets.Any(secret => new SealKey(secret).HasSealed(PlaceOf(file.Name), bytes))
                 && SealSheet.TryRead(file.Name, bytes) is { Secret: null } sheet)
             {
                 found.Add(stem, sheet);
             }
         }
 
-        return [.. found.Values];
+        return failures.Keys.FirstOrDefault(stem => !found.ContainsKey(stem)) is { } unread ? throw failures[unread] : [.. found.Values];
     }
 
-    private async Task<byte[]?> TryReadAsync(VaultFile file, CancellationToken cancellationToken) =>
-        file.Length <= Array.MaxLength ? await store.ReadAsync(file.Name, 0, (int)file.Length, cancellationToken) : null;
+    private static string StemOf(VaultFile file) => file.Name.Split('.')[0];
+
+    // A failure counts only if the other copy does not give the sheet either.
+    private async Task<byte[]?> TryReadAsync(VaultFile file, Dictionary<string, VaultUnavailableException> failures, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return file.Length <= Array.MaxLength ? await store.ReadAsync(file.Name, 0, (int)file.Length, cancellationToken) : null;
+        }
+        catch (VaultUnavailableException exception) when (failures.TryAdd(StemOf(file), exception))
+        {
+            return null;
+        }
+    }
 }

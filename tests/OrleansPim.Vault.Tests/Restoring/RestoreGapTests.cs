@@ -82,6 +82,20 @@ public sealed class RestoreGapTests : IDisposable
     });
 
     [Fact]
+    public Task An_unreadable_seal_file_is_read_from_its_copy_and_two_are_an_outage() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var store = new WatchedVault(_aged.Vault.Store) { IsUnreadable = name => name == $"{SealSheet.Folder}/first.json" };
+
+        var regions = new RestoredRegions(store);
+        await regions.RunAsync();
+
+        await _aged.AssertRestoredAsync(regions);
+        store.IsUnreadable = name => name.StartsWith($"{SealSheet.Folder}/", StringComparison.Ordinal);
+        await Assert.ThrowsAsync<VaultUnavailableException>(() => VaultSeals.ReadAsync(store, Stop));
+    });
+
+    [Fact]
     public Task An_outage_of_the_vault_interrupts_a_restore_and_makes_no_pack_damaged() => GrainScheduler.RunAsync(async () =>
     {
         await _aged.LiveAsync();
