@@ -65,14 +65,15 @@ internal sealed class PackLists
         return new PackLists(store, lists, only);
     }
 
-    /// <summary>Finds the newest pack that an authentic list names.</summary>
+    /// <summary>Finds the newest pack that an authentic list ends with, up to a time.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static async Task<(string List, PackName Pack)?> FindNewestAsync(IVaultStore store, VaultSeals seals, CancellationToken cancellationToken)
+    public static async Task<(string List, PackName Pack)?> FindNewestAsync(
+        IVaultStore store, VaultSeals seals, DateTimeOffset until, CancellationToken cancellationToken)
     {
         foreach (var file in (await store.ListAsync(Folder, cancellationToken)).Reverse())
         {
             if (await TryReadTableAsync(store, file, cancellationToken) is { } bytes && seals.Prove(file.Name, bytes)
-                && VaultJson.TryRead<ListTable>(bytes) is { Packs: [.., var last] } && PackName.TryParse(last.Name, out var name))
+                && VaultJson.TryRead<ListTable>(bytes) is { Packs: [.., var last] } && PackName.TryParse(last.Name, out var name) && name.Time <= until)
             {
                 return (file.Name, name);
             }

@@ -43,7 +43,11 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
     {
         var (outcomes, heavy) = (new ConcurrentDictionary<string, Outcome>(StringComparer.Ordinal), new ConcurrentQueue<SubscriberBackup>());
         var lanes = (int)Math.Clamp(ParsedLength * range.Subscribers.Count / (1 + range.Subscribers.Sum(backup => backup.Length)), 2, MaximumLanes);
-        await Parallel.ForEachAsync(range.Subscribers, Among(lanes, cancellationToken), async (backup, stop) =>
+
+        // The first phase may have restored a subscriber from a base whose packs are all gone.
+        var absent = phase == RestorePhase.Current ? [] : expected.Except(range.Subscribers.Select(backup => backup.Subscriber.Value), StringComparer.Ordinal)
+            .Select(id => new SubscriberBackup(new LedgerId(id), IdRange.PositionOf(id), [], vault.View.Listing));
+        await Parallel.ForEachAsync(range.Subscribers.Concat(absent), Among(lanes, cancellationToken), async (backup, stop) =>
         {
             if (await RetryAsync(phase, backup, isLight: true, stop) is { } outcome)
                 outcomes[backup.Subscriber.Value] = outcome;
@@ -109,14 +113,12 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
 
     private async Task<Outcome?> TryCompleteAsync(VaultHistory history, bool isLight, CancellationToken cancellationToken)
     {
-        if (!history.HasData)
-            return default(Outcome);
         if (isLight && LengthOf(history) + history.Content.Values.Sum(stored => (long)stored.Piece.Length) > LightLength)
             return null;
         var lacks = await _history.RunAsync(history, cancellationToken);
         foreach (var lack in lacks)
             Tell($"{history.Subscriber.Value} is missing {lack}.");
-        return new Outcome(IsRestored: true, lacks.Count > 0);
+        return new Outcome(IsRestored: history.HasData || lacks.Count > 0, lacks.Count > 0);
     }
 
     private async Task<string> ExplainAsync(VaultHistory history, string lack, CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ namespace OrleansPim.Vault.Restoring;
 /// <remarks>
 /// The history is written first, and counts only if its chain of hashes ends in the entry that the placeholder names. One commit of the head then
 /// replaces the placeholder, and changes no entry. It fences the grain like any second writer, and is repeated if the grain was faster. No blob can be
-/// condemned in between, because a collection has to read the whole history. Repeating all of it is harmless. Thread-safe.
+/// condemned in between, because a collection has to read the whole history. Repeating all of it is harmless, and reports the same. Thread-safe.
 /// </remarks>
 internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs, RestoreAttempt attempt)
 {
@@ -27,7 +27,7 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
         await ReadHeadAsync(id, cancellationToken) is { } head && await PendingHistory.FindAsync(settings.NewBlobs(id), head, cancellationToken) is not null;
 
     /// <summary>Completes a subscriber.</summary>
-    /// <param name="history">All pieces of the subscriber.</param>
+    /// <param name="history">All pieces of the subscriber. If there are none, a pending history is given up.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <returns>What could not be restored, each as part of a sentence.</returns>
     /// <exception cref="ReplicationException">It is not complete; run it again.</exception>
@@ -36,9 +36,20 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
     {
         var (blobs, lacks) = (settings.NewBlobs(history.Subscriber), new List<string>());
         if (await ReadHeadAsync(history.Subscriber, cancellationToken) is not { } head)
-            return ["all data: the first phase did not find this subscriber. Restore it with pim vault restore and its id"];
-        if (await PendingHistory.FindAsync(blobs, head, cancellationToken) is { } pending)
-            lacks.AddRange(await WriteHistoryAsync(history, head, pending.End, cancellationToken));
+            return history.HasData ? ["all data: the first phase did not find this subscriber. Restore it with pim vault restore and its id"] : [];
+        var pending = await PendingHistory.FindAsync(blobs, head, cancellationToken);
+
+        // The first phase may have run in another process, which could not read a pack.
+        if (history.Pieces.Concat(history.Others).Select(stored => stored.Piece).MaxBy(piece => piece.Last) is { LastHash: { } hash } newest
+            && newest.Last > (pending?.End.Sequence ?? head.Beginning?.Sequence ?? 0)
+            && !await blobs.ContainsAsync(head, new EntryChain(newest.Last, hash), cancellationToken))
+        {
+            lacks.Add($"the changes up to {newest.Last}, which only the packs have. Restore them with pim vault restore and the subscriber's id");
+        }
+
+        var lost = pending is null ? FindGivenUp(history, head) : await WriteHistoryAsync(history, pending.End, cancellationToken);
+        if (lost is not null && !history.IsEnded)
+            lacks.Add($"the history up to change {lost}, so earlier states cannot be restored. The current items are complete");
         if (await ContentCopy.RunAsync(settings, packs, history.Subscriber, history.Content.Values, cancellationToken) is [var first, ..] damaged)
             lacks.Add($"{DescribeContent(damaged.Count)}. {first.Message.TrimEnd('.')}");
         return lacks;
@@ -50,9 +61,18 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
         return await register.ReadAsync(cancellationToken) is { } value ? LedgerHead.Read(id, value.Payload) : null;
     }
 
-    private async Task<List<string>> WriteHistoryAsync(VaultHistory history, LedgerHead head, EntryChain end, CancellationToken cancellationToken)
+    // A history that was given up earlier begins with the snapshot of a base, although no pack begins there. All other snapshots of a restore have its time.
+    private long? FindGivenUp(VaultHistory history, LedgerHead head) =>
+        head.Beginning is { } beginning && beginning.TimeUnixMs != attempt.StartedAt.ToUnixTimeMilliseconds()
+        && !history.Pieces.Concat(history.Others).Any(stored =>
+            stored.Piece.Kind is PieceKind.State or PieceKind.Accepted && stored.Piece.Last == beginning.Sequence && stored.Pack.Name.Time <= attempt.StartedAt)
+            ? beginning.Sequence
+            : null;
+
+    // Returns the entry up to which the history is lost, if it is.
+    private async Task<long?> WriteHistoryAsync(VaultHistory history, EntryChain end, CancellationToken cancellationToken)
     {
-        var (blobs, lacks, isReached) = (settings.NewBlobs(history.Subscriber), new List<string>(), false);
+        var (blobs, isReached) = (settings.NewBlobs(history.Subscriber), false);
         var replay = new HistoryReplay(packs, history, SubscriberState.Empty, new HistoryMoment(end.Sequence, null)) { Applies = false };
         var writer = new HistoryWriter(blobs, settings, attempt);
         await foreach (var run in replay.ReadAsync(cancellationToken))
@@ -61,18 +81,13 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
             isReached |= replay.Lost.Count == 0 && run.Any(entry => entry.Chain == end);
         }
 
-        if (!isReached && replay.Beginning?.Chain != end)
-            lacks.Add($"the history up to change {end.Sequence}, so earlier states cannot be restored. The current items are complete");
-        if (replay.Chain.Sequence > end.Sequence && !await blobs.ContainsAsync(head, replay.Chain, cancellationToken))
-            lacks.Add($"the changes up to {replay.Chain.Sequence}, which only the packs have. Restore them with pim vault restore and the subscriber's id");
-
         var older = isReached ? await writer.FlushAsync(cancellationToken) : [];
         var first = isReached && replay.Beginning is { } state
             ? (await SnapshotWriter.WriteAsync(blobs, state.State, state.Chain, attempt.StartedAt, cancellationToken)).Reference
             : null;
         await CommitAsync(blobs, writer, older, first, cancellationToken);
         await blobs.Blobs.Background.WhenIdleAsync(ContentCopy.LaggardPatience, settings.Time);
-        return lacks;
+        return isReached || replay.Beginning?.Chain == end ? null : end.Sequence;
     }
 
     private async Task CommitAsync(

@@ -38,11 +38,16 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
                 gaps.Add($"Pack {pack.Pack} was skipped because it is not authenticated (no seal). It claims to have newer changes than those restored.");
         }
 
-        if (await FindNewerAsync(vault, cancellationToken) is { } newer)
-            gaps.Add(newer);
         var unusable = findings.Unusable.ToHashSet(StringComparer.Ordinal);
         var newest = vault.View.Listing.Days.Reverse().SelectMany(day => day.Packs.Reverse())
             .FirstOrDefault(pack => pack.Name.Time <= startedAt && !unusable.Contains(pack.Name.ToString()));
+        var newer = await FindNewerAsync(vault.View, findings.Newest, DateTimeOffset.MaxValue, cancellationToken);
+
+        // A backup of the restored regions names the newest pack that was left, and would hide the loss of those after it.
+        if (newer is null && findings.Newest?.Time > startedAt)
+            newer = await FindNewerAsync(vault.View, newest?.Name, startedAt, cancellationToken);
+        if (newer is not null)
+            gaps.Add(newer);
         var unsealed = await VaultInventory.FindUnsealedAsync(store, vault.View.Seals, findings.Unsealed.Select(pack => pack.Pack), cancellationToken);
         return new VaultAudit((newest?.Name ?? findings.Newest)?.Time, gaps, unsealed);
     }
@@ -59,24 +64,23 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
     }
 
     // Each pack names the one before it, which shows every gap but one at the end. These files show that one.
-    private static async Task<string?> FindNewerAsync(VaultReader vault, CancellationToken cancellationToken)
+    private static async Task<string?> FindNewerAsync(VaultView view, PackName? newest, DateTimeOffset until, CancellationToken cancellationToken)
     {
-        var (view, newest) = (vault.View, vault.Findings.Newest);
         var store = new CheckedReads(view.Store, maximumUnreadable: int.MaxValue);
         var named = new List<(string File, DateTimeOffset Time)>();
-        if (await view.Runs.FindNewerAsync(newest, cancellationToken) is var (manifest, pack))
+        if (await view.Runs.FindNewerAsync(newest, until, cancellationToken) is var (manifest, pack))
             named.Add((manifest, pack.Time));
-        if (await PackLists.FindNewestAsync(store, view.Seals, cancellationToken) is var (list, listed))
+        if (await PackLists.FindNewestAsync(store, view.Seals, until, cancellationToken) is var (list, listed))
             named.Add((list, listed.Time));
-        if (await Checkpoint.FindAsync(view.Store, view.Seals, DateTimeOffset.MaxValue, cancellationToken) is { } checkpoint
+        if (await Checkpoint.FindAsync(view.Store, view.Seals, until, cancellationToken) is { } checkpoint
             && PackName.TryParse(checkpoint.Through[(PackName.Folder.Length + 1)..], out var through))
         {
             named.Add((checkpoint.Name, through.Time));
         }
 
-        if (await VerificationNote.ReadAsync(view.Store, view.Seals, DateTimeOffset.MaxValue, cancellationToken) is var (note, name))
+        if (await VerificationNote.ReadAsync(view.Store, view.Seals, until, cancellationToken) is var (note, name))
             named.AddRange(note.Current.Concat(note.Previous).Select(span => (name, span.Through)));
-        foreach (var file in view.Bases.Files.Reverse().TakeWhile(file => !(file.Through <= newest?.Time)))
+        foreach (var file in view.Bases.Files.Reverse().SkipWhile(file => file.Through > until).TakeWhile(file => !(file.Through <= newest?.Time)))
         {
             if (!await view.Bases.IsAuthenticAsync(file.File, cancellationToken))
                 continue;
@@ -84,6 +88,7 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
             break;
         }
 
+        named.RemoveAll(one => one.Time > until);
         return named.Count > 0 && named.MaxBy(one => one.Time) is var last && !(last.Time <= newest?.Time) && !await HasArrivedAsync(view, last.Time, cancellationToken)
             ? FormattableString.Invariant($"The newest packs are missing or unusable: {last.File} names one of {last.Time:u}, and the newest usable one is ")
                 + FormattableString.Invariant($"of {newest?.Time:u}. If this vault is a copy, complete the copy, and restore into new regions.")

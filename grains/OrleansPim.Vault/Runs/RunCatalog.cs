@@ -45,15 +45,18 @@ internal sealed class RunCatalog
         return runs;
     }
 
-    /// <summary>Finds the newest pack that an authentic manifest names, among the days from that of a given pack on.</summary>
+    /// <summary>Finds the newest pack that an authentic manifest names, after a given pack and up to a time.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task<(string File, PackName Pack)?> FindNewerAsync(PackName? newest, CancellationToken cancellationToken)
+    public async Task<(string File, PackName Pack)?> FindNewerAsync(PackName? newest, DateTimeOffset until, CancellationToken cancellationToken)
     {
         var day = newest is { } known ? $"{RunManifest.Folder}/{PackName.TextOf(known.Time)[..8]}" : string.Empty;
         foreach (var file in Files.Reverse().TakeWhile(file => string.CompareOrdinal(file.Name, day) >= 0))
         {
-            if (PackName.TryParse((await RunManifest.TryReadAsync(_store, file, _seals, cancellationToken))?.Newest, out var named) && !(named.Time <= newest?.Time))
+            if (PackName.TryParse((await RunManifest.TryReadAsync(_store, file, _seals, cancellationToken))?.Newest, out var named)
+                && !(named.Time <= newest?.Time) && named.Time <= until)
+            {
                 return (file.Name, named);
+            }
         }
 
         return null;
