@@ -23,7 +23,9 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
         Reads.Enqueue(name);
         ReadLengths.Enqueue(length);
         await BeforeRead(name);
-        return IsUnreadable(name) ? throw new VaultUnavailableException($"{name} cannot be read.") : await store.ReadAsync(name, offset, length, cancellationToken);
+        return IsUnreadable(name)
+            ? throw new VaultUnavailableException($"{name} cannot be read.")
+            : await store.ReadAsync(name, offset, length, cancellationToken);
     }
 
     public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>
