@@ -28,6 +28,7 @@ internal sealed class ExternalSort(ScratchSpace scratch, Func<IEnumerable<ReadOn
         if (_buffered < scratch.SortLength)
             return;
 
+        scratch.MakeRoom();
         var writer = NewWriter();
         await WriteAsync(_buffer, writer, combine, cancellationToken);
         _runs.Add((0, new SortedFiles(scratch.Store, await writer.CompleteAsync(IdRange.Positions, cancellationToken))));
@@ -83,6 +84,7 @@ internal sealed class ExternalSort(ScratchSpace scratch, Func<IEnumerable<ReadOn
 
     private async Task<List<SortedPart>> ReadAsync(List<(int Level, SortedFiles Files)> runs, IdRange range, CancellationToken cancellationToken)
     {
+        scratch.MakeRoom();
         var parts = new List<SortedPart>();
         try
         {

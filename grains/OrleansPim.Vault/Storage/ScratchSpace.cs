@@ -5,6 +5,7 @@ namespace OrleansPim.Vault.Storage;
 internal sealed class ScratchSpace(IPrunableVault store) : IDisposable
 {
     private long _names;
+    private bool _mayPause;
 
     /// <summary>Holds the files.</summary>
     public IPrunableVault Store => store;
@@ -18,6 +19,24 @@ internal sealed class ScratchSpace(IPrunableVault store) : IDisposable
     /// <summary>Uses a new folder, which is created only if it is needed.</summary>
     /// <param name="parent">The folder to create it in; empty for the system's temporary folder.</param>
     public static ScratchSpace In(string parent = "") => new(new ScratchFolder(parent.Length > 0 ? parent : Path.GetTempPath()));
+
+    /// <summary>The same for a process that serves no phones, so that <see cref="MakeRoom"/> may pause it.</summary>
+    /// <inheritdoc cref="In"/>
+    public static ScratchSpace ForJob(string parent) => new(In(parent).Store) { _mayPause = true };
+
+    /// <summary>Prepares for large arrays, if the heap limit is mostly taken by free memory.</summary>
+    /// <remarks>
+    /// With the node's threshold for large objects, the runtime keeps freed memory for small ones. A large array then fails under a limit of 128 MiB
+    /// with less than a third of it in use. Only an aggressive collection returns that memory.
+    /// </remarks>
+    public void MakeRoom()
+    {
+        if (_mayPause && GC.GetGCMemoryInfo() is var last
+            && last.TotalCommittedBytes > last.TotalAvailableMemoryBytes / 2 && last.HeapSizeBytes < last.TotalCommittedBytes * 2 / 3)
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        }
+    }
 
     /// <summary>A beginning for file names that has not been used yet.</summary>
     public string NewName() => FormattableString.Invariant($"sort/{Interlocked.Increment(ref _names)}");

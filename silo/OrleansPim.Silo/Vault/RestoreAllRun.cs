@@ -70,7 +70,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         // Without a pack, nobody would be back, and a node would start on regions in which nobody is known.
         if (await LostPacks.FindAsync(vault, cancellationToken) is { } gone)
             throw new VaultRefusedException($"{gone} Then run this command again. Nothing was changed.");
-        using var scratch = ScratchSpace.In(settings.Vault.ScratchPath);
+        using var scratch = ScratchSpace.ForJob(settings.Vault.ScratchPath);
         await using var reader = await VaultReader.OpenAsync(vault, scratch, shard.Range, cancellationToken);
         await report.WaitAsync(RefuseEmptyAsync(reader, shard, cancellationToken), () => RestoreAllReport.DescribeReading(reader), time, cancellationToken);
         var secrets = await ServiceSecrets.ReadAsync(vault, cancellationToken);

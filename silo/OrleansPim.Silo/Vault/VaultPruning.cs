@@ -19,7 +19,7 @@ internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
         using var connection = vault;
         try
         {
-            using var scratch = ScratchSpace.In(settings.Vault.ScratchPath);
+            using var scratch = ScratchSpace.ForJob(settings.Vault.ScratchPath);
             var result = await new VaultPruner(vault, time, settings.Vault.Retention) { Scratch = scratch }.RunAsync(settings.Vault.DryRun, cancellationToken);
             await console.WriteLineAsync(Describe(result));
         }

@@ -69,7 +69,7 @@ internal sealed class DisasterStep(MeasuredVault vault, string work, int subscri
     {
         if (GCSettings.IsServerGC || GC.GetGCMemoryInfo().TotalAvailableMemoryBytes != HeapLimit)
             throw new InvalidOperationException("The step needs the workstation garbage collector and its heap limit.");
-        using var scratch = ScratchSpace.In(work);
+        using var scratch = ScratchSpace.ForJob(work);
         using var done = new CancellationTokenSource();
         var store = new MeasuredVault(vault) { Distance = Distance, Overlay = new VaultFolder(Path.Combine(work, $"{kind}-overlay")) };
         var step = new DisasterStep(store, work, int.Parse(subscribers, CultureInfo.InvariantCulture), scratch, cancellationToken);
