@@ -12,6 +12,8 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
 
     public Predicate<string> IsUnreadable { get; set; } = _ => false;
 
+    public bool IsThrottling { get; init; }
+
     public Func<string, Task> BeforeRead { get; init; } = _ => Task.CompletedTask;
 
     public string Place => store.Place;
@@ -24,7 +26,7 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
         ReadLengths.Enqueue(length);
         await BeforeRead(name);
         return IsUnreadable(name)
-            ? throw new VaultUnavailableException($"{name} cannot be read.")
+            ? throw new VaultUnavailableException($"{name} cannot be read.") { IsThrottled = IsThrottling }
             : await store.ReadAsync(name, offset, length, cancellationToken);
     }
 

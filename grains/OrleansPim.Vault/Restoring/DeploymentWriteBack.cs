@@ -78,9 +78,16 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
                     ? await TryRestoreAsync(backup, isLight, cancellationToken)
                     : await TryCompleteAsync(backup.TryLoad()!, isLight, cancellationToken);
             }
-            catch (ReplicationException exception) when (exception is not CorruptReplicasException && number < MaximumAttempts)
+            catch (ReplicationException) when (number < MaximumAttempts)
             {
                 await Task.Delay(RetryDelay * number, settings.Time, cancellationToken);
+            }
+            catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+            {
+                // It would stop the shard again at every resume. Silos find the same damage, and keep the subscriber on hold.
+                Tell($"{backup.Subscriber.Value} is missing data, because its ledger in the new regions is damaged: {exception.Message.TrimEnd('.')}. "
+                    + "Restore it with pim vault restore and its id.");
+                return new Outcome(IsRestored: false, Lacks: true);
             }
         }
     }

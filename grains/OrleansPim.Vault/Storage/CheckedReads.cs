@@ -29,7 +29,7 @@ internal sealed class CheckedReads(IVaultStore store, int maximumUnreadable = Ch
             {
                 return await store.ReadAsync(name, offset, length, cancellationToken);
             }
-            catch (VaultUnavailableException exception)
+            catch (VaultUnavailableException exception) when (!exception.IsThrottled)
             {
                 // This throws during an outage.
                 await store.ReadAsync(Probe, 0, 1, cancellationToken);

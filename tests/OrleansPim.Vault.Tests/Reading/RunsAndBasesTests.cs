@@ -1,4 +1,3 @@
-using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Loss;

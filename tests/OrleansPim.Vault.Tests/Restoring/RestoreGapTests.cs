@@ -1,4 +1,3 @@
-using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Loss;
@@ -14,6 +13,7 @@ using OrleansPim.Vault.Checkpoints;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Runs;
+using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Restoring;
@@ -60,6 +60,21 @@ public sealed class RestoreGapTests : IDisposable
         Assert.Empty(await new VaultedSubscriber(_aged.Cluster, store).KeepAsync());
         regions = new RestoredRegions(store);
         await regions.RunAsync();
+        await _aged.AssertRestoredAsync(regions);
+    });
+
+    [Fact]
+    public Task A_throttled_read_interrupts_a_restore_and_loses_nothing() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var newest = Path.GetFileName(_aged.FilesIn(PackName.Folder)[^1]);
+        var store = new WatchedVault(_aged.Vault.Store) { IsThrottling = true, IsUnreadable = name => name.EndsWith(newest, StringComparison.Ordinal) };
+        var regions = new RestoredRegions(store);
+
+        await Assert.ThrowsAsync<VaultUnavailableException>(regions.RunAsync);
+        store.IsUnreadable = _ => false;
+        await regions.RunAsync();
+
         await _aged.AssertRestoredAsync(regions);
     });
 

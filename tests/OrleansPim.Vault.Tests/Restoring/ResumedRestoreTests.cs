@@ -131,6 +131,22 @@ public sealed class ResumedRestoreTests : IDisposable
         }
     });
 
+    [Fact]
+    public Task A_ledger_that_is_damaged_between_the_phases_is_named_and_stops_no_other() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var regions = await RunFirstPhaseAsync(_ => false);
+        var keys = new LedgerKeys(new LedgerId("bob"));
+        foreach (var store in regions.Cluster.Stores)
+            store.Damage(keys.Head.Key, static bytes => bytes[..^9]);
+
+        var ann = await regions.RunAsync();
+
+        Assert.StartsWith("bob is missing data", Assert.Single(regions.Lacks), StringComparison.Ordinal);
+        Assert.Equal(1, regions.Board.State.Incomplete);
+        await ann.AssertWholeAsync();
+    });
+
     // All files are readable again afterwards.
     private async Task<RestoredRegions> RunFirstPhaseAsync(Predicate<string> isUnreadable)
     {

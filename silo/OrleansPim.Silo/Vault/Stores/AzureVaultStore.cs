@@ -126,7 +126,10 @@ internal sealed class AzureVaultStore : IPrunableVault, IDisposable
         catch (Exception failure) when (failure is RegionUnavailableException || AzureFailure.IsOfStore(failure, cancellationToken))
         {
             var told = failure as RegionUnavailableException ?? AzureFailure.From(failure, _time.GetUtcNow());
-            throw new VaultUnavailableException($"The vault {Place} cannot be {what}: {told.Message} {AdviceFor(told)}".TrimEnd(), failure);
+            throw new VaultUnavailableException($"The vault {Place} cannot be {what}: {told.Message} {AdviceFor(told)}".TrimEnd(), failure)
+            {
+                IsThrottled = told.Reason == RegionFailure.Busy,
+            };
         }
     }
 

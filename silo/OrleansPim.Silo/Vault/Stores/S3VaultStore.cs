@@ -231,7 +231,10 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         catch (Exception failure) when (failure is RegionUnavailableException || S3Failure.IsOfStore(failure, cancellationToken))
         {
             var told = failure as RegionUnavailableException ?? S3Failure.From(failure, permission, owner: null, _connections.Findings);
-            throw new VaultUnavailableException($"The vault {Place} cannot be {what}. {told.Message}{AdviceFor(told)}", failure);
+            throw new VaultUnavailableException($"The vault {Place} cannot be {what}. {told.Message}{AdviceFor(told)}", failure)
+            {
+                IsThrottled = told.Reason == RegionFailure.Busy,
+            };
         }
     }
 
