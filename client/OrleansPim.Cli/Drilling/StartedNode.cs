@@ -108,6 +108,39 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
     }
 
     /// <inheritdoc/>
+    public async Task<string?> BringBackAsync(IReadOnlyList<string> regions, int shards, Func<Task> onInterrupted, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var restore = new ShardedRestore(_program, Data, regions, _settings, _environment);
+            await using (restore.ConfigureAwait(false))
+                await restore.RunAsync(shards, Administration, onInterrupted, cancellationToken).ConfigureAwait(false);
+            await StartAsync(cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (CliException exception)
+        {
+            return exception.Message;
+        }
+    }
+
+    /// <summary>Waits until a process reports that it is ready.</summary>
+    /// <exception cref="CliException">It has ended, or is not ready in time; its last lines are in the message.</exception>
+    public static async Task AwaitReadyAsync(ChildProcess process, Uri administration, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using var http = new HttpClient { BaseAddress = administration };
+        for (var begin = time.GetTimestamp(); !await IsReadyAsync(http, cancellationToken).ConfigureAwait(false);)
+        {
+            if (process.ExitCode is not null || time.GetElapsedTime(begin) > StartLimit)
+                throw new CliException(ExitCode.Failed, $"The drill's {process.Name} failed to start: {process.Tail(5)}");
+            await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A free address on this machine.</summary>
+    public static Uri NewAddress() => new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{FreePort.Take()}/"));
+
+    /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         if (_process is not null)
@@ -118,13 +151,7 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
     {
         _process?.Forget();
         _process = ChildProcess.Start("node", ["dotnet", _program], _settings, Path.Combine(_folder, "node.log"));
-        using var http = new HttpClient { BaseAddress = Administration };
-        for (var begin = _environment.Time.GetTimestamp(); !await IsReadyAsync(http, cancellationToken).ConfigureAwait(false);)
-        {
-            if (_process.ExitCode is not null || _environment.Time.GetElapsedTime(begin) > StartLimit)
-                throw new CliException(ExitCode.Failed, $"The drill's node failed to start: {_process.Tail(5)}");
-            await Task.Delay(Pause, _environment.Time, cancellationToken).ConfigureAwait(false);
-        }
+        await AwaitReadyAsync(_process, Administration, _environment.Time, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<bool> IsReadyAsync(HttpClient http, CancellationToken cancellationToken)
@@ -139,6 +166,4 @@ internal sealed class StartedNode : ILoneNode, IAsyncDisposable
             return false;
         }
     }
-
-    private static Uri NewAddress() => new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{FreePort.Take()}/"));
 }

@@ -94,6 +94,9 @@ internal sealed class ChildProcess : IAsyncDisposable
         await kill.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Ends it with SIGKILL, without the delay of starting <c>kill</c>; does nothing if it has ended.</summary>
+    public void Kill() => _process.Kill();
+
     /// <summary>Releases what is kept of a process that has ended.</summary>
     public void Forget() => _process.Dispose();
 

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace OrleansPim.Drills.Catalog;
 
 /// <summary>What a drill breaks.</summary>
@@ -10,7 +12,8 @@ namespace OrleansPim.Drills.Catalog;
 /// <param name="Blobs">For corruption and release, how many contacts are there to be damaged.</param>
 /// <param name="AgeSeconds">For rollback, how old the copy is.</param>
 /// <param name="OffsetsSeconds">For clock, how far it is set wrong each time.</param>
-/// <param name="Subscribers">For heap and overload, the size of the crowd.</param>
+/// <param name="Subscribers">For heap and overload, the size of the crowd. For total and forged, the number of realistic subscribers.</param>
+/// <param name="Shards">For total and forged, the number of processes that share the restore. The last one is killed and run again.</param>
 internal sealed record DrillInjection(
     string Fault,
     int Seconds,
@@ -21,7 +24,8 @@ internal sealed record DrillInjection(
     int? Blobs = null,
     int? AgeSeconds = null,
     IReadOnlyList<int>? OffsetsSeconds = null,
-    int? Subscribers = null)
+    int? Subscribers = null,
+    int? Shards = null)
 {
     /// <summary>Whether it ends by itself as soon as the cluster has repaired what was broken.</summary>
     public bool EndsWithRepair => Fault is "wipe" or "rollback" || DamagesBlobs;
@@ -34,6 +38,10 @@ internal sealed record DrillInjection(
 
     /// <summary>Whether it needs a node of its own that keeps a vault.</summary>
     public bool NeedsVault => Fault is "total" or "forged" or "rubbish" or "insider";
+
+    /// <summary>Whether it destroys all regions, and ends with a full restore.</summary>
+    [JsonIgnore]
+    public bool IsTotalLoss => Fault is "total" or "forged";
 
     /// <summary>Whether it needs a node of its own with little memory.</summary>
     public bool NeedsSmallNode => Fault is "heap" or "overload";

@@ -7,6 +7,7 @@ internal static class DrillRules
     private const int MaximumSeconds = 1_800;
     private const int MaximumPulses = 20;
     private const int MaximumCrowd = 1_000;
+    private const int MaximumShards = 8;
 
     private static readonly string[] Faults =
     [
@@ -37,6 +38,10 @@ internal static class DrillRules
             return "Faults that simulate a bad version or an insider need blobs to damage.";
         if (injection.NeedsSmallNode && injection is not { Subscribers: > 0 and <= MaximumCrowd, Pulses: 1 })
             return $"A crowd must have 1 to {MaximumCrowd} subscribers and exactly one pulse.";
+        if (injection is { IsTotalLoss: true, Subscribers: not null } and not { Subscribers: > 0 and <= MaximumCrowd, Pulses: 1 })
+            return $"A total loss with realistic subscribers must have 1 to {MaximumCrowd} of them and exactly one pulse.";
+        if (injection.Shards is { } shards && !(injection.IsTotalLoss && shards is >= 2 and <= MaximumShards && injection.Subscribers >= shards))
+            return $"Only a total loss can have shards. It must have 2 to {MaximumShards}, and at least as many realistic subscribers.";
         if (drill.Monitoring is { HoldSeconds: < 1 or > MaximumSeconds })
             return $"The monitoring section's holdSeconds must be 1 to {MaximumSeconds}.";
         if (drill.Monitoring is { } monitoring && string.IsNullOrWhiteSpace(monitoring.Reason))

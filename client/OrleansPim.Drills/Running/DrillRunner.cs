@@ -31,7 +31,9 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
         if (settings.Prometheus is not null)
             drill = drill.HeldForAlerts();
         var report = await ReadyAsync(cancellationToken).ConfigureAwait(false);
-        var newInjection = new InjectionFactory(drill, target, settings, time).Choose(victim, report);
+        using var injections = new InjectionFactory(drill, target, settings, time);
+        var newInjection = injections.Choose(victim, report);
+        await injections.PrepareAsync(progress, cancellationToken).ConfigureAwait(false);
         var told = new List<DrillSilo>();
         try
         {

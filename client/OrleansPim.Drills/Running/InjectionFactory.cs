@@ -12,8 +12,10 @@ namespace OrleansPim.Drills.Running;
 /// <param name="target">What is drilled.</param>
 /// <param name="settings">How.</param>
 /// <param name="time">The clock.</param>
-internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target, DrillSettings settings, TimeProvider time)
+internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target, DrillSettings settings, TimeProvider time) : IDisposable
 {
+    private RestoreUnderLoad? _restore;
+
     private DrillInjection Injection => drill.Injection;
 
     /// <summary>Checks everything that can be known before anything is begun.</summary>
@@ -58,16 +60,34 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         };
     }
 
+    /// <summary>Stores the data that the chosen injection needs before the workload starts.</summary>
+    /// <exception cref="DrillRefusedException">The node did not store it.</exception>
+    public async Task PrepareAsync(Action<string> say, CancellationToken cancellationToken)
+    {
+        if (_restore is null || Injection.Subscribers is not { } count)
+            return;
+        say($"{drill.Name}: storing the contacts, events and photos of {count} realistic subscribers");
+        await _restore.PrepareAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _restore?.Dispose();
+
     private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> ChooseVault(RegionsReport report)
     {
         if (target.Node is not { } node)
             throw new DrillRefusedException($"{drill.Name} needs a dedicated node with a backup vault; pim drill run starts one.");
         var regions = report.Regions.Select(region => region.Name).ToList();
+        if (Injection.IsTotalLoss)
+        {
+            var restore = _restore = new RestoreUnderLoad(Injection, regions, node, target, time);
+            var forger = Injection.Fault == "forged" ? new VaultForger(node.Vault, time) : null;
+            return (workload, _, _) => new TotalLossInjection(regions, node, restore, target, workload, settings.Workload.Patience, time, forger);
+        }
+
         var pile = new BlobPile(target.Silos, target.Gateways[0], settings.Workload.Patience);
         return Injection.Fault switch
         {
-            "total" => (workload, _, _) => new TotalLossInjection(regions, node, target, workload, settings.Workload.Patience, time),
-            "forged" => (workload, _, _) => new TotalLossInjection(regions, node, target, workload, settings.Workload.Patience, time, new VaultForger(node.Vault, time)),
             "insider" => (workload, _, _) => new InsiderInjection(regions[1], node, target, workload.Subscribers, pile, settings.Workload.Patience, time),
             _ => (_, _, _) => new RubbishInjection(target.Silos, pile, time),
         };

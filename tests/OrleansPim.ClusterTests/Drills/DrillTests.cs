@@ -105,11 +105,22 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
 
     /// <summary>The drill that the CI gate runs. It has its own name because <c>.ci/parts</c> selects tests by name.</summary>
     [Fact]
-    public Task Total_loss_drill_passes_under_load() => What_a_vault_is_for_passes_under_load("total-loss", 2);
+    public async Task Total_loss_drill_passes_under_load()
+    {
+        var report = await RunVaultDrillAsync("total-loss", 2);
+
+        Assert.True(report.Drill.Injection is { Shards: 2, Subscribers: >= 2 }, $"{report.Drill.Injection}");
+        Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "pim status names the killed shard as unfinished" });
+        Assert.Contains(
+            report.Checks,
+            check => check is { Passed: true, Criterion: "realistic subscribers are restored byte for byte, with their ETags, history and photos" });
+    }
 
     /// <summary>Each starts a node of its own, whatever it is told to run against.</summary>
     [Theory, InlineData("forged-vault", 2), InlineData("silent-corruption", 5), InlineData("angry-employee", 60)]
-    public async Task What_a_vault_is_for_passes_under_load(string drill, int seconds)
+    public Task What_a_vault_is_for_passes_under_load(string drill, int seconds) => RunVaultDrillAsync(drill, seconds);
+
+    private async Task<DrillReport> RunVaultDrillAsync(string drill, int seconds)
     {
         using var folder = new TemporaryFolder();
 
@@ -118,6 +129,7 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, $"{drill}-*.json"))));
         Assert.Equal(DrillOutcome.Passed, report.Outcome);
         Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
+        return report;
     }
 
     /// <remarks>Forty subscribers nearly fit into the default budget of a small heap, 32 MiB. So the budget shrinks with the crowd.</remarks>

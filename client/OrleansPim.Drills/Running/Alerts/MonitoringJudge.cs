@@ -13,8 +13,9 @@ internal static class MonitoringJudge
 
     private const string MustPage = "a fault that reaches phones pages";
     private const string MustNotPage = "an absorbed fault pages only as documented";
+    private const string Held = "PimSubscribersHeld";
 
-    private static readonly string[] DataAlerts = ["PimIntegrityViolation", "PimSubscribersHeld", "PimAmnesiaGuardTripped"];
+    private static readonly string[] DataAlerts = ["PimIntegrityViolation", Held, "PimAmnesiaGuardTripped"];
 
     /// <summary>Evaluates every criterion about alerts.</summary>
     /// <param name="drill">The drill.</param>
@@ -73,7 +74,9 @@ internal static class MonitoringJudge
 
     private static DrillCheck CheckSilence(DrillDefinition drill, ObservedAlerts alerts)
     {
-        var surprises = alerts.Fired.Select(alert => alert.Name).Intersect(DataAlerts.Concat(drill.SilentAlerts ?? [])).Except(drill.Alerts).ToList();
+        // A silo that is ready before a sharded restore's first phase has ended holds the remaining subscribers, so that alert may fire or not.
+        var allowed = drill.Injection.Shards is null ? drill.Alerts : [.. drill.Alerts, Held];
+        var surprises = alerts.Fired.Select(alert => alert.Name).Intersect(DataAlerts.Concat(drill.SilentAlerts ?? [])).Except(allowed).ToList();
         return new DrillCheck("no unexpected data alert fires", surprises.Count == 0, surprises.Count == 0 ? "none fired" : string.Join(", ", surprises));
     }
 

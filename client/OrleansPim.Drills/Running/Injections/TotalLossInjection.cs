@@ -10,23 +10,31 @@ namespace OrleansPim.Drills.Running.Injections;
 /// <summary>Destroys everything that a node has but its vault, and brings everybody back as an operator does.</summary>
 /// <param name="regions">The regions, all of which are lost.</param>
 /// <param name="node">The node.</param>
+/// <param name="restore">Restores the node.</param>
 /// <param name="target">Where it is reached.</param>
 /// <param name="workload">Whose history goes on from what came back.</param>
 /// <param name="patience">How long a phone waits for an answer.</param>
 /// <param name="time">The clock.</param>
 /// <param name="forger">Who adds to the vault before; <see langword="null"/> for nobody.</param>
 internal sealed class TotalLossInjection(
-    IReadOnlyList<string> regions, ILoneNode node, DrillTarget target, DrillWorkload workload, TimeSpan patience, TimeProvider time, VaultForger? forger = null) : IInjection
+    IReadOnlyList<string> regions, ILoneNode node, RestoreUnderLoad restore, DrillTarget target, DrillWorkload workload, TimeSpan patience, TimeProvider time,
+    VaultForger? forger) : IInjection
 {
+    /// <summary>The phones that are ahead of the backup: one syncs after the restore, and one while a shard is killed.</summary>
+    private const string Late = "ahead", Early = "ahead-early";
+
     /// <summary>How long phones and programs go on writing what the vault does not get.</summary>
     private static readonly TimeSpan Lag = TimeSpan.FromSeconds(3);
 
     /// <summary>How long answers that were on their way may still come in after the node's end.</summary>
     private static readonly TimeSpan Echo = TimeSpan.FromSeconds(1);
 
-    private readonly List<(SyncPhone Phone, IReadOnlySet<string> Held)> _phones = [];
+    private readonly List<(SyncPhone Phone, string Device, IReadOnlySet<string> Held)> _phones = [];
     private IReadOnlyList<string> _faults = [];
     private IReadOnlyList<string> _forged = [];
+    private string _failure = "not restored";
+    private string _backup = "no backup ran";
+    private bool _isBackedUp;
     private int _named;
     private TimeSpan _lag;
     private int _mayBeLost;
@@ -42,9 +50,9 @@ internal sealed class TotalLossInjection(
         new DrillCheck(
             "every history is linearizable up to the total loss", _faults.Count == 0, _faults.Count == 0 ? "no violation" : string.Join(" ", _faults)),
         new DrillCheck(
-            "one command restores all subscribers",
+            restore.IsSharded ? "the shards restore all subscribers, although one is killed" : "one command restores all subscribers",
             _seconds is not null,
-            _seconds is { } seconds ? Text($"served again {seconds:0.0} s after the command") : "not restored"),
+            _seconds is { } seconds ? Text($"{(restore.IsSharded ? "complete" : "served again")} {seconds:0.0} s after the command") : _failure),
         new DrillCheck(
             "all writes older than the backup lag are restored", _seconds is not null,
             Text($"checked like all acknowledged writes; backup lag {_lag.TotalSeconds:0.0} s, {_mayBeLost} writes from that period may be missing")),
@@ -52,7 +60,12 @@ internal sealed class TotalLossInjection(
             "no phone is told to delete anything, even if it was ahead of the backup",
             _phones.Count > 0 && _keeping == _phones.Count,
             Text($"{_keeping} of {_phones.Count} phones keep their copies")),
-        new DrillCheck("phones that were ahead of the backup are listed", _listed == _phones.Count, Text($"pim impact lists {_listed} of {_phones.Count}")),
+        new DrillCheck(
+            "phones that were ahead of the backup are listed",
+            _listed == workload.Subscribers.Count,
+            Text($"pim impact lists {_listed} of {workload.Subscribers.Count}")),
+        new DrillCheck("the next backup continues every history in the vault", _isBackedUp, _backup),
+        .. restore.Checks,
         .. forger is null ? [] : new[] { new DrillCheck(
             "every forged file is ignored and reported",
             _forged.Count > 0 && _named == _forged.Count,
@@ -63,8 +76,11 @@ internal sealed class TotalLossInjection(
     {
         foreach (var subscriber in workload.Subscribers)
         {
-            var account = await target.Silos.AskAsync(silo => silo.AddDeviceAsync(subscriber, "ahead", cancellationToken)).ConfigureAwait(false);
-            _phones.Add((new SyncPhone(target.Gateways[0], account, patience), new HashSet<string>()));
+            foreach (var device in restore.IsSharded ? [Late, Early] : new[] { Late })
+            {
+                var account = await target.Silos.AskAsync(silo => silo.AddDeviceAsync(subscriber, device, cancellationToken)).ConfigureAwait(false);
+                _phones.Add((new SyncPhone(target.Gateways[0], account, patience), device, new HashSet<string>()));
+            }
         }
 
         // The vault has to know the new phones, and must not know their last change. It has an interval of its own that is longer than this.
@@ -74,10 +90,14 @@ internal sealed class TotalLossInjection(
         await Task.Delay(Lag, time, cancellationToken).ConfigureAwait(false);
         for (var index = 0; index < _phones.Count; index++)
         {
-            var phone = _phones[index].Phone;
-            if (!await phone.StoreAsync("ahead.vcf", cancellationToken).ConfigureAwait(false) || !await phone.SyncAsync(cancellationToken).ConfigureAwait(false))
+            var (phone, device, _) = _phones[index];
+            if (!await phone.StoreAsync($"{device}.vcf", cancellationToken).ConfigureAwait(false)
+                || !await phone.SyncAsync(cancellationToken).ConfigureAwait(false))
+            {
                 throw new DrillRefusedException("A phone could not sync. No fault was injected.");
-            _phones[index] = (phone, phone.Held.ToHashSet(StringComparer.Ordinal));
+            }
+
+            _phones[index] = (phone, device, phone.Held.ToHashSet(StringComparer.Ordinal));
         }
 
         if (forger is not null)
@@ -100,14 +120,14 @@ internal sealed class TotalLossInjection(
         _isDestroyed = false;
         say("restoring all subscribers from the vault");
         var begin = time.GetTimestamp();
-        if (await node.BringBackAsync(CancellationToken.None).ConfigureAwait(false) is { } failure)
+        if (await restore.RunAsync(say, SyncEarlyAsync).ConfigureAwait(false) is { } failure)
         {
-            say(failure);
+            say(_failure = failure);
             return;
         }
 
         _seconds = time.GetElapsedTime(begin).TotalSeconds;
-        foreach (var (phone, held) in _phones)
+        foreach (var (phone, _, held) in _phones)
         {
             if (await phone.SyncAsync(CancellationToken.None).ConfigureAwait(false) && held.IsSubsetOf(phone.Held))
                 _keeping++;
@@ -120,12 +140,19 @@ internal sealed class TotalLossInjection(
             _listed = page.Affected.Count(one => one.State == AffectedSubscriber.DeviceAhead);
             var vault = await target.Silos.AskAsync(silo => silo.RunVaultAsync(CancellationToken.None)).ConfigureAwait(false);
             _named = _forged.Count(vault.Unsealed.Contains);
+            _isBackedUp = vault is { Error: null, Forked.Count: 0 };
+            _backup = vault.Error ?? Text($"{vault.Subscribers} subscribers, {vault.Forked.Count} forks");
+            await restore.VerifyAsync().ConfigureAwait(false);
         }
         catch (AdministrationException exception)
         {
-            say($"could not determine which phones were ahead or which files were forged: {exception.Message}");
+            say($"could not check the restored node: {exception.Message}");
         }
     }
+
+    // A deletion that the silo reports now stays in the phone's copy, and is counted after the restore.
+    // The other phones wait for the node, because only a node with the role "all" records them for pim impact.
+    private Task SyncEarlyAsync() => Task.WhenAll(_phones.Where(one => one.Device == Early).Select(one => one.Phone.SyncAsync(CancellationToken.None)));
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

@@ -36,6 +36,9 @@ internal sealed class PhoneException(string message) : Exception(message)
     /// <summary>The wait that a 503 asked for; <see langword="null"/> for every other failure.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
+    /// <summary>Whether the request got no response at all.</summary>
+    public bool IsUnanswered { get; init; }
+
     /// <summary>How long the request that failed took.</summary>
     public TimeSpan Latency { get; init; }
 }

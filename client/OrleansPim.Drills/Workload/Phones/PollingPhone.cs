@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
 using OrleansPim.Client.Administration;
@@ -68,13 +69,48 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
     /// <summary>Downloads everything, as a new phone does, and checks that no imported item is missing.</summary>
     public async Task FullSyncAsync(CancellationToken cancellationToken)
     {
-        await DownloadAsync(_contacts, _shape.Contacts, cancellationToken).ConfigureAwait(false);
-        await DownloadAsync(_calendar, _shape.Events, cancellationToken).ConfigureAwait(false);
+        await DownloadAsync(_contacts, _shape.Contacts, onItem: null, cancellationToken).ConfigureAwait(false);
+        await DownloadAsync(_calendar, _shape.Events, onItem: null, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Syncs both collections with the tokens that it has, and returns the addresses that are reported as changed or deleted.</summary>
+    public async Task<IReadOnlyList<string>> FindChangesAsync(CancellationToken cancellationToken) =>
+    [
+        .. await SyncAsync(_contacts, _contacts.Token, cancellationToken).ConfigureAwait(false),
+        .. await SyncAsync(_calendar, _calendar.Token, cancellationToken).ConfigureAwait(false),
+    ];
+
+    /// <summary>Downloads all contacts and events, and returns a digest of each one's address, ETag and text.</summary>
+    public async Task<IReadOnlySet<string>> ReadItemsAsync(CancellationToken cancellationToken)
+    {
+        var digests = new HashSet<string>(StringComparer.Ordinal);
+        await DownloadAsync(_contacts, _shape.Contacts, Add, cancellationToken).ConfigureAwait(false);
+        await DownloadAsync(_calendar, _shape.Events, Add, cancellationToken).ConfigureAwait(false);
+        return digests;
+
+        void Add(XElement response) => digests.Add(Digest(Encoding.UTF8.GetBytes(response.Value)));
+    }
+
+    /// <summary>Uploads a photo of random bytes, and returns its digest.</summary>
+    public async Task<string> PutPhotoAsync(int number, int length, CancellationToken cancellationToken)
+    {
+        var photo = RandomNumberGenerator.GetBytes(length);
+        using var content = new ByteArrayContent(photo);
+        await SendAsync("PUT", PhotoPath(number), content, cancellationToken).ConfigureAwait(false);
+        return Digest(photo);
+    }
+
+    /// <summary>Downloads a photo, and returns its digest.</summary>
+    public async Task<string> ReadPhotoAsync(int number, CancellationToken cancellationToken) =>
+        Digest(await SendAsync("GET", PhotoPath(number), content: null, cancellationToken).ConfigureAwait(false));
+
+    private static string Digest(byte[] bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    private string PhotoPath(int number) => $"/dav/photos/{account.Id}/{number}.jpg";
 
     private static string[] Uids(int count) => [.. Enumerable.Range(0, count).Select(_ => SampleItems.NewUid())];
 
-    private async Task DownloadAsync(Collection collection, int expected, CancellationToken cancellationToken)
+    private async Task DownloadAsync(Collection collection, int expected, Action<XElement>? onItem, CancellationToken cancellationToken)
     {
         XNamespace space = $"urn:ietf:params:xml:ns:{collection.Protocol}";
         var bodies = 0;
@@ -86,6 +122,8 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
                 batch.Select(href => new XElement(Dav + "href", href)));
             var answer = await ReportAsync(collection, request, cancellationToken).ConfigureAwait(false);
             bodies += answer.Descendants(space + collection.Data).Count(data => data.Value.Length > 0);
+            foreach (var response in answer.Elements(Dav + "response"))
+                onItem?.Invoke(response);
         }
 
         if (bodies < expected)
@@ -117,8 +155,13 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
 
     private async Task<string> SendAsync(string method, string path, string? body, string type, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(path, UriKind.Relative));
-        request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, type);
+        using var content = body is null ? null : new StringContent(body, Encoding.UTF8, type);
+        return Encoding.UTF8.GetString(await SendAsync(method, path, content, cancellationToken).ConfigureAwait(false));
+    }
+
+    private async Task<byte[]> SendAsync(string method, string path, HttpContent? content, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(path, UriKind.Relative)) { Content = content };
         request.Headers.Authorization = _credentials;
         if (method == "PROPFIND")
             request.Headers.Add("Depth", "1");
@@ -127,7 +170,7 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
         {
             using var answer = await http.SendAsync(request, cancellationToken).ConfigureAwait(false);
             if (answer.IsSuccessStatusCode)
-                return await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
+                return await answer.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
             throw new PhoneException($"{method} returned status {(int)answer.StatusCode}.")
             {
                 RetryAfter = answer.StatusCode == HttpStatusCode.ServiceUnavailable ? answer.Headers.RetryAfter?.Delta : null,
@@ -137,7 +180,7 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
         catch (Exception exception) when (exception is HttpRequestException or SocketException or IOException
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            throw new PhoneException($"{method} got no response: {exception.Message}") { Latency = time.GetElapsedTime(start) };
+            throw new PhoneException($"{method} got no response: {exception.Message}") { IsUnanswered = true, Latency = time.GetElapsedTime(start) };
         }
     }
 
