@@ -136,7 +136,10 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         await report.TellSecretsAsync(secrets);
 
         var regions = new RestoreRegions(node.GetRequiredService<RegionSet>(), node.GetRequiredService<RegionSupervisor>(), shard, time);
-        if (await regions.JoinAsync(deployment, note, !isNew, cancellationToken) is not { } attempt)
+
+        // Only the last shard removes its note, so a note may be left from an earlier restore. Its id would repeat that restore's epochs.
+        var fresh = isNew ? new RestoreAttempt(note.Id, note.StartedAt) : new RestoreAttempt(ids.NextId(), time.GetUtcNow());
+        if (await regions.JoinAsync(deployment, note, fresh, !isNew, cancellationToken) is not { } attempt)
         {
             if (isNew)
                 _folder.Release();
@@ -146,7 +149,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
 
         if (isNew)
             _access.Clear();
-        return (note, regions, attempt);
+        return (_folder.Join(note, attempt), regions, attempt);
     }
 
     private async Task<RestoreState> WriteBackAsync(

@@ -4,6 +4,7 @@ using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
+using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Secrets;
 
 namespace OrleansPim.Silo.Vault;
@@ -46,6 +47,16 @@ internal sealed class RestoreFolder(NodeOptions options)
         var begun = new RestoreNote(RestoreNote.CurrentFormat, ids.NextId(), time.GetUtcNow(), release, vault);
         begun.Write(options);
         return begun;
+    }
+
+    /// <summary>Records the restore that the regions name, so that any command resumes it from this folder, even after another shard has ended it.</summary>
+    public RestoreNote Join(RestoreNote note, RestoreAttempt attempt)
+    {
+        if (note.Id == attempt.Id)
+            return note;
+        var joined = note with { Id = attempt.Id, StartedAt = attempt.StartedAt };
+        joined.Replace(options);
+        return joined;
     }
 
     /// <summary>Brings back the files that tokens and records rest on.</summary>

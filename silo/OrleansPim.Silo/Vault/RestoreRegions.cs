@@ -21,11 +21,12 @@ internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervi
     /// <summary>Returns the restore, or <see langword="null"/> if the regions hold something else.</summary>
     /// <param name="deployment">The vault's deployment.</param>
     /// <param name="note">The restore that the data folder names.</param>
+    /// <param name="fresh">The restore to begin if the regions are empty.</param>
     /// <param name="isResumed">Whether the data folder named it before this process started.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="ReplicationException">Too few regions vote.</exception>
     /// <exception cref="RegionUnavailableException">A region cannot be created.</exception>
-    public async Task<RestoreAttempt?> JoinAsync(Guid deployment, RestoreNote note, bool isResumed, CancellationToken cancellationToken)
+    public async Task<RestoreAttempt?> JoinAsync(Guid deployment, RestoreNote note, RestoreAttempt fresh, bool isResumed, CancellationToken cancellationToken)
     {
         await supervisor.InspectAsync(cancellationToken);
         for (var turn = 0; turn < Math.Min(shard.Index, MaximumTurns) && !supervisor.HasQuorum; turn++)
@@ -34,7 +35,7 @@ internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervi
             await supervisor.InspectAsync(cancellationToken);
         }
 
-        var recovery = await RetryAsync(() => FormAsync(deployment, note, cancellationToken), cancellationToken);
+        var recovery = await RetryAsync(() => FormAsync(deployment, fresh, cancellationToken), cancellationToken);
         // Another shard may have ended the restore while this one was interrupted.
         return recovery is { IsFromVault: true } && (recovery.IsUnderWay || recovery.Id == note.Id || (isResumed && shard.Count > 1))
             ? new RestoreAttempt(recovery.Id, recovery.Since)
@@ -57,7 +58,7 @@ internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervi
         }
     }
 
-    private async Task<ClusterRecovery?> FormAsync(Guid deployment, RestoreNote note, CancellationToken cancellationToken)
+    private async Task<ClusterRecovery?> FormAsync(Guid deployment, RestoreAttempt fresh, CancellationToken cancellationToken)
     {
         await supervisor.InspectAsync(cancellationToken);
         if (supervisor.Configuration is { } known && known.Deployment != deployment)
@@ -68,8 +69,8 @@ internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervi
                 return null;
         }
 
-        var since = DateTimeOffset.FromUnixTimeMilliseconds(note.StartedAt.ToUnixTimeMilliseconds());
-        await supervisor.FormAsync(deployment, new ClusterRecovery(note.Id, since, RecoveryCause.Restored), cancellationToken);
+        var since = DateTimeOffset.FromUnixTimeMilliseconds(fresh.StartedAt.ToUnixTimeMilliseconds());
+        await supervisor.FormAsync(deployment, new ClusterRecovery(fresh.Id, since, RecoveryCause.Restored), cancellationToken);
         var recovery = supervisor.Configuration?.Recovery;
 
         // A restore begins with all regions, so that a wrong setting shows at once. It continues with a quorum.
