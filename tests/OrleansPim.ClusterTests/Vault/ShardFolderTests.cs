@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.ClusterTests.Replicas;
 
 namespace OrleansPim.ClusterTests.Vault;
 
@@ -58,6 +59,21 @@ public sealed class ShardFolderTests : IAsyncLifetime
         var second = ReadNote(folder);
         Assert.NotEqual(first.Id, second.Id);
         Assert.True(second.StartedAt > first.StartedAt);
+    }
+
+    /// <summary>A shard finds the regions like this while another one creates them, or after the other one was killed.</summary>
+    [Fact]
+    public async Task Shard_that_finds_only_the_first_marker_still_requires_record_authentication()
+    {
+        await RestoreAsync("0/2", FolderOf("killed"));
+        RegionEdit.Run(_node.RegionFolder("alpha"), "DELETE FROM blobs WHERE key <> 'marker'");
+        foreach (var region in NodeProcess.RegionNames.Skip(1))
+            Directory.Delete(_node.RegionFolder(region), recursive: true);
+
+        await RestoreAsync("0/2", FolderOf("other"));
+        await RestoreAsync("1/2", _node.DataFolder);
+
+        await AssertRestoredAsync();
     }
 
     private static (Guid Id, DateTimeOffset StartedAt) ReadNote(string folder)
