@@ -26,8 +26,9 @@ internal sealed record ImpactReport(
     /// <summary>Of how many something is in no region any more.</summary>
     public int Incomplete => Subscribers.Count(one => one.State == AffectedSubscriber.Incomplete);
 
-    /// <summary>Whether nobody is affected but in the past, everybody was looked at, and no region lacks data for everybody.</summary>
-    public bool IsClear => Subscribers.All(one => one.State is AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead) && (Regions?.Regions ?? []).All(IsWhole);
+    /// <summary>Whether nobody is affected but in the past, everybody was looked at, no full restore is unfinished, and no region lacks data for everybody.</summary>
+    public bool IsClear => Regions?.Restoring is null
+        && Subscribers.All(one => one.State is AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead) && (Regions?.Regions ?? []).All(IsWhole);
 
     /// <summary>Whether a region answers, votes, and lacks nothing that is known of.</summary>
     public static bool IsWhole(RegionReport region) => region is { Available: true, HasVote: true, Complete: true };

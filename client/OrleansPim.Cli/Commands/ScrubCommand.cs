@@ -40,6 +40,8 @@ internal static class ScrubCommand
         printer.Line(report.IsSound
             ? "All regions are complete and intact."
             : string.Create(CultureInfo.InvariantCulture, $"UNHEALTHY: {report.Failed:N0} replicas are damaged or archived, or a region was not checked."));
+        if (report is { IsSound: false, Failed: 0, Incomplete: 0, Sick.Count: 0 })
+            printer.Line("A scrub also stays unfinished during a full restore. Run pim status to see whether one is in progress.");
         foreach (var region in report.Sick)
             DiagnosisText.Print(printer, region.Name, region.Diagnosis);
     }

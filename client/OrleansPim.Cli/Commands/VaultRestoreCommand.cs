@@ -19,7 +19,7 @@ internal sealed class VaultRestoreCommand
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only show what would be done." };
     private readonly Option<bool> _all = new("--all")
     {
-        Description = "Full restore: restore all subscribers into an empty data folder. No node may be running.",
+        Description = "Full restore: restore all subscribers into an empty data folder, or resume that. Stop the node before you begin.",
     };
     private readonly Option<string> _vault = VaultFolderOption.New();
     private readonly Option<string> _key = VaultFolderOption.NewKey();

@@ -26,6 +26,8 @@ internal static class ImpactTable
             CultureInfo.InvariantCulture,
             $"Subscribers checked: {report.Checked:N0} in {report.Seconds:0.0} s; "
             + $"{report.Held:N0} on hold, {report.UnderReplicated:N0} under-replicated, {report.Unknown:N0} unknown."));
+        if (report.Regions?.Restoring is { } restoring)
+            printer.Line($"{StatusTable.Describe(restoring)} Subscribers that are not restored yet are not listed here.");
         if (report.Incomplete > 0)
             printer.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers with data missing from all regions: {report.Incomplete:N0}."));
         foreach (var one in report.Subscribers.Where(one => one.State is AffectedSubscriber.Incomplete or AffectedSubscriber.PastIncomplete or AffectedSubscriber.DeviceAhead))

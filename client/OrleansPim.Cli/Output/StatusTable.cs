@@ -118,7 +118,8 @@ internal static class StatusTable
     };
 
     /// <summary>How far the restore of everybody is.</summary>
-    public static string Describe(RestoreProgress restoring) => $"RESTORING from the vault: {restoring.Describe()}";
+    public static string Describe(RestoreProgress restoring) =>
+        $"RESTORING from the vault: {restoring.Describe()}{(restoring.IsStopped ? $" {restoring.DescribeNextStep()}" : string.Empty)}";
 
     private static Text Judged(bool isGood, string good, string bad) =>
         isGood ? new Text(good, new Style(Color.Green)) : new Text(bad, new Style(Color.Red, decoration: Decoration.Bold));

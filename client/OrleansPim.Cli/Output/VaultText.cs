@@ -9,7 +9,8 @@ internal static class VaultText
     /// <summary>One line: how far behind, who was rehearsed last, and whether anything is wrong.</summary>
     public static string Summarize(VaultReport report) => report is { Gone: true, Error: { } gone }
         ? gone
-        : $"{Describe(report)} {Rehearsals(report)}{(report.Healthy ? string.Empty : " THE VAULT IS UNHEALTHY: see pim vault status.")}";
+        : $"{Describe(report)} {Rehearsals(report)}{(report.SecondsToRestore is null ? string.Empty : $" {RestoreTime(report)}")}"
+            + (report.Healthy ? string.Empty : " THE VAULT IS UNHEALTHY: see pim vault status.");
 
     /// <summary>When a restore was last rehearsed, and within how long that of everybody.</summary>
     public static string Rehearsals(VaultReport report) => report switch

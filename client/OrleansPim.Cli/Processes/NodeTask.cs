@@ -36,6 +36,14 @@ internal static class NodeTask
                 process.Kill();
         }
 
+        // A process that a signal ends has the code 128 plus the signal's number, and has printed no reason.
+        if (process.ExitCode > 128)
+        {
+            await environment.Error.WriteLineAsync(
+                $"The process was ended by signal {process.ExitCode - 128}, for example for lack of memory. Run the same command again to resume.")
+                .ConfigureAwait(false);
+        }
+
         return (int)(process.ExitCode == 0 ? ExitCode.Ok : ExitCode.Failed);
     }
 

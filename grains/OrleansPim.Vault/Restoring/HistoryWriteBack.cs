@@ -19,7 +19,7 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
     private const int MaximumCommits = 16;
 
     /// <summary>Describes missing content, as part of a sentence.</summary>
-    public static string DescribeContent(int chunks) => $"{chunks} parts of photos or large items";
+    public static string DescribeContent(int chunks) => chunks == 1 ? "1 part of a photo or large item" : $"{chunks} parts of photos or large items";
 
     /// <summary>Whether a subscriber's ledger has pending history.</summary>
     /// <exception cref="ReplicationException">The ledger cannot be read.</exception>

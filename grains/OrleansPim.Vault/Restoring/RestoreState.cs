@@ -25,8 +25,9 @@ internal sealed record RestoreState(PhaseState Current, PhaseState History, long
     public IEnumerable<int> FindUnfinished(RestorePhase phase, int shards) =>
         Enumerable.Range(0, shards).Where(index => !Of(phase).Covers(IdRange.Shard(index, shards)));
 
-    /// <summary>Records that a process works on a phase.</summary>
-    public RestoreState Begin(RestorePhase phase, DateTimeOffset now) => Of(phase).BeganAt is null ? With(phase, Of(phase) with { BeganAt = now }) : this;
+    /// <summary>Records that a process begins a phase. The rate is measured from now on, so that a pause before a resume does not count.</summary>
+    public RestoreState Begin(RestorePhase phase, DateTimeOffset now) =>
+        With(phase, Of(phase) with { BeganAt = now, PositionsBefore = Of(phase).CountPositions() });
 
     /// <summary>Records a range. Recording it again changes nothing.</summary>
     public RestoreState Add(RestorePhase phase, RestoredRange done) => Of(phase) is var before && before.Covers(done.Range)
@@ -42,16 +43,21 @@ internal sealed record RestoreState(PhaseState Current, PhaseState History, long
 /// <summary>The progress of one phase.</summary>
 /// <param name="Done">The ranges that are done, in order.</param>
 /// <param name="Subscribers">The number of subscribers in them.</param>
-/// <param name="BeganAt">When the first process began the phase.</param>
+/// <param name="BeganAt">When a process last began the phase.</param>
 internal sealed record PhaseState(IReadOnlyList<IdRange> Done, long Subscribers, DateTimeOffset? BeganAt)
 {
     private static readonly TimeSpan LongestEstimate = TimeSpan.FromDays(3650);
 
+    /// <summary>The number of positions that were done at <see cref="BeganAt"/>.</summary>
+    public long PositionsBefore { get; init; }
+
+    public long CountPositions() => Done.Sum(range => range.To - range.From);
+
     public bool Covers(IdRange range) => !range.Except(Done).Any();
 
     /// <summary>The time that the rest will take at the rate so far; <see langword="null"/> before the first range.</summary>
-    public TimeSpan? EstimateRemaining(DateTimeOffset now) => Done.Sum(range => range.To - range.From) is > 0 and var done && BeganAt is { } began
-        ? TimeSpan.FromSeconds(Math.Clamp((now - began).TotalSeconds * (IdRange.Positions - done) / done, 0, LongestEstimate.TotalSeconds))
+    public TimeSpan? EstimateRemaining(DateTimeOffset now) => CountPositions() is var done && done > PositionsBefore && BeganAt is { } began
+        ? TimeSpan.FromSeconds(Math.Clamp((now - began).TotalSeconds * (IdRange.Positions - done) / (done - PositionsBefore), 0, LongestEstimate.TotalSeconds))
         : null;
 }
 

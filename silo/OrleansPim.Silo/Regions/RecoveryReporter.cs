@@ -2,11 +2,12 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Regions;
 
 /// <summary>Tells operators whether the deployment recovers from a loss, and what to do next.</summary>
-internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor supervisor, RegionRecoverer recoverer)
+internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor supervisor, RegionRecoverer recoverer, TimeProvider time)
 {
     private static readonly RecoveryReport Nothing = new(
         RecoveryReport.None, null, null, string.Empty, [], [], 0, null,
@@ -28,7 +29,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
     };
 
     /// <summary>The progress of a full restore; <see langword="null"/> if none is in progress.</summary>
-    public static RestoreProgress? ProgressOf(ClusterRecovery? recovery) => recovery is { IsFromVault: true, IsPreparing: false }
+    public static RestoreProgress? ProgressOf(ClusterRecovery? recovery, DateTimeOffset now) => recovery is { IsFromVault: true, IsPreparing: false }
         ? new RestoreProgress(recovery.Back, recovery.Total)
         {
             AreAllServed = recovery is { Cause: RecoveryCause.Returning, Outlook: not null },
@@ -37,6 +38,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
             CompleteAt = recovery.Outlook?.CompleteAt,
             UnfinishedShards = recovery.Outlook?.UnfinishedShards ?? string.Empty,
             ReportedAt = recovery.Outlook?.ReportedAt,
+            IsStopped = now - recovery.Outlook?.ReportedAt > RestoreBoard.LongestSilence,
         }
         : null;
 
@@ -55,7 +57,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
                     : "Check which subscribers may lack changes, and restore newer copies of the regions if any exist. If the changes are permanently lost, "
                     + "`pim recover ID...` lifts the hold for the given subscribers, and `pim recover --all` for all.")
             {
-                Restoring = ProgressOf(recovery),
+                Restoring = ProgressOf(recovery, time.GetUtcNow()),
                 Declared = recovery.Cause == RecoveryCause.Declared,
             };
         }

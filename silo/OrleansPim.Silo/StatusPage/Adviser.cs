@@ -41,8 +41,8 @@ internal static class Adviser
         if (view is { RecoveringSince: not null, Restoring: { } restoring })
             yield return Now("PimRecovering", $"A full restore is in progress: {restoring.Describe()}") with
             {
-                IsMending = true,
-                Step = "Wait. Only if these numbers stop growing, run `pim vault restore --all` again to resume.",
+                IsMending = !restoring.IsStopped,
+                Step = restoring.DescribeNextStep(),
             };
         else if (view.RecoveringSince is { } since)
             yield return Now("PimRecovering",

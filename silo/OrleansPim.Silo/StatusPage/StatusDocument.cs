@@ -88,7 +88,7 @@ internal static class StatusDocument
         {Figure("Integrity violations", safety.Violations, "warn")}
         {Figure("Responses refused by the amnesia guard", safety.GuardTrips, "warn")}
         </dl>
-        <p>{(safety.RepairQueue == 0 ? "No data is known to be missing." : $"The oldest repair has waited for {Ages.Duration(safety.OldestRepair)}.")}</p>
+        <p>{(safety.RepairQueue == 0 ? "No repair is waiting." : $"The oldest repair has waited for {Ages.Duration(safety.OldestRepair)}.")}</p>
         """);
 
     private static Markup Vault(VaultView vault, DateTimeOffset now) => Markup.Of($"""

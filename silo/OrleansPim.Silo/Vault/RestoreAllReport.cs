@@ -19,17 +19,18 @@ internal sealed class RestoreAllReport(TextWriter console)
     private readonly TextWriter _console = TextWriter.Synchronized(console);
 
     /// <summary>Says that the first subscribers are still being read.</summary>
-    public static string DescribeReading(VaultReader reader) => $"Reading the vault: sorting {Count(reader.SortedPacks)} packs that have no run.";
+    public static string DescribeReading(VaultReader reader) => $"Reading the vault. Packs without a usable run sorted so far: {Count(reader.SortedPacks)}.";
 
     /// <summary>Says how far the phase is on which a shard works, for all shards together.</summary>
     public static string DescribeProgress(RestoreState state, RestoreShard shard, DateTimeOffset now)
     {
+        if (state.Current.BeganAt is null)
+            return "Reading the vault's keys.";
         var isFirst = !state.Current.Covers(shard.Range);
         var phase = isFirst ? state.Current : state.History;
-        var rate = phase.BeganAt is { } began && now > began ? phase.Subscribers / (now - began).TotalSeconds : 0;
         var rest = phase.EstimateRemaining(now) is { } remaining ? $", about {RestoreProgress.Describe(remaining)} left" : string.Empty;
         return $"{(isFirst ? "Phase 1 of 2, contacts and calendars" : "Phase 2 of 2, history and photos")}: "
-            + $"{Count(phase.Subscribers)} of {Count(state.CountAll())} subscribers restored, {Count((long)rate)} per second{rest}.";
+            + $"{Count(phase.Subscribers)} of {Count(state.CountAll())} subscribers restored{rest}.";
     }
 
     /// <summary>Why nobody would come back.</summary>
@@ -43,13 +44,27 @@ internal sealed class RestoreAllReport(TextWriter console)
     /// <summary>All that did not come back; empty if everything did.</summary>
     public static string DescribeLacks(VaultAudit audit, RestoreState state, IReadOnlyList<string> lacks, NodeOptions node)
     {
-        var lines = audit.Gaps.Concat(lacks.Take(MaximumNamed));
-        if (lacks.Count > MaximumNamed)
-            lines = lines.Append($"{Count(lacks.Count)} subscribers were not fully restored; {NodeFiles.Incomplete(node)} lists them all.");
+        var lines = audit.Gaps.Concat(lacks.Order(StringComparer.Ordinal).Take(MaximumNamed));
+        if (lacks.Count > 0)
+            lines = lines.Append($"{NodeFiles.Incomplete(node)} lists what each subscriber lacks. Entries: {Count(lacks.Count)}.");
         if (state.Incomplete > lacks.Count)
             lines = lines.Append($"Other processes of this restore found {Count(state.Incomplete - lacks.Count)} incomplete subscribers, and named them in their output.");
+        if (lines.Any())
+        {
+            lines = lines.Append(
+                "The restore is INCOMPLETE; everything else is restored. If a copy of the vault has the missing data, put it back and restore into new regions, "
+                + "or use pim vault restore with the ids. Otherwise have these subscribers export their data from their devices.");
+        }
+
         return string.Join(Environment.NewLine, lines);
     }
+
+    /// <summary>Names what a subscriber lacks at once, because a killed pod loses its data folder.</summary>
+    public void TellLack(string lack) => _console.WriteLine($"Incomplete: {lack}");
+
+    /// <summary>Says that the vault is newer than this machine's clock.</summary>
+    public Task TellClockAsync(DateTimeOffset newest, DateTimeOffset now) => _console.WriteLineAsync(
+        FormattableString.Invariant($"The newest pack is dated {newest:u}, but this machine's clock shows {now:u}. Check the clocks."));
 
     /// <summary>Says what it means if the keys of the service do not come back.</summary>
     public async Task TellSecretsAsync(ServiceSecrets? secrets)
@@ -70,7 +85,7 @@ internal sealed class RestoreAllReport(TextWriter console)
     /// <summary>Says that the first phase has ended.</summary>
     public Task TellServedAsync(RestoreState state, RestoreShard shard) => _console.WriteLineAsync(state.Current.Covers(IdRange.All)
         ? "Phase 1 of 2 is done: contacts and calendars are restored. The node or the silos can serve phones now, while this command restores history and photos."
-        : $"Phase 1 of 2 is done for shard {shard}: silos serve its subscribers. This command now restores their history and photos.");
+        : $"Phase 1 of 2 is done for shard {shard}: the silos of a cluster can serve its subscribers. This command now restores their history and photos.");
 
     /// <summary>Says what was restored, as of when, and what became of shares, links, operators and the audit log.</summary>
     public async Task TellEndAsync(RestoreState state, RestoreShard shard, VaultAudit audit, int forks, IReadOnlyList<string> details)
@@ -82,7 +97,7 @@ internal sealed class RestoreAllReport(TextWriter console)
             forks == 0 ? null
                 : $"Subscribers restored with a history that an operator accepted although it contradicted the vault: {Count(forks)}. pim vault forks lists them.",
             state.IsComplete()
-                ? $"{Count(all)} {(all == 1 ? "subscriber" : "subscribers")} restored. Start the node as usual. Devices keep their existing passwords."
+                ? $"{Count(all)} {(all == 1 ? "subscriber" : "subscribers")} restored. Start the node unless it is running. Devices keep their existing passwords."
                 : DescribeUnfinished(state, shard),
             asOf,
             .. details,

@@ -85,7 +85,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             var trust = await regions.RetryAsync(() => new TrustWriteBack(vault, documents, time).RunAsync(secrets, cancellationToken), cancellationToken);
             var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard);
             var state = await WriteBackAsync(reader, board, attempt, shard, note, report, cancellationToken);
-            var audit = await VaultAudit.RunAsync(vault, reader, shard.Range, attempt.StartedAt, cancellationToken);
+            var audit = await AuditAsync(reader, shard, attempt, report, cancellationToken);
             var access = _access.Finish();
             if (state.IsComplete())
             {
@@ -102,6 +102,21 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             await done.CancelAsync();
             await watching;
         }
+    }
+
+    // Packs from this clock's future are no backups of the restored regions, so they count as restored.
+    private async Task<VaultAudit> AuditAsync(
+        VaultReader reader, RestoreShard shard, RestoreAttempt attempt, RestoreAllReport report, CancellationToken cancellationToken)
+    {
+        await reader.OpenAllAsync(cancellationToken);
+        var (now, until) = (time.GetUtcNow(), attempt.StartedAt);
+        if (reader.Findings.Newest?.Time is { } newest && newest > now)
+        {
+            until = newest;
+            await report.TellClockAsync(newest, now);
+        }
+
+        return await VaultAudit.RunAsync(vault, reader, shard.Range, until, cancellationToken);
     }
 
     private async Task RefuseEmptyAsync(VaultReader reader, RestoreShard shard, CancellationToken cancellationToken)
@@ -156,17 +171,25 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         VaultReader reader, RestoreBoard board, RestoreAttempt attempt, RestoreShard shard, RestoreNote note, RestoreAllReport report,
         CancellationToken cancellationToken)
     {
-        var listener = new RestoreListener(_folder.Note) { Closes = _access.Add, HasAcceptedFork = subscriber => _forks[subscriber] = true };
+        var listener = new RestoreListener(Note) { Closes = _access.Add, HasAcceptedFork = subscriber => _forks[subscriber] = true };
         var writeBack = new DeploymentWriteBack(node.GetRequiredService<LedgerSettings>(), reader, attempt, listener);
         var restore = new ShardRestore(reader, writeBack, board, shard.Range, time);
         var running = restore.RunAsync(_ => OpenAsync(restore.State), cancellationToken);
-        await report.WaitAsync(running, () => RestoreAllReport.DescribeProgress(restore.State, shard, time.GetUtcNow()), time, cancellationToken);
+        await Task.WhenAll(
+            report.WaitAsync(running, () => RestoreAllReport.DescribeProgress(restore.State, shard, time.GetUtcNow()), time, cancellationToken),
+            board.KeepAliveAsync(running, cancellationToken));
 
         // Other shards may have finished since this one last saved, or this one may have had nothing left to do.
         var state = await board.ChangeAsync(static state => state, cancellationToken);
         if (state.Current.Covers(IdRange.All))
             MakeServable();
         return state;
+
+        void Note(string lack)
+        {
+            _folder.Note(lack);
+            report.TellLack(lack);
+        }
 
         Task OpenAsync(RestoreState now)
         {

@@ -1,4 +1,5 @@
 using OrleansPim.Clustering.Documents;
+using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Security;
@@ -11,6 +12,11 @@ namespace OrleansPim.Silo.Vault;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recoverer, RestoreAttempt attempt, RestoreShard shard) : IRestoreBoard
 {
+    /// <summary>A restore counts as stopped if no process has reported for this long.</summary>
+    public static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(2);
+
+    private static readonly TimeSpan HeartbeatInterval = LongestSilence / 4;
+
     private readonly SharedDocument<RestoreState> _progress = new(documents, "restore/progress", RestoreState.Empty);
 
     /// <inheritdoc/>
@@ -19,8 +25,9 @@ internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recov
         var state = (await _progress.ChangeAsync(change, cancellationToken))!;
         var (now, areAllServed) = (documents.Time.GetUtcNow(), state.Current.Covers(IdRange.All));
         var unfinished = state.FindUnfinished(areAllServed ? RestorePhase.History : RestorePhase.Current, shard.Count);
+        var (servedAt, completeAt) = (areAllServed ? null : now + state.Current.EstimateRemaining(now), now + state.History.EstimateRemaining(now));
         var outlook = new RestoreOutlook(
-            state.History.Subscribers, areAllServed ? null : now + state.Current.EstimateRemaining(now), now + state.History.EstimateRemaining(now),
+            state.History.Subscribers, servedAt, completeAt < servedAt ? servedAt : completeAt,
             shard.Count > 1 ? shard.Name(unfinished) : string.Empty, now);
         await recoverer.ReportRestoreAsync(attempt.Id, areAllServed, state.Current.Subscribers, state.CountAll(), outlook, cancellationToken);
         return state;
@@ -29,8 +36,24 @@ internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recov
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> ReadWaitingAsync(CancellationToken cancellationToken) => WaitingPhones.In(documents).ReadAsync(cancellationToken);
 
+    /// <summary>Repeats the report until a task ends, because one range with many photos can take hours.</summary>
+    public async Task KeepAliveAsync(Task running, CancellationToken cancellationToken)
+    {
+        while (await Task.WhenAny(running, Task.Delay(HeartbeatInterval, documents.Time, cancellationToken)) is { IsCanceled: false } first && first != running)
+        {
+            try
+            {
+                await ChangeAsync(static state => state, cancellationToken);
+            }
+            catch (ReplicationException)
+            {
+                // Only the status suffers. A lasting failure also stops the restore, which reports it.
+            }
+        }
+    }
+
     /// <summary>Ends the recovery, and forgets which subscribers waited.</summary>
-    /// <exception cref="Replication.Errors.ReplicationException">It has not ended, or the outcome is unknown.</exception>
+    /// <exception cref="ReplicationException">It has not ended, or the outcome is unknown.</exception>
     public async Task EndAsync(CancellationToken cancellationToken)
     {
         await recoverer.EndAsync(attempt.Id, cancellationToken);

@@ -131,7 +131,7 @@ public sealed class RestoreGapTests : IDisposable
         await _aged.Vault.CreateAsync();
         await _aged.Vault.WriteAsync(null, ("ann", ledger.Head.Tail.Select(Entry.Read)));
         await _aged.Kept.RunAsync();
-        Assert.Contains("parts of photos", (await _aged.RehearseAsync()).Differing["ann"], StringComparison.Ordinal);
+        Assert.Contains(" or large item", (await _aged.RehearseAsync()).Differing["ann"], StringComparison.Ordinal);
 
         await _aged.Kept.RunAsync();
 

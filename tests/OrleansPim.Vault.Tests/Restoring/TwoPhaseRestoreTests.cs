@@ -195,5 +195,10 @@ public sealed class TwoPhaseRestoreTests : IDisposable
         Assert.Equal((10, 1), (state.Current.Subscribers, state.Incomplete));
         Assert.Equal(TimeSpan.FromMinutes(30), state.Current.EstimateRemaining(began.AddMinutes(10)));
         Assert.Equal([0, 2, 3], state.FindUnfinished(RestorePhase.Current, shards: 4));
+
+        var resumed = state.Begin(RestorePhase.Current, began.AddDays(1));
+        Assert.Null(resumed.Current.EstimateRemaining(began.AddDays(1)));
+        resumed = resumed.Add(RestorePhase.Current, quarter with { Range = IdRange.Shard(2, 4) });
+        Assert.Equal(TimeSpan.FromMinutes(20), resumed.Current.EstimateRemaining(began.AddDays(1).AddMinutes(10)));
     }
 }

@@ -25,6 +25,9 @@ public sealed record RestoreProgress(long Back, long Total)
     /// <summary>Gets when a restoring process last reported, or <see langword="null"/> for a restore by a version before 0.4.0.</summary>
     public DateTimeOffset? ReportedAt { get; init; }
 
+    /// <summary>Gets whether no restoring process has reported for minutes, so that an operator must resume the restore.</summary>
+    public bool IsStopped { get; init; }
+
     /// <summary>Formats a remaining time in its largest unit, rounded up.</summary>
     public static string Describe(TimeSpan remaining) => remaining.TotalSeconds switch
     {
@@ -42,8 +45,15 @@ public sealed record RestoreProgress(long Back, long Total)
             : string.Create(CultureInfo.InvariantCulture, $"{Back:N0} of {Total:N0} subscribers are served{Rest(ServedAt)}; the others get 503 until they are restored.");
         var second = string.Create(CultureInfo.InvariantCulture, $" History and photos are restored for {Complete:N0}{Rest(CompleteAt)}.");
         var shards = UnfinishedShards.Length > 0 ? $" Unfinished shards: {UnfinishedShards}." : string.Empty;
-        return ReportedAt is { } at ? string.Create(CultureInfo.InvariantCulture, $"{first}{second}{shards} Last progress report: {at:u}.") : first;
+        var stopped = IsStopped ? " NO RESTORE PROCESS IS RUNNING." : string.Empty;
+        return ReportedAt is { } at ? string.Create(CultureInfo.InvariantCulture, $"{first}{second}{shards} Last progress report: {at:u}.{stopped}") : first;
     }
 
-    private string Rest(DateTimeOffset? end) => end - ReportedAt is { } remaining ? $" (about {Describe(remaining)} left)" : string.Empty;
+    /// <summary>Tells an operator what to do next.</summary>
+    public string DescribeNextStep() =>
+        !IsStopped ? "Wait. Only if these numbers stop growing, run `pim vault restore --all` again to resume."
+        : UnfinishedShards.Length == 0 ? "Run `pim vault restore --all` again to resume."
+        : $"Run `pim vault restore --all --shard {UnfinishedShards.Split(',')[0]}`, and the same for every other unfinished shard.";
+
+    private string Rest(DateTimeOffset? end) => !IsStopped && end - ReportedAt is { } remaining ? $" (about {Describe(remaining)} left)" : string.Empty;
 }

@@ -255,7 +255,12 @@ public sealed class RestoreAllRunTests : IAsyncLifetime
         Assert.Equal(
             "1,200 of 30,000 subscribers are served (about 12 min left); the others get 503 until they are restored. "
             + "History and photos are restored for 40 (about 5 h left). Unfinished shards: 3/8, 5/8. Last progress report: 2026-12-01 12:00:00Z.",
-            RecoveryReporter.ProgressOf(recovery)!.Describe());
+            RecoveryReporter.ProgressOf(recovery, now.AddMinutes(1))!.Describe());
+
+        var stopped = RecoveryReporter.ProgressOf(recovery, now.AddMinutes(3))!;
+        Assert.DoesNotContain(" left)", stopped.Describe(), StringComparison.Ordinal);
+        Assert.EndsWith("NO RESTORE PROCESS IS RUNNING.", stopped.Describe(), StringComparison.Ordinal);
+        Assert.Contains("`pim vault restore --all --shard 3/8`", stopped.DescribeNextStep(), StringComparison.Ordinal);
     }
 
     private static async Task ShareAndInviteAsync(VaultedSubscriber ann)
