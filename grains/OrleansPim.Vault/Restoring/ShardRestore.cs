@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Reading;
@@ -80,12 +81,12 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
         {
             foreach (var gap in gaps)
                 await RunAsync(phase, gap, running, stop.Token);
-            await done.CancelAsync();
+            done.CancelHere();
             await waiting;
         }
         finally
         {
-            await stop.CancelAsync();
+            stop.CancelHere();
             await Task.WhenAll([waiting, .. running]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
