@@ -1,3 +1,4 @@
+using OrleansPim.Simulation.Background;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.TestKit.Simulation;
 
@@ -18,7 +19,9 @@ internal static class FailureReport
         output.WriteLine($"seed {failure.Seed}: {failure.Violation!.Checker}: {failure.Violation.Message}");
         if (run(RunLimits.None, false).Digest != failure.Digest)
             output.WriteLine("  The second run of the seed went another way: the simulation is not deterministic.");
-        var least = FailureShrinker.Find(failure, limits => run(limits, false));
+
+        // These runs ignore limits, so there is nothing to leave out.
+        var least = failure.Seed >= BackgroundScenario.FirstSeed ? RunLimits.None : FailureShrinker.Find(failure, limits => run(limits, false));
         var traced = run(least, true);
         var trace = traced.World.Trace;
         output.WriteLine($"the least that still fails: {trace.Count} lines after {traced.Steps} of {failure.Steps} steps: {traced.Violation?.Message}");

@@ -26,6 +26,7 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
         --seeds N        run so many seeds (2000)
         --nightly        run 100,000 seeds
         --first-seed N   the first of them (1)
+        --backups N      run only so many seeds of backups and restores (from 2000000001 on)
         --seed N         run one seed
         --trace          print everything that happens in it; with --mutants, the least run that catches each
         --without A,B    leave out faults of these kinds
@@ -85,6 +86,7 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
     private RunSettings? With(string name, ulong value) => name switch
     {
         "--seeds" => this with { Seeds = checked((int)value) },
+        "--backups" => this with { FirstSeed = Backups.BackupScenario.FirstSeed + 1, Seeds = checked((int)value) },
         "--first-seed" => this with { FirstSeed = value },
         "--seed" => this with { FirstSeed = value, Seeds = 1 },
         "--until" => this with { Limits = Limits with { Seconds = value } },

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using OrleansPim.Simulation.Background;
+using OrleansPim.Simulation.Backups;
 
 namespace OrleansPim.Simulation;
 
@@ -11,6 +12,9 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     /// <summary>For so many seeds, one run of background work is added.</summary>
     private const int SeedsPerBackgroundRun = 100;
 
+    /// <summary>For so many seeds, one run of backups and a restore is added.</summary>
+    private const int SeedsPerBackupRun = 50;
+
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
     private readonly Lock _gate = new();
     private readonly Coverage _coverage = new();
@@ -20,7 +24,11 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     private long _next = -1;
     private int _passed;
 
-    private int Runs => settings.Seeds + (settings.Seeds / SeedsPerBackgroundRun);
+    private bool IsOfBackups => settings.FirstSeed >= BackupScenario.FirstSeed;
+
+    private int BackgroundRuns => IsOfBackups ? 0 : settings.Seeds / SeedsPerBackgroundRun;
+
+    private int Runs => settings.Seeds + BackgroundRuns + (IsOfBackups ? 0 : settings.Seeds / SeedsPerBackupRun);
 
     /// <summary>Runs all seeds.</summary>
     /// <returns>How many passed and how many failed.</returns>
@@ -39,7 +47,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     // A fault that is never injected any more, or a schedule that never comes about, proves nothing, and nobody would notice.
     private bool MeetsAll()
     {
-        List<string> unmet = settings.Seeds < RunSettings.SeedsThatMeetAll ? [] :
+        List<string> unmet = IsOfBackups || settings.Seeds < RunSettings.SeedsThatMeetAll ? [] :
             [.. _coverage.Unmet.Select(kind => $"met no fault of the kind {kind}"), .. _coverage.Unplayed.Select(name => $"never went as the transcript of '{name}' says")];
         foreach (var what in unmet)
             output.WriteLine($"FAILED: {settings.Seeds} seeds {what}.");
@@ -50,7 +58,10 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     {
         while (Interlocked.Increment(ref _next) is var index && index < Runs)
         {
-            var offset = index < settings.Seeds ? (ulong)index : BackgroundScenario.FirstSeed + (ulong)(index - settings.Seeds);
+            var added = index - settings.Seeds;
+            var offset = added < 0 ? (ulong)index
+                : added < BackgroundRuns ? BackgroundScenario.FirstSeed + (ulong)added
+                : BackupScenario.FirstSeed + (ulong)(added - BackgroundRuns);
             Take(SeedResult.Run(settings.FirstSeed + offset, isTraced: false, settings.Limits));
         }
     }

@@ -1,4 +1,5 @@
 using OrleansPim.Simulation.Background;
+using OrleansPim.Simulation.Backups;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Directed;
 using OrleansPim.Simulation.Registers;
@@ -20,9 +21,14 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     private const ulong Interval = 8;
 
     /// <summary>Runs one seed: every fourth is a directed scenario, five of sixteen are of subscribers and one of a share, the others of registers.</summary>
-    /// <remarks>From <see cref="BackgroundScenario.FirstSeed"/> on, seeds alternate between the scrub and the garbage collection.</remarks>
+    /// <remarks>
+    /// From <see cref="BackgroundScenario.FirstSeed"/> on, seeds alternate between the scrub and the garbage collection. From
+    /// <see cref="BackupScenario.FirstSeed"/> on, they play backups and a full restore.
+    /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
+        if (seed >= BackupScenario.FirstSeed)
+            return Run(seed, new BackupScenario(seed, isTraced));
         if (seed >= BackgroundScenario.FirstSeed)
             return Run(seed, seed % 2 == 1 ? new ScrubScenario(seed, isTraced) : new GarbageScenario(seed, isTraced));
         var directed = DirectedCatalog.Of(seed);

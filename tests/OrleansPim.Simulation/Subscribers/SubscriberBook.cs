@@ -42,8 +42,11 @@ internal sealed class SubscriberBook(RegisterWorld world)
         _shared.TryGetValue((process, index), out var grain) ? grain : _shared[(process, index)] = NewGrain(process, index);
 
     /// <summary>One activation more.</summary>
-    public static SubscriberGrain NewGrain(SimulatedProcess process, int index) =>
-        new(IdOf(index), process.NewLedgerSettings(Options), Instruments, new NoWitness(), new MembershipWatch(process.Clock));
+    public static SubscriberGrain NewGrain(SimulatedProcess process, int index) => NewGrain(process, IdOf(index));
+
+    /// <summary>One activation more.</summary>
+    public static SubscriberGrain NewGrain(SimulatedProcess process, SubscriberId id) =>
+        new(id, process.NewLedgerSettings(Options), Instruments, new NoWitness(), new MembershipWatch(process.Clock));
 
     /// <summary>What a grain stands on, without the grain.</summary>
     public static SubscriberLedger NewLedger(SimulatedProcess process, SubscriberId id) =>

@@ -1,0 +1,76 @@
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Simulation.Checks;
+using OrleansPim.Simulation.Subscribers;
+
+namespace OrleansPim.Simulation.Backups;
+
+/// <summary>Compares one subscriber in the new regions with what was backed up.</summary>
+internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, RestoredAccount account, ShardedRestore restore)
+{
+    private readonly SubscriberId _id = account.Account.Id;
+
+    /// <summary>Whether the restore told the operator that this subscriber may lack something. With intact packs, that excuses nothing.</summary>
+    private bool IsReported => world.HarmsPacks && (restore.Gaps.Count > 0 || restore.Lacks.Exists(lack => lack.StartsWith($"{_id} ", StringComparison.Ordinal)));
+
+    /// <param name="forked">The subscribers that the vault process takes for forks after the restore.</param>
+    /// <exception cref="Violation">Something is missing or different.</exception>
+    public async Task RunAsync(IReadOnlyCollection<string> forked)
+    {
+        await using var subscriber = SubscriberBook.NewLedger(process.Host, _id);
+        var ledger = await subscriber.TryOpenAsync(CancellationToken.None);
+        var contacts = ledger?.Committed.FindCollection(CollectionId.Contacts)?.Items.Items.Select(item => item.Name) ?? [];
+        if (account.Written.Except(contacts, StringComparer.Ordinal).FirstOrDefault() is { } lost)
+            throw new Violation("durability", $"{_id} lost {lost}, which was acknowledged during the restore.");
+        if (!account.IsInPacks && IsReported)
+        {
+            world.Reach("a loss is reported");
+            return;
+        }
+
+        if (account.State is null && ledger is not null)
+            throw new Violation("resurrection", $"{_id} was erased, and is back after the restore.");
+        if (account.State is null)
+            return;
+        if (ledger is null)
+            throw new Violation("restore", $"{_id} is unknown after the restore.");
+        await CheckStateAsync(subscriber, ledger, account.State);
+        if (!IsReported)
+            await CheckHistoryAsync(subscriber, ledger);
+        if (account.Complaints is [var complaint, ..] && !IsReported)
+            throw complaint;
+        if ((await new SubscriberVerification(process.Settings).RunAsync(_id, CancellationToken.None)).Problems is [var problem, ..])
+            throw new Violation("verification", $"{_id} after the restore: {problem}");
+        if (forked.Contains(_id.Value) && !IsReported)
+            throw new Violation("fork", $"The vault process takes {_id} for a fork after the restore.");
+        world.Reach("a subscriber is restored");
+    }
+
+    private async Task CheckStateAsync(SubscriberLedger subscriber, Ledger<SubscriberState> ledger, SubscriberState state)
+    {
+        var beginsThere = ledger.Head.Beginning is { } first && new EntryChain(first.Sequence, BlobHash.Of(first.LastHash)) == account.Chain;
+        if (!beginsThere && !await subscriber.Blobs.ContainsAsync(ledger.Head, account.Chain, CancellationToken.None))
+            throw new Violation("restore", $"The restored ledger of {_id} ends at {ledger.Head.Sequence}, and lacks the backup's entry {state.Sequence}.");
+        if (PackReplay.DigestOf(await ledger.ReplayAsync(state.Sequence, CancellationToken.None)) != PackReplay.DigestOf(state))
+            throw new Violation("restore", $"{_id} is restored to another state than the backup has at entry {state.Sequence}.");
+    }
+
+    // The chain of hashes proves that the entries up to the backup's newest are the same, so only the beginning is left to compare.
+    private async Task CheckHistoryAsync(SubscriberLedger subscriber, Ledger<SubscriberState> ledger)
+    {
+        var (first, expected) = (ledger.Head.Beginning?.Sequence ?? 0, account.Replay.Beginning);
+        if (first > (expected?.Chain.Sequence ?? 0) && (account.IsInPacks || first > account.Replay.LastCommon))
+            throw new Violation("history", $"The restored history of {_id} begins after entry {first}, that in the packs after {expected?.Chain.Sequence ?? 0}.");
+        if (expected is { State: var state } && PackReplay.DigestOf(await ledger.ReplayAsync(state.Sequence, CancellationToken.None)) != PackReplay.DigestOf(state))
+            throw new Violation("history", $"The restored history of {_id} begins with another state than that in the packs.");
+        foreach (var chunk in account.Content)
+        {
+            if (await subscriber.Blobs.Blobs.TryReadAsync(subscriber.Blobs.Keys.Content(chunk), chunk, CancellationToken.None) is null)
+                throw new Violation("history", $"{_id} lacks content that the packs have.");
+        }
+    }
+}

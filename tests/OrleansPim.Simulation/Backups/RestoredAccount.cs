@@ -1,0 +1,29 @@
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Simulation.Checks;
+using OrleansPim.Vault.Restoring;
+
+namespace OrleansPim.Simulation.Backups;
+
+/// <summary>What a restore owes one subscriber, and what its phone saw meanwhile.</summary>
+/// <param name="Account">The subscriber.</param>
+/// <param name="Chain">The newest entry that was backed up.</param>
+/// <param name="State">The state after it; <see langword="null"/> if the account was erased or never existed.</param>
+internal sealed record RestoredAccount(Account Account, EntryChain Chain, SubscriberState? State)
+{
+    /// <summary>Whether the packs alone give that state and its content. Then nothing excuses a loss.</summary>
+    public bool IsInPacks { get; init; }
+
+    /// <summary>The replay of the packs.</summary>
+    public required HistoryReplay Replay { get; init; }
+
+    /// <summary>The content chunks that can be read from the packs.</summary>
+    public required IReadOnlySet<BlobHash> Content { get; init; }
+
+    /// <summary>The contacts whose writes were acknowledged during the restore.</summary>
+    public List<string> Written { get; } = [];
+
+    /// <summary>Wrong answers to the phone. Only a reported loss excuses them.</summary>
+    public List<Violation> Complaints { get; } = [];
+}
