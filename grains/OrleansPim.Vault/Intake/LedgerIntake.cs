@@ -125,7 +125,11 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     {
         if (head.Chain == known.ForkTip)
             return;
-        var after = known.ForkTip is { } tip && await _blobs.ContainsAsync(head, tip, cancellationToken) ? tip.Sequence : head.Beginning?.Sequence ?? 0;
+
+        // A truncation may have dropped the entry at which the last backup of the fork ended.
+        var after = head.Beginning?.Sequence ?? 0;
+        if (known.ForkTip is { } tip && tip.Sequence > after && await _blobs.ContainsAsync(head, tip, cancellationToken))
+            after = tip.Sequence;
         await foreach (var run in LedgerRuns.ReadAsync(_blobs, head, after, cancellationToken))
         {
             await TakeContentAsync(run.SelectMany(SubscriberState.ContentOf), cancellationToken);
