@@ -30,13 +30,13 @@ internal sealed class PruningPlan(VaultReader vault, DateTimeOffset horizon)
     public async Task AddAsync(OldHistory old, CancellationToken cancellationToken)
     {
         var (history, _) = await ResolveAsync(old, cancellationToken);
-        if (history.IsEnded)
-            return;
 
         // Until an acceptance is old itself, the history that it replaced can still be restored.
         var isRecentlyAccepted = history.Pieces is [{ Piece.Kind: PieceKind.Accepted } first, ..] && first.Pack.Name.Time >= horizon;
-        if (history.Forks.Count > 0 || isRecentlyAccepted || HasGap(history))
+        if (!history.IsEnded && (history.Forks.Count > 0 || isRecentlyAccepted || HasGap(history)))
             Disputed.UnionWith(old.Old.Select(stored => stored.Pack.Name));
+
+        // Also for an account that has ended: its last end does not overrule an earlier life with a higher sequence.
         foreach (var pack in old.Old.Where(stored => stored.Piece.Kind is PieceKind.Accepted or PieceKind.Ended).Select(stored => stored.Pack.Name))
         {
             var earlier = old.Old.Where(stored => stored.Piece.Kind != PieceKind.Content && stored.Pack.Name.CompareTo(pack) < 0);

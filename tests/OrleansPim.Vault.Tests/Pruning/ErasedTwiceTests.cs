@@ -1,0 +1,51 @@
+using OrleansPim.Replication.Ledger;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Pruning;
+
+namespace OrleansPim.Tests.Vault.Pruning;
+
+/// <summary>Goal: a pruning brings no erased account back. Method: an id has two lives, and the pack with the first has to stay.</summary>
+public sealed class ErasedTwiceTests : IDisposable
+{
+    private readonly VaultSample _vault = new();
+    private readonly SimulatedCluster _cluster = new(3, seed: 74);
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _vault.Dispose();
+
+    /// <summary>The second end has a lower sequence than the first life, so it cannot stand in for the first end.</summary>
+    [Fact]
+    public Task The_end_of_an_account_stays_while_a_pack_that_it_overrules_does() => GrainScheduler.RunAsync(async () =>
+    {
+        var ann = new VaultedSubscriber(_cluster, _vault.Store);
+        await ann.World.ProvisionAsync();
+        await _vault.CreateAsync();
+        var (bob, state, entries) = (new LedgerId("bob"), PackWriter.RecordsOf(await ann.ReadAsync()), VaultSample.NewEntries("bob", 3));
+        await AddAsync(pack =>
+        {
+            pack.Add(bob, entries[2].Chain, _cluster.Time.GetUtcNow(), state);
+            pack.Add(new LedgerId("eve"), PieceKind.Fork, [VaultSample.NewEntries("eve", 1)[0]]);
+        });
+        await AddAsync(pack => pack.End(bob, entries[2].Chain, key: null));
+        await AddAsync(pack => pack.Add(bob, entries[0].Chain, _cluster.Time.GetUtcNow(), state));
+        await AddAsync(pack => pack.End(bob, entries[0].Chain, key: null));
+        _cluster.Time.Advance(TimeSpan.FromDays(400));
+        await AddAsync(pack => pack.Add(new LedgerId("carl"), entries[0].Chain, _cluster.Time.GetUtcNow(), state));
+
+        Assert.NotEqual(0, (await new VaultPruner(_vault.Store, _cluster.Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop)).Packs);
+
+        Assert.False((await _vault.ReadIndexAsync()).Subscribers["bob"].HasData);
+    });
+
+    private async Task AddAsync(Action<PackWriter> add)
+    {
+        var keys = await _vault.OpenKeysAsync();
+        var pack = new PackWriter(_vault.Store, VaultSample.Deployment, (await _vault.ReadIndexAsync()).Newest, keys);
+        add(pack);
+        await pack.WriteAsync(_cluster.Time.GetUtcNow(), Stop);
+    }
+}
