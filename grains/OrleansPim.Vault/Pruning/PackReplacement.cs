@@ -21,37 +21,56 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
     private const int PackLength = 30 * 1024 * 1024;
 
     private readonly HashSet<PackName> _names = [.. old.Select(pack => pack.Name)];
+    private readonly HashSet<PackName> _needed = [];
     private PackWriter _writer = NewWriter(vault, newest);
+    private bool _hasNamed;
 
     /// <summary>How many bytes the new packs have.</summary>
     public long Length { get; private set; }
 
     /// <summary>Writes them, and reads them back.</summary>
-    /// <returns>Those of the old packs that may go. A pack stays if it contains a subscriber whose history cannot be replayed.</returns>
+    /// <param name="earlier">The packs that an earlier pruning replaced, and did not delete.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    /// <returns>Those of the earlier and the old packs that may go. A pack stays if it contains a subscriber whose history cannot be replayed.</returns>
     /// <exception cref="VaultRefusedException">What was written is damaged.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task<IReadOnlyList<Pack>> RunAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<Pack>> RunAsync(IReadOnlyList<Pack> earlier, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var needed = new HashSet<PackName>();
-        await foreach (var subscriber in source.ReadAsync(readsStates: true, cancellationToken))
+        var names = earlier.Select(pack => pack.Name).ToHashSet();
+        await foreach (var subscriber in source.ReadAsync(readsStates: old.Count > 0, cancellationToken))
         {
+            if (subscriber.History.Content.Values.Any(stored => names.Contains(stored.Pack.Name)))
+                await KeepNamedAsync(subscriber.History.Subscriber, names, now, cancellationToken);
             if (subscriber.Old.Any(IsOld) && !await TryKeepAsync(subscriber, now, cancellationToken))
-                needed.UnionWith(subscriber.Old.Select(stored => stored.Pack.Name));
+                _needed.UnionWith(subscriber.Old.Select(stored => stored.Pack.Name));
         }
 
-        var replaced = old.Where(pack => !needed.Contains(pack.Name)).ToList();
+        var replaced = old.Where(pack => !_needed.Contains(pack.Name)).ToList();
         if (replaced.Count > 0)
-        {
             _writer.Replaces = [.. replaced.Select(pack => pack.Name.ToString())];
+        if (replaced.Count > 0 || (_hasNamed && !_writer.IsEmpty))
             await WriteAsync(now, cancellationToken);
-        }
-
-        return replaced;
+        return [.. earlier.Where(pack => !_needed.Contains(pack.Name)), .. replaced];
     }
 
     private static PackWriter NewWriter(VaultReader vault, Pack previous) => new(vault.View.Store, vault.View.Identity.Deployment, previous, vault.Keys);
 
     private bool IsOld(StoredPiece stored) => _names.Contains(stored.Pack.Name);
+
+    // A pack whose chunk cannot be read stays, since the failure may be temporary.
+    private async Task KeepNamedAsync(LedgerId subscriber, HashSet<PackName> earlier, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var history = await vault.ReadWholeAsync(subscriber, cancellationToken);
+        vault.Keys.Forget(subscriber.Value, history.EndedKeys);
+        foreach (var stored in await NamedContent.FindAsync(history, earlier, source.Packs, cancellationToken))
+        {
+            if (await TryKeepAsync(subscriber, [stored], now, cancellationToken))
+                _hasNamed = true;
+            else
+                _needed.Add(stored.Pack.Name);
+        }
+    }
 
     private async Task<bool> TryKeepAsync(OldHistory subscriber, DateTimeOffset now, CancellationToken cancellationToken)
     {

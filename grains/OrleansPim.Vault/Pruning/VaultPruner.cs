@@ -118,17 +118,16 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
             throw Refuse(findings.Damaged is [var damage, ..] ? damage : new DamagedPackException($"{unread.Name}", "it could not be read", []));
         IReadOnlyList<Pack> expired = [.. old.Except(replaced).Where(pack => pack.Name != newest.Name && !plan.Disputed.Contains(pack.Name))];
         if (!IsDue(expired))
-        {
             expired = [];
-        }
-        else if (!isDryRun)
+        IReadOnlyList<Pack> going = [.. replaced, .. expired];
+        if (going.Count > 0 && !isDryRun)
         {
             var replacement = new PackReplacement(reader, source, plan, expired, newest);
-            expired = await replacement.RunAsync(time.GetUtcNow(), cancellationToken);
+            going = await replacement.RunAsync(replaced, time.GetUtcNow(), cancellationToken);
             result = result with { Written = replacement.Length };
         }
 
-        return await DeleteAsync([.. replaced.Concat(expired).OrderBy(pack => pack.Name)], plan, result, isDryRun, cancellationToken);
+        return await DeleteAsync([.. going.OrderBy(pack => pack.Name)], plan, result, isDryRun, cancellationToken);
 
         bool IsDue(IReadOnlyList<Pack> packs) => packs is [var oldest, ..] && oldest.Name.Time <= horizon - Batch;
     }

@@ -106,9 +106,11 @@ internal sealed class HistoryReplay(PackReader packs, VaultHistory history, Subs
         }
     }
 
-    private static List<Entry> ReadEntries(byte[] content) => [.. SegmentRecord.Parser.ParseFrom(content).Entries.Select(Entry.Read)];
+    /// <summary>Parses a piece of entries.</summary>
+    public static List<Entry> ReadEntries(byte[] content) => [.. SegmentRecord.Parser.ParseFrom(content).Entries.Select(Entry.Read)];
 
-    private static SubscriberState ReadState(byte[] content)
+    /// <summary>Parses a piece with a state.</summary>
+    public static SubscriberState ReadState(byte[] content)
     {
         var builder = new SubscriberStateBuilder();
         foreach (var record in SnapshotChunkRecord.Parser.ParseFrom(content).Records)

@@ -1,0 +1,48 @@
+using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Tests.Vault.Pruning;
+
+/// <summary>Goal: packs that were replaced some time ago can still be deleted safely. Method: backups between two halves of a pruning.</summary>
+public sealed class ResumedPruningTests : IDisposable
+{
+    private readonly VaultSample _vault = new();
+    private readonly VaultedSubscriber _ann;
+
+    public ResumedPruningTests() => _ann = new VaultedSubscriber(new SimulatedCluster(3, seed: 73), _vault.Store);
+
+    public void Dispose() => _vault.Dispose();
+
+    /// <summary>The backup does not copy the photo, because the replaced pack still has it.</summary>
+    [Theory, InlineData(true), InlineData(false)]
+    public Task A_photo_in_a_replaced_pack_stays_if_it_was_uploaded_again_before_the_pack_is_deleted(bool isUploaded) => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await UploadAndDeleteAsync();
+        _ann.World.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _ann.ChangeAsync("bob");
+        await _ann.KeepAsync();
+        Assert.NotEqual(0, (await PruneAsync(new ProtectedVault(_vault.Store, deletions: 0))).Protected);
+        if (isUploaded)
+            await UploadAndDeleteAsync();
+
+        Assert.NotEqual(0, (await PruneAsync(_vault.Store)).Packs);
+
+        Assert.Equal(isUploaded ? 1 : 0, (await _vault.ReadIndexAsync()).Subscribers["ann"].Content.Count);
+    });
+
+    private async Task UploadAndDeleteAsync()
+    {
+        await _ann.PutPhotoAsync();
+        await _ann.World.Cluster.DriveAsync(_ann.World.ChangeAsync(new DeleteItem { Collection = CollectionId.Photos, Name = new ItemName("a.jpg") }));
+        await _ann.KeepAsync();
+    }
+
+    private Task<PruningResult> PruneAsync(IPrunableVault vault) =>
+        new VaultPruner(vault, _ann.World.Cluster.Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, TestContext.Current.CancellationToken);
+}
