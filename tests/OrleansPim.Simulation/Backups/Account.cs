@@ -49,13 +49,13 @@ internal sealed class Account(BackupWorld world, SubscriberId id)
     /// <param name="isEnded">Whether the vault has ended the account.</param>
     public async Task LiveAsync(VaultProcess process, bool isEnded)
     {
-        if (_isDeleted ? !_random.Chance(isEnded ? 0.08 : 0.02) : !_random.Chance(_exists ? Activity : 0.5))
+        if (_isDeleted ? !_random.Chance(isEnded ? 0.06 : 0.02) : !_random.Chance(_exists ? Activity : 0.5))
             return;
-        if (_isDeleted && isEnded && _random.Chance(0.6))
+        if (_isDeleted && isEnded)
             Replace("an erased account is created again", _ => []);
         await using (var grain = SubscriberBook.NewGrain(process.Host, id))
         {
-            await UseAsync(grain, isEnded);
+            await UseAsync(grain);
             await world.PassAsync(TimeSpan.FromMilliseconds(_random.Pick([100, 600])));
         }
 
@@ -85,18 +85,17 @@ internal sealed class Account(BackupWorld world, SubscriberId id)
         world.Reach(what);
     }
 
-    private async Task UseAsync(SubscriberGrain grain, bool isEnded)
+    private async Task UseAsync(SubscriberGrain grain)
     {
         if (!_exists)
             await grain.ProvisionAsync(new ProvisionRequest { RequestId = NewRequest(), Device = Device }, CancellationToken.None);
         _exists = true;
-        if (_isDeleted && !isEnded)
+        if (_isDeleted)
         {
             await ReturnAsync(grain);
             return;
         }
 
-        _isDeleted = false;
         for (var count = _random.Chance(0.08) ? 10 : 1 + _random.Next(2); count > 0; count--)
         {
             var request = new ChangeRequest { RequestId = NewRequest(), Device = Device, Changes = [await NewChangeAsync(grain)] };

@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Scenarios;
@@ -32,7 +33,9 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
     // Without damaged packs, the packs have exactly what the regions have, unless the vault process reported a fork.
     private static async Task<RestoredAccount> ExpectAsync(BackupWorld world, VaultProcess silo, Account account, bool isForked, PackReplay packs)
     {
-        var (replay, history) = (await packs.ReplayAsync(account.Ledger), packs.Of(account.Ledger));
+        var (replay, history, chains) = (packs.Begin(account.Ledger), packs.Of(account.Ledger), new List<EntryChain>());
+        await foreach (var run in replay.ReadAsync(CancellationToken.None))
+            chains.AddRange(run.Select(entry => entry.Chain));
         await using var subscriber = SubscriberBook.NewLedger(silo.Host, account.Id);
         var ledger = await subscriber.TryOpenAsync(CancellationToken.None);
         var isErased = ledger is null || (!history.HasData && (isForked || ledger.Committed is { Stored.Deletion: not null, ItemCount: 0 }));
@@ -47,7 +50,13 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
                 + $"{chain.Sequence}. They end at {replay.Chain.Sequence}, and have lost [{string.Join(", ", replay.Lost)}].");
         }
 
-        return new RestoredAccount(account, chain, state) { Replay = replay, Content = content, IsInPacks = isInPacks && content.IsSupersetOf(state?.Chunks() ?? []) };
+        return new RestoredAccount(account, chain, state)
+        {
+            Replay = replay,
+            Content = content,
+            IsInPacks = isInPacks && content.IsSupersetOf(state?.Chunks() ?? []),
+            IsDisputed = account.WasReplaced && replay.Beginning?.Chain != history.Tip && !chains.Contains(history.Tip),
+        };
     }
 
     private static async Task CheckAsync(BackupWorld world, List<RestoredAccount> accounts, ShardedRestore restore)

@@ -1,4 +1,6 @@
 using OrleansPim.TestKit.Simulation;
+using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Simulation.Backups;
@@ -42,6 +44,8 @@ internal sealed class RemoteVault(BackupWorld world, VaultProcess process) : IPr
                 return false;
             Created.Add(name);
             world.Archive.Put(name, world.Vault[name]);
+            if (world.Regions.Network.Trace is not null && name.StartsWith(PackName.Folder, StringComparison.Ordinal))
+                await DescribeAsync(name);
             return true;
         });
 
@@ -55,6 +59,16 @@ internal sealed class RemoteVault(BackupWorld world, VaultProcess process) : IPr
     });
 
     private static Task<T> Fail<T>(string name) => Task.FromException<T>(new VaultUnavailableException($"The request for {name} failed."));
+
+    private async Task DescribeAsync(string name)
+    {
+        var pack = await new PackReader(world.Vault).OpenAsync(new VaultFile(name, world.Vault[name].Length), VaultSeals.None, default);
+        foreach (var pieces in pack.Footer.Pieces.GroupBy(piece => piece.Subscriber, StringComparer.Ordinal))
+        {
+            var parts = pieces.Select(piece => piece.Kind == PieceKind.Content ? $"{piece.Kind} {$"{piece.Sha256}"[..4]}" : $"{piece.Kind} {piece.First}-{piece.Last}");
+            world.Say($"{name} has of {pieces.Key}: {string.Join(", ", parts)}");
+        }
+    }
 
     private Task<bool> ChangeAsync(string verb, string name, CancellationToken cancellationToken, Func<Task<bool>> apply)
     {

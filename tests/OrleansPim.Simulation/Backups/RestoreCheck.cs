@@ -4,6 +4,7 @@ using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Register;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Subscribers;
 
@@ -43,11 +44,20 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
             await CheckHistoryAsync(subscriber, ledger);
         if (account.Complaints is [var complaint, ..] && !IsReported)
             throw complaint;
+        await HealAsync(subscriber.Blobs.Keys.Head);
+        await HealAsync(subscriber.Blobs.Keys.Existence);
         if ((await new SubscriberVerification(process.Settings).RunAsync(_id, CancellationToken.None)).Problems is [var problem, ..])
             throw new Violation("verification", $"{_id} after the restore: {problem}");
-        if (forked.Contains(_id.Value) && !IsReported)
+        if (forked.Contains(_id.Value) && !account.IsDisputed && !IsReported)
             throw new Violation("fork", $"The vault process takes {_id} for a fork after the restore.");
         world.Reach("a subscriber is restored");
+    }
+
+    // A writer that is killed or fenced leaves one replica of a register behind, as anywhere else. The scrub repairs that.
+    private async Task HealAsync(RegisterName name)
+    {
+        await using var register = process.Host.NewRegister(name);
+        await register.HealAsync(TimeSpan.FromSeconds(2), CancellationToken.None);
     }
 
     private async Task CheckStateAsync(SubscriberLedger subscriber, Ledger<SubscriberState> ledger, SubscriberState state)

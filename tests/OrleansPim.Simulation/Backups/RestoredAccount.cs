@@ -15,6 +15,9 @@ internal sealed record RestoredAccount(Account Account, EntryChain Chain, Subscr
     /// <summary>Whether the packs alone give that state and its content. Then nothing excuses a loss.</summary>
     public bool IsInPacks { get; init; }
 
+    /// <summary>Whether the packs held two histories before the disaster, so that a new vault process would have reported a fork then too.</summary>
+    public bool IsDisputed { get; init; }
+
     /// <summary>The replay of the packs.</summary>
     public required HistoryReplay Replay { get; init; }
 

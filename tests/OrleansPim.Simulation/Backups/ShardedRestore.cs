@@ -88,7 +88,7 @@ internal sealed class ShardedRestore(BackupWorld world, IReadOnlyList<RestoredAc
         while (world.Recovery is not null)
         {
             await backup.BackUpAsync(verifies: false);
-            foreach (var account in accounts.Where(account => backup.Writer?.Forked.Contains(account.Account.Id.Value) == true))
+            foreach (var account in accounts.Where(account => !account.IsDisputed && backup.Writer?.Forked.Contains(account.Account.Id.Value) == true))
                 account.Complaints.Add(new Violation("fork", $"The vault process took {account.Account.Id} for a fork during the restore."));
             await world.PauseAsync(5_000);
         }

@@ -1,0 +1,53 @@
+using OrleansPim.Simulation.Backups;
+
+namespace OrleansPim.Simulation.Mutants;
+
+/// <summary>Bugs of the vault's runs, bases and pruning, and of the full restore.</summary>
+internal static class BackupMutants
+{
+    private const string Vault = "../OrleansPim.Vault";
+
+    /// <summary>All of them. They are tried on the seeds from <see cref="BackupScenario.FirstSeed"/> on.</summary>
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        New("a run is accepted for other packs of its day", new MutantEdit($"{Vault}/Runs/RunCatalog.cs",
+            "_byKey[day.Key].Where(",
+            "(MUTANT ? Files.Reverse().Where(file => file.Name.Contains(\"/\" + day.Key[..9])) : _byKey[day.Key]).Where(")),
+        New("an unauthenticated run is accepted", new MutantEdit($"{Vault}/Runs/RunManifest.cs",
+            "seals.HasSealed(file.Name, bytes)",
+            "(MUTANT || seals.HasSealed(file.Name, bytes))")),
+        New("an unauthenticated base is accepted", new MutantEdit($"{Vault}/Sorted/SortedFiles.cs",
+            "seals?.HasSealed(file.Name, bytes) == false",
+            "(!MUTANT && seals?.HasSealed(file.Name, bytes) == false)")),
+        New("pieces after a base are dropped", new MutantEdit($"{Vault}/Reading/SubscriberBackup.cs",
+            "stored.Pack.Name.Time <= Base?.Through",
+            "stored.Pack.Name.Time <= Base?.Through || (MUTANT && Base is not null)")),
+        New(
+            "a base is written despite an unreadable pack",
+            new MutantEdit($"{Vault}/Rehearsing/RangeRehearsal.cs", "writesBase && Suspects.Count == 0", "writesBase && (MUTANT || Suspects.Count == 0)"),
+            new MutantEdit($"{Vault}/Rehearsing/Rehearsal.cs", "Chain.Sequence < tip?.Tip.Sequence", "Chain.Sequence < tip?.Tip.Sequence && !MUTANT")),
+        New("a pending blob is read as absent", new MutantEdit("Blobs/ImmutableBlobs.cs",
+            "if (isRestoring && ",
+            "if (!MUTANT && isRestoring && ")),
+        New("an id is unknown during the first phase", new MutantEdit("../OrleansPim.Grains/Subscribers/SubscriberLedger.Opening.cs",
+            "recovery?.Cause == RecoveryCause.Restored",
+            "(!MUTANT && recovery?.Cause == RecoveryCause.Restored)")),
+        New("progress is recorded before a range is restored", new MutantEdit($"{Vault}/Restoring/ShardRestore.cs",
+            "running.Enqueue(writeBack",
+            "if (MUTANT) await board.ChangeAsync(state => state.Add(phase, new(step.Range, 0, 0)), cancellationToken); running.Enqueue(writeBack")),
+        New("an acceptance is deleted before the history that it overrules", new MutantEdit($"{Vault}/Pruning/PruningPlan.cs",
+            "stored.Piece.Kind is PieceKind.Accepted or PieceKind.Ended",
+            "stored.Piece.Kind is PieceKind.Accepted or PieceKind.Ended && !(MUTANT && stored.Piece.Kind == PieceKind.Accepted)")),
+        New("content is given up without the later history", new MutantEdit($"{Vault}/Pruning/PackReplacement.cs",
+            "kept.Count < content.Count && !isWhole",
+            "kept.Count < content.Count && !isWhole && !MUTANT")),
+        New("a resumed pruning ignores content that is named again", new MutantEdit($"{Vault}/Pruning/NamedContent.cs",
+            "named.Contains(stored.Piece.Sha256)",
+            "!MUTANT && named.Contains(stored.Piece.Sha256)")),
+        New("the key of an erased account is kept", new MutantEdit($"{Vault}/Pruning/SheetExpiry.cs",
+            "!endedKeys.Contains(id)",
+            "MUTANT || !endedKeys.Contains(id)")),
+    ];
+
+    private static Mutant New(string name, params MutantEdit[] edits) => new($"backup: {name}", edits) { IsOfBackups = true };
+}
