@@ -12,7 +12,7 @@ internal sealed class PruningPlan(VaultReader vault, DateTimeOffset horizon)
 {
     private readonly Dictionary<PackName, HashSet<PackName>> _overrules = [];
 
-    /// <summary>The packs that contain a subscriber whose history is disputed or has a gap.</summary>
+    /// <summary>The packs that contain a subscriber whose history is disputed or has a gap, or the end of a key that is not erased yet.</summary>
     public HashSet<PackName> Disputed { get; } = [];
 
     /// <summary>The history by which a subscriber's old packs are judged: the partial one, unless its end or a gap depends on later entries.</summary>
@@ -35,6 +35,13 @@ internal sealed class PruningPlan(VaultReader vault, DateTimeOffset horizon)
         var isRecentlyAccepted = history.Pieces is [{ Piece.Kind: PieceKind.Accepted } first, ..] && first.Pack.Name.Time >= horizon;
         if (!history.IsEnded && (history.Forks.Count > 0 || isRecentlyAccepted || HasGap(history)))
             Disputed.UnionWith(old.Old.Select(stored => stored.Pack.Name));
+
+        // Only its end marks a key for erasure, and no end is written again for an id that has a new life.
+        foreach (var (pack, piece) in history.IsEnded ? [] : old.Old.Where(stored => stored.Piece.Kind == PieceKind.Ended))
+        {
+            if (piece.Key is { } key && history.EndedKeys.Contains(key) && await vault.Keys.FindAsync(piece.Subscriber, key, cancellationToken) is not null)
+                Disputed.Add(pack.Name);
+        }
 
         // Also for an account that has ended: its last end does not overrule an earlier life with a higher sequence.
         foreach (var pack in old.Old.Where(stored => stored.Piece.Kind is PieceKind.Accepted or PieceKind.Ended).Select(stored => stored.Pack.Name))

@@ -41,6 +41,26 @@ public sealed class ErasedTwiceTests : IDisposable
         Assert.False((await _vault.ReadIndexAsync()).Subscribers["bob"].HasData);
     });
 
+    /// <summary>With a retention of 30 days, the end is old before the key sheets may go.</summary>
+    [Fact]
+    public Task The_end_of_an_id_that_has_a_new_life_stays_until_its_key_is_erased() => GrainScheduler.RunAsync(async () =>
+    {
+        var ann = new VaultedSubscriber(_cluster, _vault.Store);
+        await ann.World.ProvisionAsync();
+        await _vault.CreateAsync();
+        var (bob, state, tip) = (new LedgerId("bob"), PackWriter.RecordsOf(await ann.ReadAsync()), VaultSample.NewEntries("bob", 1)[0].Chain);
+        await AddAsync(pack => pack.Add(bob, tip, _cluster.Time.GetUtcNow(), state));
+        var key = (await _vault.ReadIndexAsync()).Packs[0].Footer.Pieces[0].Key;
+        _cluster.Time.Advance(TimeSpan.FromDays(40));
+        await AddAsync(pack => pack.End(bob, tip, key));
+        _cluster.Time.Advance(TimeSpan.FromDays(31));
+        await AddAsync(pack => pack.Add(bob, tip, _cluster.Time.GetUtcNow(), state));
+
+        Assert.NotEqual(0, (await new VaultPruner(_vault.Store, _cluster.Time, TimeSpan.FromDays(30)).RunAsync(isDryRun: false, Stop)).Packs);
+
+        Assert.Equal(key, Assert.Single((await _vault.ReadIndexAsync()).EndedKeys));
+    });
+
     private async Task AddAsync(Action<PackWriter> add)
     {
         var keys = await _vault.OpenKeysAsync();
