@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Security.Cryptography;
+using OrleansPim.Simulation.Backups;
 
 namespace OrleansPim.Simulation;
 
@@ -30,9 +31,11 @@ internal static class IdentityTrial
     public static (int Equal, int Different) Run(RunSettings settings, TextWriter output)
     {
         var (equal, different) = (0, 0);
-        for (var index = 0; index < settings.Seeds; index++)
+
+        // The vault's keys and file names are random in every run, which must not matter either.
+        ulong[] added = settings.FirstSeed < BackupScenario.FirstSeed ? [BackupScenario.FirstSeed + settings.FirstSeed] : [];
+        foreach (var seed in Enumerable.Range(0, settings.Seeds).Select(index => settings.FirstSeed + (ulong)index).Concat(added))
         {
-            var seed = settings.FirstSeed + (ulong)index;
             var traces = Surroundings.Select(surroundings => Trace(seed, surroundings)).ToList();
             var isEqual = traces.TrueForAll(trace => trace.Hash == traces[0].Hash && trace.Length > 0);
             (equal, different) = isEqual ? (equal + 1, different) : (equal, different + 1);

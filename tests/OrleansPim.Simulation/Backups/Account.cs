@@ -133,7 +133,7 @@ internal sealed class Account(BackupWorld world, SubscriberId id)
         {
             < 3 => NewContact(contact, body.PadRight(400, '.')),
             3 => new DeleteItem { Collection = CollectionId.Contacts, Name = new ItemName(contact) },
-            4 => NewContact(contact, string.Empty) with { Body = null, Content = await UploadAsync(grain, body.PadRight(PutItem.MaximumInlineLength + 1, '.')) },
+            4 => NewContact(contact, body) with { Body = null, Content = await UploadAsync(grain, body.PadRight(PutItem.MaximumInlineLength + 1, '.')) },
             < 8 => new PutItem
             {
                 Collection = CollectionId.Photos,

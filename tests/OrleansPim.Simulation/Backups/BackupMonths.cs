@@ -127,8 +127,8 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
             pruner.KillWithin(150);
         else if (_random.Chance(0.3))
             pruner.Vault.FatalChange = 1 + _random.Next(25);
-        var pruning = pruner.TryAsync(
-            () => new VaultPruner(pruner.Vault, pruner.Settings.Time, world.Retention) { Scratch = pruner.Scratch }.RunAsync(isDryRun: false, CancellationToken.None));
+        var work = new VaultPruner(pruner.Vault, pruner.Settings.Time, world.Retention) { Scratch = pruner.Scratch };
+        var pruning = pruner.TryAsync(() => work.RunAsync(isDryRun: false, CancellationToken.None));
         await Task.WhenAll(pruning, isBesideBackup ? VisitAsync() : Task.CompletedTask);
         pruner.Kill();
         await world.PassAsync(TimeSpan.FromSeconds(1));

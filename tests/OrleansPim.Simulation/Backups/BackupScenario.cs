@@ -50,10 +50,13 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
                 + $"{chain.Sequence}. They end at {replay.Chain.Sequence}, and have lost [{string.Join(", ", replay.Lost)}].");
         }
 
+        // A run may have a copy of a state whose pack is damaged.
+        var written = world.HarmsPacks ? await (await PackReplay.OpenAsync(world.Archive)).ReplayAsync(account.Ledger) : replay;
         return new RestoredAccount(account, chain, state)
         {
             Replay = replay,
             Content = content,
+            Beginning = Math.Max(replay.Beginning?.Chain.Sequence ?? 0, written.Beginning?.Chain.Sequence ?? 0),
             IsInPacks = isInPacks && content.IsSupersetOf(state?.Chunks() ?? []),
             IsDisputed = account.WasReplaced && replay.Beginning?.Chain != history.Tip && !chains.Contains(history.Tip),
         };
@@ -94,8 +97,8 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
         foreach (var name in world.Unreadable)
             readable.Remove(name);
         var packs = await PackReplay.OpenAsync(readable);
-        foreach (var account in accounts)
-            await world.RunAsync("checker", async silo => expected.Add(await ExpectAsync(world, silo, account, months.Forked.Contains(account.Id.Value), packs)));
+        foreach (var (account, isForked) in accounts.Select(account => (account, months.Forked.Contains(account.Id.Value))))
+            await world.RunAsync("checker", async silo => expected.Add(await ExpectAsync(world, silo, account, isForked, packs)));
 
         world.Say("FAULT all regions are lost");
         World.Processes.ForEach(process => process.Gate.Kill());

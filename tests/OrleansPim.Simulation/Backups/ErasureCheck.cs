@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Vault.Bases;
@@ -18,13 +17,17 @@ internal sealed class ErasureCheck(BackupWorld world)
     /// <summary>The next renewal of the key sheets may be a week and a few visits away, and the sheets before it stay for a while.</summary>
     private static readonly TimeSpan Deadline = (2 * KeyRing.RenewalInterval) + SheetExpiry.Patience;
 
-    private readonly Dictionary<(string Subscriber, EntryChain End), (DateTimeOffset At, List<string> Bases)> _ended = [];
+    private readonly Dictionary<(string Subscriber, string Key), (DateTimeOffset At, List<string> Bases)> _ended = [];
 
     /// <summary>Notes the accounts that the vault process has ended, and the bases written until then.</summary>
     public void Observe(VaultWriter writer)
     {
-        foreach (var tip in writer.Index.Tips.Subscribers.Values.Where(tip => tip.IsEnded))
-            _ended.TryAdd((tip.Subscriber.Value, tip.Tip), (world.Now, world.Archive.In(BaseCatalog.Folder)));
+        foreach (var tip in writer.Index.Tips.Subscribers.Values.Where(tip => tip is { IsEnded: true, EndedKeys.Count: > 0 }))
+            _ended.TryAdd((tip.Subscriber.Value, tip.EndedKeys[^1]), (world.Now, world.Archive.In(BaseCatalog.Folder)));
+
+        // While the pack with an end is unreadable, a vault process keeps the key, and the wait begins again.
+        foreach (var ended in _ended.Keys.Where(ended => writer.Index.Damaged.Count > 0 && !writer.Index.Tips.EndedKeys.Contains(ended.Key)).ToList())
+            _ended[ended] = (world.Now, _ended[ended].Bases);
     }
 
     /// <summary>Runs after a pruning that finished.</summary>
@@ -59,7 +62,8 @@ internal sealed class ErasureCheck(BackupWorld world)
     {
         if (record.Snapshot.IsEmpty)
             return;
-        if (secrets.Select(secret => SaltedCipher.TryDecrypt(secret, record.Snapshot.Span)).Append([.. record.Snapshot]).Any(bytes => IsState(bytes, record.Sequence)))
+        var attempts = secrets.Select(secret => SaltedCipher.TryDecrypt(secret, record.Snapshot.Span)).Append([.. record.Snapshot]);
+        if (attempts.Any(bytes => IsState(bytes, record.Sequence)))
             throw new Violation("erasure", $"{subscriber} was erased, but its state in {name} can still be read.");
         world.Reach("a base of an erased account is unreadable");
     }
@@ -68,7 +72,11 @@ internal sealed class ErasureCheck(BackupWorld world)
     {
         var secrets = new HashSet<string>(StringComparer.Ordinal);
         foreach (var file in await world.Vault.ListAsync(KeySheet.Folder, CancellationToken.None))
-            secrets.UnionWith((await KeySheet.TryReadAsync(world.Vault, file, VaultSeals.None, CancellationToken.None)).Sheet!.Keys.Values.SelectMany(keys => keys));
+        {
+            var (sheet, _) = await KeySheet.TryReadAsync(world.Vault, file, VaultSeals.None, CancellationToken.None);
+            secrets.UnionWith(sheet!.Keys.Values.SelectMany(keys => keys));
+        }
+
         return secrets;
     }
 }

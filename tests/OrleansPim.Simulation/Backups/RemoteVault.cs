@@ -65,7 +65,7 @@ internal sealed class RemoteVault(BackupWorld world, VaultProcess process) : IPr
         var pack = await new PackReader(world.Vault).OpenAsync(new VaultFile(name, world.Vault[name].Length), VaultSeals.None, default);
         foreach (var pieces in pack.Footer.Pieces.GroupBy(piece => piece.Subscriber, StringComparer.Ordinal))
         {
-            var parts = pieces.Select(piece => piece.Kind == PieceKind.Content ? $"{piece.Kind} {$"{piece.Sha256}"[..4]}" : $"{piece.Kind} {piece.First}-{piece.Last}");
+            var parts = pieces.Select(piece => $"{piece.Kind} {(piece.Kind == PieceKind.Content ? $"{piece.Sha256}"[..4] : $"{piece.First}-{piece.Last}")}");
             world.Say($"{name} has of {pieces.Key}: {string.Join(", ", parts)}");
         }
     }

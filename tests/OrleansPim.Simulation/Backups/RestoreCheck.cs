@@ -16,7 +16,8 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
     private readonly SubscriberId _id = account.Account.Id;
 
     /// <summary>Whether the restore told the operator that this subscriber may lack something. With intact packs, that excuses nothing.</summary>
-    private bool IsReported => world.HarmsPacks && (restore.Gaps.Count > 0 || restore.Lacks.Exists(lack => lack.StartsWith($"{_id} ", StringComparison.Ordinal)));
+    private bool IsReported =>
+        world.HarmsPacks && (restore.Gaps.Count > 0 || restore.Lacks.Exists(lack => lack.StartsWith($"{_id} ", StringComparison.Ordinal)));
 
     /// <param name="forked">The subscribers that the vault process takes for forks after the restore.</param>
     /// <exception cref="Violation">Something is missing or different.</exception>
@@ -73,10 +74,14 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
     private async Task CheckHistoryAsync(SubscriberLedger subscriber, Ledger<SubscriberState> ledger)
     {
         var (first, expected) = (ledger.Head.Beginning?.Sequence ?? 0, account.Replay.Beginning);
-        if (first > (expected?.Chain.Sequence ?? 0) && (account.IsInPacks || first > account.Replay.LastCommon))
-            throw new Violation("history", $"The restored history of {_id} begins after entry {first}, that in the packs after {expected?.Chain.Sequence ?? 0}.");
-        if (expected is { State: var state } && PackReplay.DigestOf(await ledger.ReplayAsync(state.Sequence, CancellationToken.None)) != PackReplay.DigestOf(state))
+        if (first > account.Beginning)
+            throw new Violation("history", $"The restored history of {_id} begins after entry {first}, that in the packs after {account.Beginning}.");
+        if (expected is { State: var state } && state.Sequence >= first
+            && PackReplay.DigestOf(await ledger.ReplayAsync(state.Sequence, CancellationToken.None)) != PackReplay.DigestOf(state))
+        {
             throw new Violation("history", $"The restored history of {_id} begins with another state than that in the packs.");
+        }
+
         foreach (var chunk in account.Content)
         {
             if (await subscriber.Blobs.Blobs.TryReadAsync(subscriber.Blobs.Keys.Content(chunk), chunk, CancellationToken.None) is null)

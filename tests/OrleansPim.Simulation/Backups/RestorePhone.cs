@@ -81,7 +81,7 @@ internal sealed class RestorePhone(BackupWorld world, VaultProcess silo, Restore
     {
         await using var subscriber = SubscriberBook.NewLedger(silo.Host, _id);
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, CancellationToken.None);
-        var sequence = account.Replay.Beginning?.Chain.Sequence ?? 1;
+        var sequence = Math.Max(1, account.Beginning);
         if ((await ledger.ReplayAsync(sequence, CancellationToken.None)).Sequence != sequence)
             Complain($"got another state than that of entry {sequence}.");
         return "history read";

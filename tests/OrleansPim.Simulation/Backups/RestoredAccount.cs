@@ -18,6 +18,9 @@ internal sealed record RestoredAccount(Account Account, EntryChain Chain, Subscr
     /// <summary>Whether the packs held two histories before the disaster, so that a new vault process would have reported a fork then too.</summary>
     public bool IsDisputed { get; init; }
 
+    /// <summary>The entry after which the restored history has to begin at the latest.</summary>
+    public long Beginning { get; init; }
+
     /// <summary>The replay of the packs.</summary>
     public required HistoryReplay Replay { get; init; }
 

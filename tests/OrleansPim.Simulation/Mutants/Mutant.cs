@@ -19,6 +19,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
 
     /// <summary>Whether it is tried on runs of the scrub and the garbage collection.</summary>
     public bool IsOfBackground { get; init; }
+
+    /// <summary>Whether it is tried on runs of backups and a full restore.</summary>
+    public bool IsOfBackups { get; init; }
 }
 
 /// <summary>One change of one source file.</summary>
@@ -34,6 +37,6 @@ internal static class MutantCatalog
     public static IReadOnlyList<Mutant> All { get; } =
     [
         .. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All,
-        .. OrderMutants.All, .. SubscriberMutants.All, .. ShareMutants.All, .. BackgroundMutants.All,
+        .. OrderMutants.All, .. SubscriberMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. BackupMutants.All,
     ];
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Reflection;
 using OrleansPim.Replication.Register;
 using OrleansPim.Simulation.Background;
+using OrleansPim.Simulation.Backups;
 using OrleansPim.Simulation.Directed;
 using OrleansPim.Simulation.Registers;
 
@@ -12,6 +13,9 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
 {
     // Deletions that land late have to meet whoever names the blob again, at once: few runs see that.
     private const int SeedsForGarbage = 4;
+
+    // Each of these runs takes a second, so a survivor must not get thousands.
+    private const int MaximumSeedsForBackups = 200;
 
     private readonly FieldInfo? _active = typeof(QuorumRegister).Assembly.GetType("OrleansPim.Replication.Mutation")?.GetField("Active");
     private readonly Stopwatch _watch = Stopwatch.StartNew();
@@ -44,6 +48,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     /// <summary>Runs one seed of the kind of scenario that a mutant is tried on. It does not activate the mutant.</summary>
     public static SeedResult RunScenarioOf(Mutant mutant, ulong seed, RunLimits limits, bool isTraced)
     {
+        if (mutant.IsOfBackups)
+            return SeedResult.Run(BackupScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBackground)
             return SeedResult.Run(BackgroundScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfGarbage)
@@ -83,7 +89,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
         }
     }
 
-    private int SeedsOf(Mutant mutant) => mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds : settings.Seeds;
+    private int SeedsOf(Mutant mutant) =>
+        mutant.IsOfGarbage ? SeedsForGarbage * settings.Seeds : mutant.IsOfBackups ? Math.Min(MaximumSeedsForBackups, settings.Seeds) : settings.Seeds;
 
     private SeedResult Run(int index, Mutant mutant, RunLimits limits, bool isTraced) =>
         RunScenarioOf(mutant, settings.FirstSeed + (ulong)index, limits, isTraced);
