@@ -118,19 +118,18 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
             throw Refuse(findings.Damaged is [var damage, ..] ? damage : new DamagedPackException($"{unread.Name}", "it could not be read", []));
         IReadOnlyList<Pack> expired = [.. old.Except(replaced).Where(pack => pack.Name != newest.Name && !plan.Disputed.Contains(pack.Name))];
         if (!IsDue(expired))
-        {
             expired = [];
-        }
-        else if (!isDryRun)
+        IReadOnlyList<Pack> going = [.. replaced, .. expired];
+        if (going.Count > 0 && !isDryRun)
         {
             var replacement = new PackReplacement(reader, source, plan, expired, newest);
 
             // Dated before the listing, so that the packs written since count later: a state after the end of an account would begin it anew.
-            expired = await replacement.RunAsync(horizon + retention, cancellationToken);
+            going = await replacement.RunAsync(replaced, horizon + retention, cancellationToken);
             result = result with { Written = replacement.Length };
         }
 
-        return await DeleteAsync([.. replaced.Concat(expired).OrderBy(pack => pack.Name)], plan, result, isDryRun, cancellationToken);
+        return await DeleteAsync([.. going.OrderBy(pack => pack.Name)], plan, result, isDryRun, cancellationToken);
 
         bool IsDue(IReadOnlyList<Pack> packs) => packs is [var oldest, ..] && oldest.Name.Time <= horizon - Batch;
     }
