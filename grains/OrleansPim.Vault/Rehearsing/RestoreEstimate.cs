@@ -13,12 +13,12 @@ internal sealed class RestoreEstimate
     /// <summary>The seconds of CPU for writing one subscriber to three regions.</summary>
     private const double WriteSeconds = 0.015;
 
-    private const double DefaultSecondsPerPiece = 0.000_25;
+    private const double DefaultSecondsPerPiece = 0.000_2;
 
     /// <summary>The weight of a new sample in each moving average.</summary>
     private const double Weight = 0.05;
 
-    private double _fromBase = 0.015;
+    private double _fromBase = 0.01;
     private double _perPack = 0.02;
     private double? _fromPieces;
 
