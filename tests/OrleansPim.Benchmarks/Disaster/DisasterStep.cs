@@ -33,7 +33,7 @@ internal sealed class DisasterStep(MeasuredVault vault, string work, int subscri
     public static readonly TimeSpan Distance = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The runtime's own threshold for large objects. With the node's, a pruning often fails to allocate although its live heap is small.</summary>
+    /// <summary>The runtime's own threshold for large objects. With the node's, a step may fail to allocate although its live heap is small.</summary>
     private static readonly (string, string) DefaultThreshold = ("DOTNET_GCLOHThreshold", $"{85_000:x}");
 
     private readonly List<long> _heaps = [];
@@ -60,7 +60,7 @@ internal sealed class DisasterStep(MeasuredVault vault, string work, int subscri
         await using var process = MeasuredProcess.Start(
             work,
             ["exec", "--runtimeconfig", settings, program, Name, $"{kind}", vault, work, $"{subscribers}"],
-            [("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"), .. kind == StepKind.Prune ? new[] { DefaultThreshold } : []]);
+            ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"), DefaultThreshold);
         await process.WaitForExitAsync(cancellationToken);
         return File.Exists(result)
             ? JsonSerializer.Deserialize<StepFigures>(await File.ReadAllBytesAsync(result, cancellationToken))!
