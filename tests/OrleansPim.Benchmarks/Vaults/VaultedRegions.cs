@@ -8,7 +8,6 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Stores.Sqlite;
-using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Sorted;

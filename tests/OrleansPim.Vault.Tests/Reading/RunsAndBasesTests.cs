@@ -1,4 +1,3 @@
-using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.State;
