@@ -23,12 +23,8 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
     private const string VaultContainer = "vault";
     private const string Card = "one.vcf";
 
-    /// <summary>Bob's photos take a restore some seconds, in which it is stopped.</summary>
-    private const int Photos = 12;
+    private const int Photos = 3;
     private const int PhotoLength = 4 * 1024 * 1024;
-
-    /// <summary>A head with changes in it is longer than one that was only begun.</summary>
-    private const int WrittenHead = 700;
 
     private readonly ClusterProcesses _cluster = new();
     private readonly TemporaryFolder _folder = new();
@@ -67,7 +63,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         Assert.All(await token.SyncAsync(), status => Assert.Equal(207, status));
         var held = token.Held("contacts").ToDictionary();
 
-        var (owner, vault) = (await NameOwnersAsync(silo), await StartVaultAsync());
+        var (owners, vault) = (await NameOwnersAsync(silo), await StartVaultAsync());
         var kept = await vault.Administration.RunVaultAsync(Stop);
         Assert.True(kept is { Healthy: true, Subscribers: 2, CompleteAt: not null }, $"{kept}\n{vault.Log}");
 
@@ -79,21 +75,21 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
             await _cluster.ContainerOf(region).DeleteAsync(cancellationToken: Stop);
         Assert.Equal(3, await vault.WaitForExitAsync());
 
-        // They start too early, and the restore is stopped when ann is back and bob is not.
+        // They start too early, and only the shard with ann is run.
         silo.Launch();
         gateway.Launch();
-        await BreakOffAsync();
+        await RestoreFirstShardAsync();
 
         await Eventually.HoldsAsync("the cluster serves", async () => await silo.IsReadyAsync() && await gateway.IsReadyAsync(), _cluster.ToString);
         Assert.Equal(contact, await phone.GetAsync("contacts", Card));
         Assert.Equal(HttpStatusCode.Created, (await phone.PutContactAsync("two.vcf", contacts[1].Text))?.StatusCode);
-        Assert.All(await token.SyncAsync(), status => Assert.Equal(503, status));
-        using (var answer = await bobs.ListAsync("contacts"))
-            Assert.True(answer is { StatusCode: HttpStatusCode.ServiceUnavailable, Headers.RetryAfter: not null }, $"{answer}");
-        await AssertTrustAsync(silo, owner);
-        Assert.Equal(2, (await silo.Administration.GetRegionsAsync(Stop)).Restoring?.Total);
-        var away = Assert.Single((await silo.Administration.GetImpactAsync(after: null, limit: 100, Stop)).Affected);
-        Assert.Equal(("bob", "Not yet restored from the vault."), (away.Id, away.Detail));
+        await AssertOnHoldAsync(gateway.Gateway, bob, token);
+        await AssertTrustAsync(silo, owners[^1]);
+        await AssertRestoreCannotBeEndedAsync(silo, owners);
+        await AssertOnHoldAsync(gateway.Gateway, bob, token);
+
+        // Bob is not registered before he is restored, so only the progress of the restore counts him.
+        Assert.Empty((await silo.Administration.GetImpactAsync(after: null, limit: 100, Stop)).Affected);
         await vault.StartAsync();
         kept = await vault.Administration.RunVaultAsync(Stop);
         Assert.True(kept is { Error: null, Forked.Count: 0 }, $"{kept}\n{vault.Log}");
@@ -104,6 +100,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         await Eventually.HoldsAsync("bob is served", async () => (await token.SyncAsync()).All(status => status == 207), silo.Log.ToString);
         Assert.Equal(held, token.Held("contacts").ToDictionary());
         Assert.Equal(contact, await bobs.GetAsync("contacts", Card));
+        await AssertPhotosAsync(gateway.Gateway, bob);
         Assert.Equal(contacts[1].Text, await phone.GetAsync("contacts", "two.vcf"));
         await Eventually.HoldsAsync("the restore is over", async () => (await silo.Administration.GetRegionsAsync(Stop)).RecoveringSince is null, silo.Log.ToString);
         kept = await vault.Administration.RunVaultAsync(Stop);
@@ -118,11 +115,11 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         return vault;
     }
 
-    private static async Task<OperatorAdded> NameOwnersAsync(NodeProcess silo)
+    private static async Task<OperatorAdded[]> NameOwnersAsync(NodeProcess silo)
     {
         await silo.Administration.AddDeviceAsync("ann", "tablet", Stop);
-        await silo.Administration.Trust.AddOperatorAsync("tom", "owner", days: null, Stop);
-        return await silo.Administration.Trust.AddOperatorAsync("mia", "owner", days: null, Stop);
+        var tom = await silo.Administration.Trust.AddOperatorAsync("tom", "owner", days: null, Stop);
+        return [tom, await silo.Administration.Trust.AddOperatorAsync("mia", "owner", days: null, Stop)];
     }
 
     // Who may do what is as before from the moment on from which anybody is served.
@@ -161,13 +158,80 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         Assert.Contains("The regions already contain a deployment", refused.Output, StringComparison.Ordinal);
     }
 
-    private async Task BreakOffAsync()
+    // Ann is in shard 0/2, and Bob in shard 1/2.
+    private async Task RestoreFirstShardAsync()
     {
-        await using var restore = NewRestore(["vault", "restore", "--all", .. NodeProcess.RegionNames.SelectMany(name => new[] { "--recreate", name })]);
-        restore.Launch();
-        await Eventually.HoldsAsync("ann is back", async () => restore.HasExited || await IsWrittenAsync("ann"), restore.Log.ToString);
-        await restore.StopAsync();
-        Assert.False(await IsWrittenAsync("bob"), $"Bob came back too fast for this test:\n{restore.Log}");
+        var recreate = NodeProcess.RegionNames.SelectMany(name => new[] { "--recreate", name });
+        var first = await PimAsync(["vault", "restore", "--all", "--shard", "0/2", .. recreate]);
+        Assert.Contains("The subscribers of these shards are still on hold: 1/2.", first.Succeeded().Output, StringComparison.Ordinal);
+    }
+
+    private async Task AssertRestoreCannotBeEndedAsync(NodeProcess silo, OperatorAdded[] owners)
+    {
+        await Eventually.HoldsAsync(
+            "the silo has the last progress report",
+            async () => (await silo.Administration.GetRegionsAsync(Stop)).Restoring is { Back: 1, UnfinishedShards: "1/2" },
+            silo.Log.ToString);
+        var status = await AskAsync(silo, "status");
+        Assert.Equal(1, status.ExitCode);
+        Assert.Contains("1 of 2 subscribers are served", status.Output, StringComparison.Ordinal);
+        Assert.Contains("Unfinished shards: 1/2.", status.Output, StringComparison.Ordinal);
+
+        var end = await AskAsync(silo, "recover", "end");
+        Assert.Equal(1, end.ExitCode);
+        Assert.Contains("The recovery cannot be canceled.", end.Output, StringComparison.Ordinal);
+        var all = await AskWithApprovalAsync(silo, owners, "recover", "--all");
+        Assert.True(all.ExitCode != 0 && all.Output.Contains("a full restore is in progress", StringComparison.Ordinal), all.Output);
+        var named = await AskWithApprovalAsync(silo, owners, "recover", "bob");
+        Assert.True(named.ExitCode == 1 && named.Output.Contains("1 waiting", StringComparison.Ordinal), named.Output);
+        await Assert.ThrowsAsync<AdministrationException>(() => silo.Administration.AddSubscriberAsync("bob", "new", Stop));
+        var recovery = await silo.Administration.GetRecoveryAsync(Stop);
+        var refused = await Assert.ThrowsAsync<AdministrationException>(() => silo.Administration.EndRecoveryAsync(recovery.Id!.Value, Stop));
+        Assert.Contains("a full restore is in progress", refused.Message, StringComparison.Ordinal);
+        Assert.True((await silo.Administration.GetRegionsAsync(Stop)).Restoring is { Back: 1, Total: 2, AreAllServed: false, UnfinishedShards: "1/2" });
+    }
+
+    // 401, 404 or an empty list would make a phone ask for a new password, or delete its copy.
+    private static async Task AssertOnHoldAsync(Uri gateway, SubscriberAdded account, TokenDevice token)
+    {
+        Assert.All(await token.SyncAsync(), status => Assert.Equal(503, status));
+        using var http = NewHttp(gateway, account);
+        (string Method, string Path)[] requests =
+        [
+            ("PROPFIND", $"dav/addressbooks/{account.Id}/"), ("PROPFIND", $"dav/addressbooks/{account.Id}/contacts/"),
+            ("GET", $"dav/addressbooks/{account.Id}/contacts/{Card}"), ("DELETE", $"dav/addressbooks/{account.Id}/contacts/{Card}"),
+            ("PROPFIND", $"dav/calendars/{account.Id}/calendar/"), ("PROPFIND", $"dav/photos/{account.Id}/"), ("GET", $"dav/photos/{account.Id}/0.jpg"),
+            ("GET", $"api/v1/subscribers/{account.Id}/changes"),
+        ];
+        foreach (var (method, path) in requests)
+        {
+            using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(path, UriKind.Relative));
+            if (method == "PROPFIND")
+                request.Headers.Add("Depth", "1");
+            using var answer = await http.SendAsync(request, Stop);
+            Assert.True(answer is { StatusCode: HttpStatusCode.ServiceUnavailable, Headers.RetryAfter: not null }, $"{method} {path}: {answer}");
+        }
+    }
+
+    // Without both owners' approval, the two-person rule would be what refuses the command.
+    private async Task<ProgramResult> AskWithApprovalAsync(NodeProcess silo, OperatorAdded[] owners, params string[] arguments)
+    {
+        using var http = new HttpClient { BaseAddress = silo.AdministrationAddress };
+        var trust = new AdministrationClient(http, owners[0].Token).Trust;
+        var earlier = (await trust.ListApprovalsAsync(Stop)).Select(approval => approval.Id).ToList();
+        Assert.Contains("needs approval", (await AskAsync(silo, arguments)).Output, StringComparison.Ordinal);
+        var id = Assert.Single(await trust.ListApprovalsAsync(Stop), approval => !earlier.Contains(approval.Id)).Id;
+        foreach (var owner in owners)
+            await new AdministrationClient(http, owner.Token).Trust.ApproveAsync(id, Stop);
+        return await AskAsync(silo, arguments);
+    }
+
+    // The output is wrapped at the width of the console.
+    private async Task<ProgramResult> AskAsync(NodeProcess silo, params string[] arguments)
+    {
+        var variables = new Dictionary<string, string> { ["PIM_ADMIN_URL"] = silo.AdministrationAddress.ToString(), ["PIM_ADMIN_TOKEN"] = NodeProcess.Token };
+        var result = await ExternalProgram.Dotnet.RunAsync(_folder.Path, variables, [Path.Combine(AppContext.BaseDirectory, "pim.dll"), .. arguments]);
+        return result with { Output = string.Join(' ', result.Output.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)) };
     }
 
     private BlobContainerClient Vault => new(_cluster.Accounts[0].ConnectionString, VaultContainer);
@@ -183,9 +247,8 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
     });
 
     // The settings of silos, and a credential that reads the vault, as in the shell of an operator.
-    private NodeProcess NewRestore(string[]? arguments = null) => _cluster.NewRestore(
-        arguments is null ? null : ["dotnet", Path.Combine(AppContext.BaseDirectory, "pim.dll"), .. arguments],
-        ("Pim__Vault__Azure__ContainerUri", Signed(Vault, BlobContainerSasPermissions.Read | BlobContainerSasPermissions.List)));
+    private NodeProcess NewRestore() => _cluster.NewRestore(
+        command: null, ("Pim__Vault__Azure__ContainerUri", Signed(Vault, BlobContainerSasPermissions.Read | BlobContainerSasPermissions.List)));
 
     private async Task<ProgramResult> PimAsync(params string[] arguments)
     {
@@ -194,33 +257,34 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         return await ExternalProgram.Dotnet.RunAsync(folder.FullName, settings.Environment, [Path.Combine(AppContext.BaseDirectory, "pim.dll"), .. arguments]);
     }
 
-    // On a quorum, not only begun.
-    private async Task<bool> IsWrittenAsync(string subscriber)
+    private static HttpClient NewHttp(Uri gateway, SubscriberAdded account)
     {
-        var written = 0;
-        for (var region = 0; region < _cluster.Accounts.Count; region++)
-        {
-            var container = _cluster.ContainerOf(region);
-            if (!await container.ExistsAsync(Stop))
-                continue;
-            await foreach (var head in container.GetBlobsAsync(new() { Prefix = $"heads/{subscriber}" }, Stop))
-                written += head.Properties.ContentLength > WrittenHead ? 1 : 0;
-        }
+        var credential = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{account.Id}:{account.Password}"));
+        return new HttpClient { BaseAddress = gateway, DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Basic", credential) } };
+    }
 
-        return written >= 2;
+    private static byte[] PhotoOf(int number)
+    {
+        var content = new byte[PhotoLength];
+        new Random(number).NextBytes(content);
+        return content;
     }
 
     private static async Task PutPhotosAsync(Uri gateway, SubscriberAdded account)
     {
-        using var http = new HttpClient { BaseAddress = gateway };
-        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{account.Id}:{account.Password}")));
-        var random = new Random(6);
+        using var http = NewHttp(gateway, account);
         for (var photo = 0; photo < Photos; photo++)
         {
-            var content = new byte[PhotoLength];
-            random.NextBytes(content);
-            using var stored = await http.PutAsync(new Uri($"dav/photos/{account.Id}/{photo}.jpg", UriKind.Relative), new ByteArrayContent(content), Stop);
+            using var content = new ByteArrayContent(PhotoOf(photo));
+            using var stored = await http.PutAsync(new Uri($"dav/photos/{account.Id}/{photo}.jpg", UriKind.Relative), content, Stop);
             stored.EnsureSuccessStatusCode();
         }
+    }
+
+    private static async Task AssertPhotosAsync(Uri gateway, SubscriberAdded account)
+    {
+        using var http = NewHttp(gateway, account);
+        for (var photo = 0; photo < Photos; photo++)
+            Assert.Equal(PhotoOf(photo), await http.GetByteArrayAsync(new Uri($"dav/photos/{account.Id}/{photo}.jpg", UriKind.Relative), Stop));
     }
 }
