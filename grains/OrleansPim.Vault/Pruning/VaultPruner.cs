@@ -123,7 +123,9 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
         if (going.Count > 0 && !isDryRun)
         {
             var replacement = new PackReplacement(reader, source, plan, expired, newest);
-            going = await replacement.RunAsync(replaced, time.GetUtcNow(), cancellationToken);
+
+            // Dated before the listing, so that the packs written since count later: a state after the end of an account would begin it anew.
+            going = await replacement.RunAsync(replaced, horizon + retention, cancellationToken);
             result = result with { Written = replacement.Length };
         }
 

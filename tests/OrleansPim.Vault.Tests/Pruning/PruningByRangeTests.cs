@@ -1,38 +1,15 @@
 using OrleansPim.Contracts.Changes;
-using OrleansPim.Contracts.Collections;
-using OrleansPim.Contracts.Content;
-using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Contracts.Items;
-using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Contracts.Sync;
-using OrleansPim.Grains.Accounts;
-using OrleansPim.Grains.Items;
-using OrleansPim.Grains.Loss;
-using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;
-using OrleansPim.TestKit.Regions;
-using OrleansPim.Tests.Grains.Subscribers;
 using OrleansPim.Tests.Vault.Restoring;
-using OrleansPim.Vault.Bases;
-using OrleansPim.Vault.Checkpoints;
-using OrleansPim.Vault.Index;
-using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
-using OrleansPim.Vault.Reading;
-using OrleansPim.Vault.Rehearsing;
-using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Runs;
-using OrleansPim.Vault.Seals;
-using OrleansPim.Vault.Sorted;
-using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Pruning;
 
@@ -123,6 +100,32 @@ public sealed class PruningByRangeTests : IDisposable
 
         Assert.Equal(isFirstPackNeeded ? 1 : 3, pruned);
         Assert.Equal(await _aged.Ann.ReadContentsAsync(), await (await new RestoredRegions(_aged.Vault.Store).RunAsync()).ReadContentsAsync());
+    });
+
+    /// <summary>A state that follows the end of an account would begin it anew.</summary>
+    [Fact]
+    public Task An_account_that_ends_while_a_pruning_reads_stays_ended() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.PassAsync(days: 1);
+        var (index, keys) = (await _aged.Vault.ReadIndexAsync(), await _aged.Vault.OpenKeysAsync());
+        var end = new PackWriter(_aged.Vault.Store, VaultSample.Deployment, index.Newest, keys);
+        end.End(new LedgerId("bob"), index.Subscribers["bob"].Tip, keys.IdsOf("bob")[0]);
+        Task? ending = null;
+        var store = new WatchedVault(_aged.Vault.Store) { BeforeRead = name => name == index.Packs[0].Name.Path ? ending ??= EndAsync() : Task.CompletedTask };
+
+        var result = await new VaultPruner(store, _aged.Cluster.Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop);
+
+        Assert.NotEqual(0, result.Packs);
+        Assert.True((await _aged.Vault.ReadIndexAsync()).Subscribers["bob"].IsEnded);
+
+        async Task EndAsync()
+        {
+            _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(5));
+            await end.WriteAsync(_aged.Cluster.Time.GetUtcNow(), Stop);
+            _aged.Cluster.Time.Advance(TimeSpan.FromMinutes(5));
+        }
     });
 
     private async Task DeletePhotoLongAgoAsync()

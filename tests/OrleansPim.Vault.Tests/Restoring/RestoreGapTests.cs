@@ -1,10 +1,3 @@
-using OrleansPim.Contracts.Changes;
-using OrleansPim.Contracts.Collections;
-using OrleansPim.Contracts.Content;
-using OrleansPim.Contracts.Errors;
-using OrleansPim.Contracts.Identity;
-using OrleansPim.Contracts.Items;
-using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Items;
@@ -15,23 +8,12 @@ using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;
-using OrleansPim.TestKit.Regions;
-using OrleansPim.Tests.Grains.Subscribers;
-using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.Checkpoints;
-using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
-using OrleansPim.Vault.Pruning;
-using OrleansPim.Vault.Reading;
-using OrleansPim.Vault.Rehearsing;
-using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Runs;
-using OrleansPim.Vault.Seals;
-using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Restoring;
@@ -79,6 +61,20 @@ public sealed class RestoreGapTests : IDisposable
         regions = new RestoredRegions(store);
         await regions.RunAsync();
         await _aged.AssertRestoredAsync(regions);
+    });
+
+    [Fact]
+    public Task An_unreadable_seal_file_is_read_from_its_copy_and_two_are_an_outage() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var store = new WatchedVault(_aged.Vault.Store) { IsUnreadable = name => name == $"{SealSheet.Folder}/first.json" };
+
+        var regions = new RestoredRegions(store);
+        await regions.RunAsync();
+
+        await _aged.AssertRestoredAsync(regions);
+        store.IsUnreadable = name => name.StartsWith($"{SealSheet.Folder}/", StringComparison.Ordinal);
+        await Assert.ThrowsAsync<VaultUnavailableException>(() => VaultSeals.ReadAsync(store, Stop));
     });
 
     [Fact]
