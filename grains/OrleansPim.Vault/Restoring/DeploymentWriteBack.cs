@@ -49,12 +49,14 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
             .Select(id => new SubscriberBackup(new LedgerId(id), IdRange.PositionOf(id), [], vault.View.Listing));
         await Parallel.ForEachAsync(range.Subscribers.Concat(absent), Among(lanes, cancellationToken), async (backup, stop) =>
         {
-            if (await RetryAsync(phase, backup, isLight: true, stop) is { } outcome)
+            if (backup.Length <= ParsedLength / 4 && await RetryAsync(phase, backup, isLight: true, stop) is { } outcome)
                 outcomes[backup.Subscriber.Value] = outcome;
             else
                 heavy.Enqueue(backup);
         });
-        await Parallel.ForEachAsync(heavy, Among(phase == RestorePhase.Current ? 2 : 4, cancellationToken), async (backup, stop) =>
+
+        // Two ranges overlap, and the replay of a year's history takes some 20 MB.
+        await Parallel.ForEachAsync(heavy, Among(phase == RestorePhase.Current ? 1 : 4, cancellationToken), async (backup, stop) =>
             outcomes[backup.Subscriber.Value] = (await RetryAsync(phase, backup, isLight: false, stop))!.Value);
 
         foreach (var id in phase == RestorePhase.Current ? expected.Where(id => !outcomes.ContainsKey(id)) : [])
@@ -78,9 +80,16 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
                     ? await TryRestoreAsync(backup, isLight, cancellationToken)
                     : await TryCompleteAsync(backup.TryLoad()!, isLight, cancellationToken);
             }
-            catch (ReplicationException exception) when (exception is not CorruptReplicasException && number < MaximumAttempts)
+            catch (ReplicationException) when (number < MaximumAttempts)
             {
                 await Task.Delay(RetryDelay * number, settings.Time, cancellationToken);
+            }
+            catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+            {
+                // It would stop the shard again at every resume. Silos find the same damage, and keep the subscriber on hold.
+                Tell($"{backup.Subscriber.Value} is missing data, because its ledger in the new regions is damaged: {exception.Message.TrimEnd('.')}. "
+                    + "Restore it with pim vault restore and its id.");
+                return new Outcome(IsRestored: false, Lacks: true);
             }
         }
     }
@@ -89,7 +98,7 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
     private async Task<Outcome?> TryRestoreAsync(SubscriberBackup backup, bool isLight, CancellationToken cancellationToken)
     {
         var history = backup.TryLoad();
-        if (isLight && (history is null || LengthOf(history) > LightLength || backup.Length > ParsedLength / 4))
+        if (isLight && (history is null || LengthOf(history) > LightLength))
             return null;
         if (history is { Base: not null } && await BaseImage.TryOpenAsync(history, vault.Keys, mayBePartial: true, cancellationToken) is { } image
             && await _current.TryRunAsync(history, image, cancellationToken))
