@@ -64,7 +64,11 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         }
         catch (InvalidDataException exception)
         {
-            throw new DamagedPackException(text, exception.Message, []) { IsGone = exception.InnerException is FileNotFoundException };
+            throw new DamagedPackException(text, exception.Message, [])
+            {
+                IsGone = exception.InnerException is FileNotFoundException,
+                IsUnreadable = exception.InnerException is VaultUnavailableException,
+            };
         }
     }
 

@@ -90,7 +90,8 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
     private static void RefuseDamage(PackFindings findings)
     {
-        if (findings.Damaged.FirstOrDefault(damage => findings.Names(damage.Pack)) is { } damaged)
+        // An unreadable pack that no other names yet may end an account or accept a fork, which a state written after it would undo.
+        if (findings.Damaged.FirstOrDefault(damage => damage.IsUnreadable || findings.Names(damage.Pack)) is { } damaged)
             throw Refuse(damaged);
     }
 

@@ -2,13 +2,15 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Pruning;
 
-/// <summary>Goal: a pruning brings no erased account back. Method: an id has two lives, and the pack with the first has to stay.</summary>
-public sealed class ErasedTwiceTests : IDisposable
+/// <summary>Goal: a pruning brings no erased account back. Method: prunings of hand-made packs that end accounts.</summary>
+public sealed class ErasedAccountPruningTests : IDisposable
 {
     private readonly VaultSample _vault = new();
     private readonly SimulatedCluster _cluster = new(3, seed: 74);
@@ -61,11 +63,46 @@ public sealed class ErasedTwiceTests : IDisposable
         Assert.Equal(key, Assert.Single((await _vault.ReadIndexAsync()).EndedKeys));
     });
 
+    /// <summary>No pack names the newest one, and a state written after its end would begin the account anew.</summary>
+    [Fact]
+    public Task Nothing_is_pruned_while_the_newest_pack_is_unreadable() => GrainScheduler.RunAsync(async () =>
+    {
+        var ann = new VaultedSubscriber(_cluster, _vault.Store);
+        await ann.World.ProvisionAsync();
+        await _vault.CreateAsync();
+        var (bob, state, tip) = (new LedgerId("bob"), PackWriter.RecordsOf(await ann.ReadAsync()), VaultSample.NewEntries("bob", 1)[0].Chain);
+        await AddAsync(pack => pack.Add(bob, tip, _cluster.Time.GetUtcNow(), state));
+        _cluster.Time.Advance(TimeSpan.FromDays(400));
+        await AddAsync(pack => pack.Add(new LedgerId("carl"), tip, _cluster.Time.GetUtcNow(), state));
+        await AddAsync(pack => pack.End(bob, tip, key: null));
+        _cluster.Time.Advance(TimeSpan.FromDays(1));
+        var vault = new PartlyUnreadableVault(_vault.Store, (await _vault.ReadIndexAsync()).Newest!.Name.Path);
+
+        await Assert.ThrowsAsync<VaultRefusedException>(() => new VaultPruner(vault, _cluster.Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop));
+
+        Assert.False((await _vault.ReadIndexAsync()).Subscribers["bob"].HasData);
+    });
+
     private async Task AddAsync(Action<PackWriter> add)
     {
         var keys = await _vault.OpenKeysAsync();
         var pack = new PackWriter(_vault.Store, VaultSample.Deployment, (await _vault.ReadIndexAsync()).Newest, keys);
         add(pack);
         await pack.WriteAsync(_cluster.Time.GetUtcNow(), Stop);
+    }
+
+    private sealed class PartlyUnreadableVault(IPrunableVault vault, string unreadable) : IPrunableVault
+    {
+        public string Place => vault.Place;
+
+        public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => vault.ListAsync(folder, cancellationToken);
+
+        public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken) =>
+            name == unreadable ? throw new VaultUnavailableException($"{name} cannot be read.") : vault.ReadAsync(name, offset, length, cancellationToken);
+
+        public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>
+            vault.TryCreateAsync(name, content, cancellationToken);
+
+        public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => vault.TryDeleteAsync(name, cancellationToken);
     }
 }
