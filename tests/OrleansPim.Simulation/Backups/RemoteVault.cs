@@ -38,25 +38,30 @@ internal sealed class RemoteVault(BackupWorld world, VaultProcess process) : IPr
         "read", name, () => world.Unreadable.Contains(name) ? Fail<byte[]?>(name) : world.Vault.ReadAsync(name, offset, length, default), cancellationToken);
 
     public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>
-        ChangeAsync("create", name, cancellationToken, async () =>
-        {
-            if (!await world.Vault.TryCreateAsync(name, content, default))
-                return false;
-            Created.Add(name);
-            world.Archive.Put(name, world.Vault[name]);
-            if (world.Regions.Network.Trace is not null && name.StartsWith(PackName.Folder, StringComparison.Ordinal))
-                await DescribeAsync(name);
-            return true;
-        });
+        ChangeAsync("create", name, () => CreateAsync(name, content), cancellationToken);
 
-    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => ChangeAsync("delete", name, cancellationToken, () =>
+    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) =>
+        ChangeAsync("delete", name, () => DeleteAsync(name), cancellationToken);
+
+    private async Task<bool> CreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content)
+    {
+        if (!await world.Vault.TryCreateAsync(name, content, default))
+            return false;
+        Created.Add(name);
+        world.Archive.Put(name, world.Vault[name]);
+        if (world.Regions.Network.Trace is not null && name.StartsWith(PackName.Folder, StringComparison.Ordinal))
+            await DescribeAsync(name);
+        return true;
+    }
+
+    private Task<bool> DeleteAsync(string name)
     {
         if (world.Protected.Contains(name))
             return Task.FromResult(false);
         if (world.Vault.Has(name))
             Deleted[name] = world.Vault[name];
         return world.Vault.TryDeleteAsync(name, default);
-    });
+    }
 
     private static Task<T> Fail<T>(string name) => Task.FromException<T>(new VaultUnavailableException($"The request for {name} failed."));
 
@@ -70,7 +75,7 @@ internal sealed class RemoteVault(BackupWorld world, VaultProcess process) : IPr
         }
     }
 
-    private Task<bool> ChangeAsync(string verb, string name, CancellationToken cancellationToken, Func<Task<bool>> apply)
+    private Task<bool> ChangeAsync(string verb, string name, Func<Task<bool>> apply, CancellationToken cancellationToken)
     {
         var call = CallAsync(verb, name, apply, cancellationToken);
         if (++_changes == FatalChange)
