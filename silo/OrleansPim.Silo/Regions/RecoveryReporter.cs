@@ -2,13 +2,15 @@ using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
-using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Regions;
 
 /// <summary>Tells operators whether the deployment recovers from a loss, and what to do next.</summary>
 internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor supervisor, RegionRecoverer recoverer, TimeProvider time)
 {
+    /// <summary>A restore counts as stopped if no process has reported for this long.</summary>
+    public static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(2);
+
     private static readonly RecoveryReport Nothing = new(
         RecoveryReport.None, null, null, string.Empty, [], [], 0, null,
         "No action is needed. If devices or reports show that many subscribers lack changes, `pim recover begin` puts all subscribers on hold for review.");
@@ -38,7 +40,7 @@ internal sealed class RecoveryReporter(RegionSet regions, RegionSupervisor super
             CompleteAt = recovery.Outlook?.CompleteAt,
             UnfinishedShards = recovery.Outlook?.UnfinishedShards ?? string.Empty,
             ReportedAt = recovery.Outlook?.ReportedAt,
-            IsStopped = now - recovery.Outlook?.ReportedAt > RestoreBoard.LongestSilence,
+            IsStopped = now - recovery.Outlook?.ReportedAt > LongestSilence,
         }
         : null;
 

@@ -2,6 +2,7 @@ using OrleansPim.Clustering.Documents;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.Regions;
 using OrleansPim.Silo.Security;
 using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Sorted;
@@ -12,10 +13,7 @@ namespace OrleansPim.Silo.Vault;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recoverer, RestoreAttempt attempt, RestoreShard shard) : IRestoreBoard
 {
-    /// <summary>A restore counts as stopped if no process has reported for this long.</summary>
-    public static readonly TimeSpan LongestSilence = TimeSpan.FromMinutes(2);
-
-    private static readonly TimeSpan HeartbeatInterval = LongestSilence / 4;
+    private static readonly TimeSpan HeartbeatInterval = RecoveryReporter.LongestSilence / 4;
 
     private readonly SharedDocument<RestoreState> _progress = new(documents, "restore/progress", RestoreState.Empty);
 
