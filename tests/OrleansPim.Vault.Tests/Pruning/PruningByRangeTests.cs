@@ -1,7 +1,5 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Replication.Blobs;
-using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Vault.Restoring;

@@ -1,10 +1,3 @@
-using OrleansPim.Grains.Items;
-using OrleansPim.Grains.Loss;
-using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
-using OrleansPim.Grains.Verification;
-using OrleansPim.Replication.Blobs;
-using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.Vault.Bases;
