@@ -134,6 +134,9 @@ spec:
                   value: /scratch
                 - name: DOTNET_gcServer
                   value: "0"
+                # The runtime's default. With the node's threshold, freed memory stays committed and a large array may not fit.
+                - name: DOTNET_GCLOHThreshold
+                  value: "14C08"
               # Sized for 100,000 subscribers; see docs/kubernetes.md. Pim__Vault__RestoreCores in k8s/vault/vault.env is the CPU of all shards.
               resources:
                 requests:

@@ -162,6 +162,9 @@ spec:
                   value: /scratch
                 - name: DOTNET_gcServer
                   value: "0"
+                # The runtime's default. With the node's threshold, freed memory stays committed and a large array may not fit.
+                - name: DOTNET_GCLOHThreshold
+                  value: "14C08"
               resources:
                 requests:
                   cpu: 100m

@@ -67,6 +67,7 @@ public sealed class SizingTests
 
         Assert.InRange(request, planned, 2 * planned);
         Assert.Equal("0", PodSettings.Of(pod)["DOTNET_gcServer"]);
+        Assert.Equal("14C08", PodSettings.Of(pod)["DOTNET_GCLOHThreshold"]);
     }
 
     [Theory, InlineData("orleanspim-vault"), InlineData("orleanspim-vault-restore"), InlineData("orleanspim-vault-pruner")]
