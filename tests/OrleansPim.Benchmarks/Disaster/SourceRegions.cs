@@ -33,7 +33,11 @@ internal sealed class SourceRegions(LedgerSettings settings, SampleHistory histo
         // A head has to name a segment. A test never reads it, because the snapshot is as new.
         var segment = new SegmentReference
         {
-            Sha256 = reference.LastHash, FirstSequence = 1, LastSequence = tip.Sequence, Length = 1, LastHash = reference.LastHash,
+            Sha256 = reference.LastHash,
+            FirstSequence = 1,
+            LastSequence = tip.Sequence,
+            Length = 1,
+            LastHash = reference.LastHash,
         };
         await using var register = settings.NewRegister(blobs.Keys.Head);
         var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);

@@ -69,11 +69,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
 
         await RestoreOneAsync(phone, contact, silo, vault);
 
-        await vault.Administration.RunVaultAsync(Stop);
-        await Task.WhenAll(silo.StopAsync(), gateway.StopAsync());
-        foreach (var region in Enumerable.Range(0, _cluster.Accounts.Count))
-            await _cluster.ContainerOf(region).DeleteAsync(cancellationToken: Stop);
-        Assert.Equal(3, await vault.WaitForExitAsync());
+        await LoseAllRegionsAsync(silo, gateway, vault);
 
         // They start too early, and only the shard with ann is run.
         silo.Launch();
@@ -105,6 +101,15 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         await Eventually.HoldsAsync("the restore is over", async () => (await silo.Administration.GetRegionsAsync(Stop)).RecoveringSince is null, silo.Log.ToString);
         kept = await vault.Administration.RunVaultAsync(Stop);
         Assert.True(kept.Healthy, $"{kept}\n{vault.Log}");
+    }
+
+    private async Task LoseAllRegionsAsync(NodeProcess silo, NodeProcess gateway, NodeProcess vault)
+    {
+        await vault.Administration.RunVaultAsync(Stop);
+        await Task.WhenAll(silo.StopAsync(), gateway.StopAsync());
+        foreach (var region in Enumerable.Range(0, _cluster.Accounts.Count))
+            await _cluster.ContainerOf(region).DeleteAsync(cancellationToken: Stop);
+        Assert.Equal(3, await vault.WaitForExitAsync());
     }
 
     private async Task<NodeProcess> StartVaultAsync()
