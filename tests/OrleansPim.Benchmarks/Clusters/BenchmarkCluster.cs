@@ -1,8 +1,7 @@
-using System.Net.Http.Headers;
-using System.Text;
 using OrleansPim.Benchmarks.Nodes;
 using OrleansPim.Client.Administration;
 using OrleansPim.Clustering.Hosting;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Benchmarks.Clusters;
 
@@ -46,9 +45,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     public async Task<(string Id, HttpClient Phone)> AddSubscriberAsync(string id, CancellationToken cancellationToken)
     {
         var account = await new AdministrationClient(_administration, Token).AddSubscriberAsync(id, "phone", cancellationToken);
-        var phone = new HttpClient { BaseAddress = Gateway };
-        phone.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
-            "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{account.Id}:{account.Password}")));
+        var phone = Phone.NewClient(Gateway, account.Id, account.Password);
         return (account.Id, phone);
     }
 

@@ -1,9 +1,9 @@
-using System.Net.Http.Headers;
 using System.Text;
 using OrleansPim.Benchmarks.Nodes;
 using OrleansPim.Benchmarks.Reports;
 using OrleansPim.Clustering.Hosting;
 using OrleansPim.TestKit.Network;
+using OrleansPim.TestKit.Phones;
 using Spectre.Console;
 
 namespace OrleansPim.Benchmarks.Push;
@@ -106,7 +106,7 @@ internal static class PushBenchmark
         private async Task<TimeSpan> SendAsync(HttpMethod method, string item, string body, string type, CancellationToken cancellationToken)
         {
             using var request = new HttpRequestMessage(method, $"dav/addressbooks/{name}/contacts/{item}") { Content = new StringContent(body, Encoding.UTF8, type) };
-            request.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{name}:{password}")));
+            request.Headers.Authorization = Phone.Credential(name, password);
             var start = Time.GetTimestamp();
             using var response = await http.SendAsync(request, cancellationToken);
             response.EnsureSuccessStatusCode();

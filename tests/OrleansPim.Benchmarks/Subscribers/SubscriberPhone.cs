@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Benchmarks.Subscribers;
 
@@ -14,8 +15,8 @@ internal sealed class SubscriberPhone : IDisposable
     public SubscriberPhone(Uri gateway, string id, string password)
     {
         _id = id;
-        _http = new HttpClient { BaseAddress = gateway, Timeout = TimeSpan.FromMinutes(30) };
-        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{password}")));
+        _http = Phone.NewClient(gateway, id, password);
+        _http.Timeout = TimeSpan.FromMinutes(30);
     }
 
     public async Task ImportAsync(Stream archive, CancellationToken cancellationToken)

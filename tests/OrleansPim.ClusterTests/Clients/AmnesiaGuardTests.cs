@@ -85,7 +85,7 @@ public sealed class AmnesiaGuardTests(GuardedHousehold household) : IClassFixtur
             household.AssertKept("the right copies again");
             (await household.Phone.SyncAsync()).Succeeded();
             household.AssertKept("the right copies again, in sync");
-            using var client = new DavClient(household.Node.Gateway, household.Account);
+            var client = PhoneSteps.NewPhone(household.Node.Gateway, household.Account);
             Assert.Equal(household.Expected["contacts"].Count, (await client.NamesAsync("contacts")).Count);
         }
         finally

@@ -62,14 +62,14 @@ public sealed class BadRequestTests
     {
         await using var node = await NodeProcess.StartNewAsync();
         var account = await node.Administration.AddSubscriberAsync("gina", "phone", TestContext.Current.CancellationToken);
-        using var client = new DavClient(node.Gateway, account);
-        using var first = await client.PutContactAsync("a.vcf", Card);
-        Assert.Equal(HttpStatusCode.Created, first?.StatusCode);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
+        var first = await client.TryPutContactAsync("a.vcf", Card);
+        Assert.Equal(HttpStatusCode.Created, first?.Status);
 
-        using var second = await client.PutContactAsync("b.vcf", Card);
+        var second = await client.TryPutContactAsync("b.vcf", Card);
 
-        Assert.InRange((int)second!.StatusCode, 400, 499);
-        Assert.Contains("no-uid-conflict", await second.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        Assert.InRange((int)second!.Status, 400, 499);
+        Assert.Contains("no-uid-conflict", second.Text, StringComparison.Ordinal);
         Assert.Equal(["a.vcf"], await client.NamesAsync("contacts"));
     }
 
@@ -79,10 +79,10 @@ public sealed class BadRequestTests
         await using var node = await NodeProcess.StartNewAsync();
         var gina = await node.Administration.AddSubscriberAsync("gina", "phone", TestContext.Current.CancellationToken);
         var hans = await node.Administration.AddSubscriberAsync("hans", "phone", TestContext.Current.CancellationToken);
-        using var client = new DavClient(node.Gateway, hans);
+        var client = PhoneSteps.NewPhone(node.Gateway, hans);
         var contact = new ContactSource(seed: 31).Take(1)[0];
-        using (var stored = await client.PutContactAsync("secret.vcf", contact.Text))
-            Assert.Equal(HttpStatusCode.Created, stored?.StatusCode);
+        var stored = await client.TryPutContactAsync("secret.vcf", contact.Text);
+        Assert.Equal(HttpStatusCode.Created, stored?.Status);
 
         var wrong = await AskAsync(node, "hans", "gina:wrong-password");
         var unknown = await AskAsync(node, "hans", "nobody:wrong-password");

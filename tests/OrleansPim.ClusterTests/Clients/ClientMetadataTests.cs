@@ -48,7 +48,7 @@ public sealed class ClientMetadataTests
         (await household.Phone.SyncAsync()).Succeeded();
         await household.ConvergeAsync();
 
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         Assert.Equal(3, (await client.NamesAsync("contacts")).Count);
         Assert.Contains("by the tablet", household.Phone.Read("contacts")[items[0].Uid], StringComparison.Ordinal);
     }

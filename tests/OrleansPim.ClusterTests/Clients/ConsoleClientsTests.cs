@@ -41,7 +41,7 @@ public sealed class ConsoleClientsTests
         (await khard.RunAsync(folder.Path, Environment(folder), "-c", configuration, "remove", "--force", "Augusta")).Succeeded();
         await SyncAsync(household);
         Assert.Equal(["Ωmega 🦉 Zöe"], Names(household.Tablet));
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         Assert.Single(await client.NamesAsync("contacts"));
 
         async Task RunAsync(string given, string family, string action, params string[] more)

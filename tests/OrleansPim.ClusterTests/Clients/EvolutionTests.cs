@@ -30,9 +30,9 @@ public sealed class EvolutionTests
         using var folder = new TemporaryFolder();
         await using var node = await NodeProcess.StartNewAsync();
         var account = await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        using var client = new DavClient(node.Gateway, account);
-        using var contact = await client.PutContactAsync("a.vcf", $"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Ann\r\nN:;Ann;;;\r\n{Portrait}\r\nEND:VCARD\r\n");
-        using var meeting = await client.PutEventAsync("w.ics", Series);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
+        var contact = await client.TryPutContactAsync("a.vcf", $"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Ann\r\nN:;Ann;;;\r\n{Portrait}\r\nEND:VCARD\r\n");
+        var meeting = await client.TryPutEventAsync("w.ics", Series);
 
         var user = isShared ? await node.Administration.AddSubscriberAsync("ben", "laptop", TestContext.Current.CancellationToken) : account;
         var (calendar, book) = isShared ? (await client.ShareAsync("calendar", user), await client.ShareAsync("contacts", user)) : ("calendar", "contacts");
@@ -46,8 +46,8 @@ public sealed class EvolutionTests
             ["20260105T090000Z Weekly", "20260120T110000Z Moved", "20260126T090000Z Weekly"],
             seen.Split('\n').Where(line => line.StartsWith("instance ", StringComparison.Ordinal)).Select(line => line["instance ".Length..].Trim()).Order(StringComparer.Ordinal));
         Assert.Contains("contact Ann with a photo", seen, StringComparison.Ordinal);
-        Assert.Contains("EXDATE:20260107T090000Z", await client.GetAsync("calendar", "own.ics"), StringComparison.Ordinal);
-        Assert.Contains(Portrait, await client.GetAsync("contacts", "own.vcf"), StringComparison.Ordinal);
+        Assert.Contains("EXDATE:20260107T090000Z", await client.ReadAsync("calendar", "own.ics"), StringComparison.Ordinal);
+        Assert.Contains(Portrait, await client.ReadAsync("contacts", "own.vcf"), StringComparison.Ordinal);
     }
 
     private static Dictionary<string, string> Environment(TemporaryFolder folder)

@@ -47,7 +47,6 @@ public sealed class GuardedHousehold : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        Tablet?.Dispose();
         if (_node is not null)
             await _node.DisposeAsync();
         _folder.Dispose();
@@ -138,9 +137,9 @@ public sealed class GuardedHousehold : IAsyncDisposable
     private async Task<string> OtherEpochAsync()
     {
         await using var other = await NodeProcess.StartNewAsync(RecordKey);
-        using var client = new DavClient(
+        var client = PhoneSteps.NewPhone(
             other.Gateway, await other.Administration.AddSubscriberAsync(Subscriber, "phone", TestContext.Current.CancellationToken));
-        using var answer = await client.PutContactAsync("new.vcf", new ContactSource(seed: 34).Take(1)[0].Text);
+        var answer = await client.TryPutContactAsync("new.vcf", new ContactSource(seed: 34).Take(1)[0].Text);
         Assert.True(answer is { IsSuccessStatusCode: true });
         await other.StopAsync();
         return Keep("other", other);

@@ -45,7 +45,7 @@ internal sealed class Household
     {
         var owner = await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
         var other = await node.Administration.AddSubscriberAsync("ben", "tablet", TestContext.Current.CancellationToken);
-        using var client = new DavClient(node.Gateway, owner);
+        var client = PhoneSteps.NewPhone(node.Gateway, owner);
         var links = new Dictionary<string, string>();
         foreach (var collection in SyncedDevice.Collections)
             links[collection] = await client.ShareAsync(collection, other);

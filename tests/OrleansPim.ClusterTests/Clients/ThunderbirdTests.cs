@@ -1,5 +1,6 @@
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Clients;
 
@@ -19,8 +20,8 @@ public sealed class ThunderbirdTests
         await using var thunderbird = await ThunderbirdProcess.StartNewAsync(TestContext.Current.CancellationToken);
         await using var node = await NodeProcess.StartNewAsync();
         var account = await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        using var other = new DavClient(node.Gateway, account);
-        using var ann = await other.PutContactAsync("a.vcf", Card("a", "Ann Example"));
+        var other = PhoneSteps.NewPhone(node.Gateway, account);
+        var ann = await other.TryPutContactAsync("a.vcf", Card("a", "Ann Example"));
 
         Assert.Equal(["/dav/addressbooks/ann/contacts/"], await thunderbird.DoAsync("addAddressBook", $"{node.Gateway}.well-known/carddav", account.Id, account.Password));
         Assert.Equal(["Ann Example"], await thunderbird.DoAsync("contacts"));
@@ -28,12 +29,12 @@ public sealed class ThunderbirdTests
         await thunderbird.DoAsync("addContact", Card("b", "Ben Müller"));
         await thunderbird.DoAsync("renameContact", "Ann Example", "Ann Married");
         await Eventually.HoldsAsync("the other device has what Thunderbird wrote", async () => (await other.NamesAsync("contacts")).Count == 2
-            && (await other.GetAsync("contacts", "a.vcf"))!.Contains("FN:Ann Married", StringComparison.Ordinal));
+            && (await other.ReadAsync("contacts", "a.vcf"))!.Contains("FN:Ann Married", StringComparison.Ordinal));
         await thunderbird.DoAsync("deleteContact", "Ben Müller");
         await Eventually.HoldsAsync("the other device lacks what Thunderbird deleted", async () => (await other.NamesAsync("contacts")).Count == 1);
 
-        using var carl = await other.PutContactAsync("c.vcf", Card("c", "Carl"));
-        using var gone = await other.DeleteAsync("contacts", "a.vcf");
+        var carl = await other.TryPutContactAsync("c.vcf", Card("c", "Carl"));
+        var gone = await other.TryDeleteAsync("contacts", "a.vcf");
         Assert.Equal(["Carl"], await thunderbird.DoAsync("contacts"));
     }
 
@@ -43,15 +44,15 @@ public sealed class ThunderbirdTests
         await using var thunderbird = await ThunderbirdProcess.StartNewAsync(TestContext.Current.CancellationToken);
         await using var node = await NodeProcess.StartNewAsync();
         var account = await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        using var other = new DavClient(node.Gateway, account);
-        using var weekly = await other.PutEventAsync("w.ics", Series);
+        var other = PhoneSteps.NewPhone(node.Gateway, account);
+        var weekly = await other.TryPutEventAsync("w.ics", Series);
 
         Assert.Equal(["/dav/calendars/ann/calendar/", "/dav/calendars/ann/tasks/"], await thunderbird.DoAsync("addCalendar", $"{node.Gateway}", account.Id, account.Password));
         await ShowsAsync("20260105T090000Z Weekly", "20260120T110000Z Moved", "20260126T090000Z Weekly");
 
         await thunderbird.DoAsync("addEvent", Lunch);
-        Assert.Contains("SUMMARY:Lunch", await other.GetAsync("calendar", "lunch.ics"), StringComparison.Ordinal);
-        using var gone = await other.DeleteAsync("calendar", "w.ics");
+        Assert.Contains("SUMMARY:Lunch", await other.ReadAsync("calendar", "lunch.ics"), StringComparison.Ordinal);
+        var gone = await other.TryDeleteAsync("calendar", "w.ics");
         await ShowsAsync("20260107T120000Z Lunch");
         await thunderbird.DoAsync("deleteEvent", "Lunch");
         Assert.Empty(await other.NamesAsync("calendar"));
@@ -68,8 +69,8 @@ public sealed class ThunderbirdTests
         await using var thunderbird = await ThunderbirdProcess.StartNewAsync(TestContext.Current.CancellationToken);
         await using var node = await NodeProcess.StartNewAsync();
         var ben = await node.Administration.AddSubscriberAsync("ben", "laptop", TestContext.Current.CancellationToken);
-        using var owner = new DavClient(node.Gateway, await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken));
-        using var weekly = await owner.PutEventAsync("w.ics", Series);
+        var owner = PhoneSteps.NewPhone(node.Gateway, await node.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken));
+        var weekly = await owner.TryPutEventAsync("w.ics", Series);
         var link = await owner.ShareAsync("calendar", ben, access);
 
         Assert.Contains($"/dav/calendars/ben/{link}/", await thunderbird.DoAsync("addCalendar", $"{node.Gateway}", ben.Id, ben.Password, link));
@@ -77,13 +78,13 @@ public sealed class ThunderbirdTests
         Assert.Equal([access == "read" ? "true" : "false"], await thunderbird.DoAsync("isReadOnly"));
         if (access == "read")
         {
-            using var hidden = await owner.PutEventAsync("w.ics", Series.Replace("SUMMARY:Weekly", "CLASS:PRIVATE", StringComparison.Ordinal));
+            var hidden = await owner.TryPutEventAsync("w.ics", Series.Replace("SUMMARY:Weekly", "CLASS:PRIVATE", StringComparison.Ordinal));
             await ShowsAsync(0);
             return;
         }
 
         await thunderbird.DoAsync("addEvent", Lunch);
-        Assert.Contains("SUMMARY:Lunch", await owner.GetAsync("calendar", "lunch.ics"), StringComparison.Ordinal);
+        Assert.Contains("SUMMARY:Lunch", await owner.ReadAsync("calendar", "lunch.ics"), StringComparison.Ordinal);
 
         Task ShowsAsync(int events) => Eventually.HoldsAsync(
             $"Thunderbird shows {events} events", async () => (await thunderbird.DoAsync("events", "20260101T000000Z", "20260201T000000Z")).Length == events);

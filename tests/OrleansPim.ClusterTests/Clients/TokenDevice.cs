@@ -1,37 +1,25 @@
 using System.Net;
-using System.Net.Http.Headers;
-using System.Text;
 using System.Xml.Linq;
 using OrleansPim.Client.Administration;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Clients;
 
-/// <summary>A device as DAVx5 and iOS are: it keeps a sync token for each collection, and does to its copy whatever a sync tells it.</summary>
-internal sealed class TokenDevice : IDisposable
+/// <summary>A device like DAVx5 and iOS: it keeps a sync token for each collection, and applies every sync response to its copy.</summary>
+internal sealed class TokenDevice(Uri gateway, SubscriberAdded account)
 {
     private static readonly XNamespace Dav = "DAV:";
     private static readonly string[] Collections = ["contacts", "calendar", "tasks"];
 
-    private readonly HttpClient _http;
-    private readonly string _subscriber;
+    private readonly Phone _phone = PhoneSteps.NewPhone(gateway, account);
     private readonly Dictionary<string, string> _tokens = [];
     private readonly Dictionary<string, Dictionary<string, string>> _held = [];
-
-    /// <param name="gateway">The gateway's address.</param>
-    /// <param name="account">Who the device is.</param>
-    public TokenDevice(Uri gateway, SubscriberAdded account)
-    {
-        _subscriber = account.Id;
-        _http = new HttpClient { BaseAddress = gateway };
-        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
-            "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{account.Id}:{account.Password}")));
-    }
 
     /// <summary>The items of a collection that the device holds: ETags by address.</summary>
     public IReadOnlyDictionary<string, string> Held(string collection) => _held.GetValueOrDefault(collection) ?? [];
 
-    /// <summary>Synchronises all collections; a token that is refused as invalid leads to a full sync, as the RFC has it.</summary>
-    /// <returns>The answers' statuses, one for each request.</returns>
+    /// <summary>Synchronises all collections. A token that is refused as invalid leads to a full sync, as RFC 6578 requires.</summary>
+    /// <returns>The status of each request.</returns>
     public async Task<IReadOnlyList<int>> SyncAsync()
     {
         var statuses = new List<int>();
@@ -49,22 +37,14 @@ internal sealed class TokenDevice : IDisposable
         return statuses;
     }
 
-    public void Dispose() => _http.Dispose();
-
     private async Task<HttpStatusCode> SyncAsync(string collection, string token)
     {
-        using var request = new HttpRequestMessage(new HttpMethod("REPORT"), PathOf(collection))
-        {
-            Content = new StringContent(
-                $"<sync-collection xmlns='DAV:'><sync-token>{token}</sync-token><sync-level>1</sync-level><prop><getetag/></prop></sync-collection>", Encoding.UTF8, "application/xml"),
-        };
-        using var answer = await _http.SendAsync(request, TestContext.Current.CancellationToken);
-        if (answer.StatusCode != HttpStatusCode.MultiStatus)
-            return answer.StatusCode;
-        var document = XDocument.Parse(await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
+        var answer = await _phone.SyncAsync(_phone.PathOf(collection), token);
+        if (answer.Status != HttpStatusCode.MultiStatus)
+            return answer.Status;
         if (!_held.TryGetValue(collection, out var held))
             _held.Add(collection, held = []);
-        foreach (var response in document.Root!.Elements(Dav + "response"))
+        foreach (var response in answer.Xml.Root!.Elements(Dav + "response"))
         {
             var href = response.Element(Dav + "href")!.Value;
             if (response.Element(Dav + "status") is { } status && status.Value.Contains("404", StringComparison.Ordinal))
@@ -72,10 +52,7 @@ internal sealed class TokenDevice : IDisposable
             else
                 held[href] = response.Descendants(Dav + "getetag").Single().Value;
         }
-        _tokens[collection] = document.Root.Element(Dav + "sync-token")!.Value;
-        return answer.StatusCode;
+        _tokens[collection] = answer.SyncToken;
+        return answer.Status;
     }
-
-    private Uri PathOf(string collection) =>
-        new($"dav/{(collection == "contacts" ? "addressbooks" : "calendars")}/{_subscriber}/{collection}/", UriKind.Relative);
 }

@@ -3,6 +3,7 @@ using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Clients;
 
@@ -132,13 +133,13 @@ public sealed class TwoDevicesTests
     /// <summary>Compares what the server answers with what was written on the devices, byte for byte.</summary>
     private static async Task AssertStoredByteForByteAsync(NodeProcess node, Household household, SubscriberAdded account)
     {
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         foreach (var collection in SyncedDevice.Collections)
         {
             var stored = new Dictionary<string, string>();
             foreach (var name in await client.NamesAsync(collection))
             {
-                var text = await client.GetAsync(collection, name);
+                var text = await client.ReadAsync(collection, name);
                 Assert.NotNull(text);
                 stored.Add(SyncedDevice.UidOf(text), text);
             }

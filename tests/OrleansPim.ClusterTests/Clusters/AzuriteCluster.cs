@@ -1,4 +1,5 @@
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
 
 namespace OrleansPim.ClusterTests.Clusters;

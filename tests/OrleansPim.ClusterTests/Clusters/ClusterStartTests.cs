@@ -1,6 +1,7 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
 
 namespace OrleansPim.ClusterTests.Clusters;
@@ -32,10 +33,10 @@ public sealed class ClusterStartTests
         Assert.Contains("Use a silo's admin API", refusal.Message, StringComparison.Ordinal);
 
         var account = await gateway.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        using var client = new DavClient(gateway.Gateway, account);
+        var client = PhoneSteps.NewPhone(gateway.Gateway, account);
         var contact = new ContactSource(seed: 3).Take(1)[0];
-        using (var answer = await client.PutContactAsync(contact.Uid + ".vcf", contact.Text))
-            Assert.True(answer is { IsSuccessStatusCode: true }, $"{answer?.StatusCode}\n{cluster}");
+        var answer = await client.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(answer is { IsSuccess: true }, $"{answer?.Status}\n{cluster}");
         Assert.Equal(0, await gateway.StopAsync());
         Assert.Equal(0, await silo.StopAsync());
     }

@@ -1,5 +1,7 @@
 using OrleansPim.ClusterTests.Data;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Clusters;
 
@@ -17,7 +19,7 @@ public sealed class ClusterTlsTests
         var (first, second) = (cluster.NewSilo("east", SettingsOf(ours, "first")), cluster.NewSilo("east", SettingsOf(ours, "second")));
         var gateway = cluster.NewGateway("east", SettingsOf(ours, "gateway"));
         await Task.WhenAll(first.StartAsync(), second.StartAsync(), gateway.StartAsync());
-        using var phone = new DavClient(gateway.Gateway, await first.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken));
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, await first.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken));
         var contacts = new ContactSource(seed: 3).Take(2);
         await StoreAsync(phone, contacts[0], cluster);
 
@@ -50,9 +52,9 @@ public sealed class ClusterTlsTests
         ];
     }
 
-    private static async Task StoreAsync(DavClient phone, SampleItem contact, ClusterProcesses cluster)
+    private static async Task StoreAsync(Phone phone, SampleItem contact, ClusterProcesses cluster)
     {
-        using var answer = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text);
-        Assert.True(answer is { IsSuccessStatusCode: true }, $"{answer?.StatusCode}\n{cluster}");
+        var answer = await phone.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(answer is { IsSuccess: true }, $"{answer?.Status}\n{cluster}");
     }
 }

@@ -1,6 +1,8 @@
 using System.Net;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Clusters;
 
@@ -27,7 +29,7 @@ public sealed class GatewayAloneTests
 
         await first.StartAsync();
         await Eventually.HoldsAsync("the gateway is ready", gateway.IsReadyAsync, gateway.Log.ToString);
-        using var phone = new DavClient(gateway.Gateway, await first.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken));
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, await first.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken));
         var contacts = new ContactSource(seed: 3).Take(3);
         await StoreAsync(phone, contacts[0], cluster);
 
@@ -59,10 +61,10 @@ public sealed class GatewayAloneTests
         Assert.Equal(0, await gateway.StopAsync());
     }
 
-    private static Task StoreAsync(DavClient phone, SampleItem contact, ClusterProcesses cluster) => Eventually.HoldsAsync("a contact is stored", async () =>
+    private static Task StoreAsync(Phone phone, SampleItem contact, ClusterProcesses cluster) => Eventually.HoldsAsync("a contact is stored", async () =>
     {
-        using var answer = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text);
-        return answer is { IsSuccessStatusCode: true };
+        var answer = await phone.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        return answer is { IsSuccess: true };
     }, cluster.ToString);
 
     private static async Task<HttpStatusCode?> AskAsync(NodeProcess gateway, Uri? address = null)

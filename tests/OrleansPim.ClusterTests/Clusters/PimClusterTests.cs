@@ -5,6 +5,7 @@ using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
 using OrleansPim.TestKit.S3;
 
@@ -26,17 +27,17 @@ public sealed class PimClusterTests
         var gateway = processes.Single(process => process.Kind == "gateway");
         using var http = new HttpClient { BaseAddress = gateway.Address };
         var account = await new AdministrationClient(http, NodeProcess.Token).AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        using var phone = new DavClient(gateway.Phones!, account);
+        var phone = PhoneSteps.NewPhone(gateway.Phones!, account);
         var contact = new ContactSource(seed: 31).Take(1)[0];
-        using (var answer = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text))
-            Assert.True(answer is { IsSuccessStatusCode: true }, $"{answer?.StatusCode}\n{cluster.Log}");
+        var answer = await phone.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(answer is { IsSuccess: true }, $"{answer?.Status}\n{cluster.Log}");
 
         var victim = processes.First(process => process.Kind == "silo");
         using (var silo = Process.GetProcessById(victim.Id))
             silo.Kill();
         await Eventually.HoldsAsync("the silo was replaced and is ready", async () =>
             cluster.Processes().Single(process => process.Name == victim.Name).Id != victim.Id && await IsReadyAsync(victim.Address), cluster.Log.ToString);
-        Assert.Equal(contact.Text, await phone.GetAsync("contacts", contact.Uid + ".vcf"));
+        Assert.Equal(contact.Text, await phone.ReadAsync("contacts", contact.Uid + ".vcf"));
 
         var last = cluster.Processes();
         Assert.Equal(0, await cluster.InterruptAsync());

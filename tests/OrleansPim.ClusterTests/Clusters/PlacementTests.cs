@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Clusters;
 

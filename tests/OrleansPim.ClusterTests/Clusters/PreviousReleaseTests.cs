@@ -3,6 +3,8 @@ using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Operators;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Clusters;
 
@@ -56,7 +58,7 @@ public sealed class PreviousReleaseTests
         await node.StartAsync();
         var untouched = await node.Administration.AddSubscriberAsync("bob", "phone", Stop);
         var bobsContact = _unused.Dequeue();
-        using var bobsPhone = new DavClient(node.Gateway, untouched);
+        var bobsPhone = PhoneSteps.NewPhone(node.Gateway, untouched);
         await PutAsync(node, bobsPhone, bobsContact);
         var account = await node.Administration.AddSubscriberAsync("ann", "phone", Stop);
         await WriteAndReadAllAsync(node, account);
@@ -74,7 +76,7 @@ public sealed class PreviousReleaseTests
         node.Unset("Pim__Role");
         await node.StartAsync();
         await WriteAndReadAllAsync(node, account);
-        Assert.Equal(bobsContact.Text, await bobsPhone.GetAsync("contacts", bobsContact.Uid + ".vcf"));
+        Assert.Equal(bobsContact.Text, await bobsPhone.ReadAsync("contacts", bobsContact.Uid + ".vcf"));
     }
 
     private static async Task BackUpAndStopAsync(NodeProcess node)
@@ -86,7 +88,7 @@ public sealed class PreviousReleaseTests
 
     private async Task WriteAndReadAllAsync(NodeProcess gateway, SubscriberAdded account)
     {
-        using var phone = new DavClient(gateway.Gateway, account);
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, account);
         for (var index = 0; index < ContactsPerStep; index++)
         {
             var contact = _unused.Dequeue();
@@ -96,14 +98,14 @@ public sealed class PreviousReleaseTests
 
         Assert.Equal(_acknowledged.Count, (await phone.NamesAsync("contacts")).Count);
         foreach (var contact in _acknowledged)
-            Assert.Equal(contact.Text, await phone.GetAsync("contacts", contact.Uid + ".vcf"));
+            Assert.Equal(contact.Text, await phone.ReadAsync("contacts", contact.Uid + ".vcf"));
     }
 
     // While a silo joins or leaves, a gateway may answer 503, and a phone then repeats its request. Any other failure fails the test.
-    private static Task PutAsync(NodeProcess gateway, DavClient phone, SampleItem contact) => Eventually.HoldsAsync("a contact is stored", async () =>
+    private static Task PutAsync(NodeProcess gateway, Phone phone, SampleItem contact) => Eventually.HoldsAsync("a contact is stored", async () =>
     {
-        using var answer = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text);
-        Assert.True(answer is { IsSuccessStatusCode: true } or { StatusCode: HttpStatusCode.ServiceUnavailable }, $"{answer?.StatusCode}\n{gateway.Log}");
-        return answer is { IsSuccessStatusCode: true };
+        var answer = await phone.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(answer is { IsSuccess: true } or { Status: HttpStatusCode.ServiceUnavailable }, $"{answer?.Status}\n{gateway.Log}");
+        return answer is { IsSuccess: true };
     }, gateway.Log.ToString);
 }

@@ -2,6 +2,8 @@ using System.Net;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Operators;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Clusters;
 
@@ -32,16 +34,16 @@ public sealed class UnfinalizedReleaseTests : IAsyncLifetime
         await Task.WhenAll(older.StartAsync(), newer.StartAsync(), gateway.StartAsync());
 
         // A subscriber is activated on the silo that gets the first call.
-        using var phone = new DavClient(gateway.Gateway, await newer.Administration.AddSubscriberAsync("ann", "phone", Stop));
-        using var laptop = new DavClient(gateway.Gateway, await newer.Administration.AddDeviceAsync("ann", "laptop", Stop));
-        Assert.Equal(HttpStatusCode.Created, await AnswerAsync(() => phone.PutContactAsync("bob.vcf", Contact)));
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, await newer.Administration.AddSubscriberAsync("ann", "phone", Stop));
+        var laptop = PhoneSteps.NewPhone(gateway.Gateway, await newer.Administration.AddDeviceAsync("ann", "laptop", Stop));
+        Assert.Equal(HttpStatusCode.Created, await AnswerAsync(() => phone.TryPutContactAsync("bob.vcf", Contact)));
         await newer.StopAsync();
         await older.Administration.RevokeDeviceAsync("ann", "phone", Stop);
         await newer.StartAsync();
         await older.StopAsync();
 
-        Assert.Equal(HttpStatusCode.Unauthorized, await AnswerAsync(() => phone.ListAsync("contacts")));
-        Assert.Equal(Contact, await laptop.GetAsync("contacts", "bob.vcf"));
+        Assert.Equal(HttpStatusCode.Unauthorized, await AnswerAsync(() => phone.TryListAsync("contacts")));
+        Assert.Equal(Contact, await laptop.ReadAsync("contacts", "bob.vcf"));
     }
 
     [Fact]
@@ -88,13 +90,13 @@ public sealed class UnfinalizedReleaseTests : IAsyncLifetime
     }
 
     // While silos come and go, a gateway answers 503.
-    private async Task<HttpStatusCode?> AnswerAsync(Func<Task<HttpResponseMessage?>> send)
+    private async Task<HttpStatusCode?> AnswerAsync(Func<Task<Answer?>> send)
     {
         HttpStatusCode? status = null;
         await Eventually.HoldsAsync("the gateway answers", async () =>
         {
-            using var answer = await send();
-            return (status = answer?.StatusCode) is not (null or HttpStatusCode.ServiceUnavailable);
+            var answer = await send();
+            return (status = answer?.Status) is not (null or HttpStatusCode.ServiceUnavailable);
         }, _cluster.ToString);
         return status;
     }

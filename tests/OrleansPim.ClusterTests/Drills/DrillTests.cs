@@ -7,6 +7,7 @@ using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Operators;
 using OrleansPim.ClusterTests.Programs;
 using OrleansPim.Drills.Reports;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.ClusterTests.Drills;

@@ -1,5 +1,6 @@
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.Drills.Workload;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Drills;
 

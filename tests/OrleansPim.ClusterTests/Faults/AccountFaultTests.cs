@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
 
 namespace OrleansPim.ClusterTests.Faults;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Headers;
 using System.Net.Sockets;
 using OrleansPim.ClusterTests.Data;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -14,7 +14,7 @@ namespace OrleansPim.ClusterTests.Faults;
 /// </remarks>
 /// <param name="client">The phone.</param>
 /// <param name="writer">Which writer this is; each has contacts of its own.</param>
-internal sealed class AcknowledgedWrites(DavClient client, int writer)
+internal sealed class AcknowledgedWrites(Phone client, int writer)
 {
     private const int ContactsPerWriter = 5;
 
@@ -26,7 +26,7 @@ internal sealed class AcknowledgedWrites(DavClient client, int writer)
     private readonly ConcurrentDictionary<string, int> _sent = new();
     private readonly HashSet<string> _uncertain = [];
     private readonly ConcurrentQueue<(string Uid, int Version, long At)> _history = new();
-    private readonly Dictionary<string, EntityTagHeaderValue?> _tags = [];
+    private readonly Dictionary<string, string?> _tags = [];
     private int _count;
 
     /// <summary>Is told of every answer how long it took, and what it was; <see langword="null"/> if the connection broke.</summary>
@@ -45,19 +45,20 @@ internal sealed class AcknowledgedWrites(DavClient client, int writer)
             var contact = _contacts[version % ContactsPerWriter];
             _sent[contact.Uid] = version;
             var begun = Stopwatch.GetTimestamp();
-            using var answer = await client.PutContactIfUnchangedAsync(contact.Uid + ".vcf", TextOf(contact, version), _tags.GetValueOrDefault(contact.Uid));
-            if (answer is { StatusCode: HttpStatusCode.PreconditionFailed } && _uncertain.Contains(contact.Uid))
+            var condition = _tags.GetValueOrDefault(contact.Uid) is { } tag ? ("If-Match", tag) : ("If-None-Match", "*");
+            var answer = await client.TryPutContactAsync(contact.Uid + ".vcf", TextOf(contact, version), condition);
+            if (answer is { Status: HttpStatusCode.PreconditionFailed } && _uncertain.Contains(contact.Uid))
             {
                 // An earlier write with an unknown outcome has completed.
                 _tags[contact.Uid] = await client.FindETagAsync(contact.Uid + ".vcf");
                 continue;
             }
 
-            Assert.False(answer is { StatusCode: HttpStatusCode.PreconditionFailed }, $"{contact.Uid} no longer has the ETag of its last acknowledged write.");
-            Answered?.Invoke(Stopwatch.GetElapsedTime(begun), answer?.StatusCode);
-            if (answer is { IsSuccessStatusCode: true })
+            Assert.False(answer is { Status: HttpStatusCode.PreconditionFailed }, $"{contact.Uid} no longer has the ETag of its last acknowledged write.");
+            Answered?.Invoke(Stopwatch.GetElapsedTime(begun), answer?.Status);
+            if (answer is { IsSuccess: true })
             {
-                _tags[contact.Uid] = answer.Headers.ETag;
+                _tags[contact.Uid] = answer.ETag;
                 _uncertain.Remove(contact.Uid);
                 _acknowledged[contact.Uid] = version;
                 _history.Enqueue((contact.Uid, version, Stopwatch.GetTimestamp()));
@@ -80,7 +81,7 @@ internal sealed class AcknowledgedWrites(DavClient client, int writer)
             var begun = Stopwatch.GetTimestamp();
             try
             {
-                AssertFresh(contact.Uid, await client.GetAsync("contacts", contact.Uid + ".vcf"), begun);
+                AssertFresh(contact.Uid, await client.ReadAsync("contacts", contact.Uid + ".vcf"), begun);
             }
             catch (Exception failure) when (failure is HttpRequestException or SocketException)
             {
@@ -113,11 +114,11 @@ internal sealed class AcknowledgedWrites(DavClient client, int writer)
 
     /// <summary>Reads everything back: no contact may be older than its last acknowledged version, nor one that was never sent.</summary>
     /// <param name="reader">Who reads; the phone that wrote if <see langword="null"/>.</param>
-    public async Task AssertNothingLostAsync(DavClient? reader = null)
+    public async Task AssertNothingLostAsync(Phone? reader = null)
     {
         foreach (var (uid, acknowledged) in _acknowledged)
         {
-            var stored = await (reader ?? client).GetAsync("contacts", uid + ".vcf");
+            var stored = await (reader ?? client).ReadAsync("contacts", uid + ".vcf");
             Assert.NotNull(stored);
             var contact = _contacts.Single(candidate => candidate.Uid == uid);
             Assert.Contains(stored, Enumerable.Range(acknowledged, _sent[uid] - acknowledged + 1).Select(version => TextOf(contact, version)));

@@ -7,8 +7,10 @@ using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
 using OrleansPim.TestKit.Network;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -65,7 +67,6 @@ public sealed class AzureCredentialTests : IAsyncLifetime
     public async Task Making_writing_reading_listing_and_scrubbing_need_tokens_or_signatures_and_no_right_to_delete()
     {
         var (phone, contacts) = await StartAsync();
-        using var _ = phone;
 
         await BreakAsync(IdentityTrouble.Down, IdentityTrouble.None, phone, contacts);
 
@@ -77,7 +78,6 @@ public sealed class AzureCredentialTests : IAsyncLifetime
     public async Task Whatever_is_wrong_with_tokens_the_region_says_so_and_comes_back_by_itself()
     {
         var (phone, contacts) = await StartAsync();
-        using var _ = phone;
 
         await BreakAsync(IdentityTrouble.Refuses, IdentityTrouble.None, phone, contacts);
         await BreakAsync(IdentityTrouble.Fails, IdentityTrouble.None, phone, contacts);
@@ -90,7 +90,7 @@ public sealed class AzureCredentialTests : IAsyncLifetime
     }
 
     /// <summary>The container with tokens is made by <c>pim region init</c>; a signature cannot give that right, so an operator makes the others.</summary>
-    private async Task<(DavClient Phone, List<SampleItem> Contacts)> StartAsync()
+    private async Task<(Phone Phone, List<SampleItem> Contacts)> StartAsync()
     {
         await ContainerOf(1).CreateAsync(cancellationToken: Stop);
         await ContainerOf(2).CreateAsync(cancellationToken: Stop);
@@ -98,14 +98,14 @@ public sealed class AzureCredentialTests : IAsyncLifetime
             AppContext.BaseDirectory, _node.Environment, [Path.Combine(AppContext.BaseDirectory, "pim.dll"), "region", "init"]);
         Assert.True(init.ExitCode == 0, init.Output);
         await _node.StartAsync();
-        var phone = new DavClient(_node.Gateway, await _node.Administration.AddSubscriberAsync("bob", "phone", Stop));
+        var phone = PhoneSteps.NewPhone(_node.Gateway, await _node.Administration.AddSubscriberAsync("bob", "phone", Stop));
         var contacts = new List<SampleItem>();
         await PutAsync(phone, contacts);
         await _node.AllRegionsVoteAsync();
         return (phone, contacts);
     }
 
-    private async Task BreakAsync(IdentityTrouble trouble, IdentityTrouble afterwards, DavClient phone, List<SampleItem> contacts)
+    private async Task BreakAsync(IdentityTrouble trouble, IdentityTrouble afterwards, Phone phone, List<SampleItem> contacts)
     {
         var incarnation = (await _node.RegionAsync(WithTokens)).Incarnation;
         var given = _identity.Given;
@@ -125,11 +125,11 @@ public sealed class AzureCredentialTests : IAsyncLifetime
         Assert.Equal(incarnation, (await _node.RegionAsync(WithTokens)).Incarnation);
     }
 
-    private async Task EndAsync(DavClient phone, List<SampleItem> contacts)
+    private async Task EndAsync(Phone phone, List<SampleItem> contacts)
     {
         Assert.Equal(contacts.Count, (await phone.NamesAsync("contacts")).Count);
         foreach (var contact in contacts)
-            Assert.Equal(contact.Text, await phone.GetAsync("contacts", contact.Uid + ".vcf"));
+            Assert.Equal(contact.Text, await phone.ReadAsync("contacts", contact.Uid + ".vcf"));
         await _node.Administration.BeginScrubAsync(Stop);
         await Eventually.HoldsAsync("the scrub is done", async () => (await _node.Administration.GetScrubAsync(Stop)).IsSound, _node.Log.ToString);
 
@@ -150,12 +150,12 @@ public sealed class AzureCredentialTests : IAsyncLifetime
             .Where(line => line.StartsWith("pim_replica_ops_total{", StringComparison.Ordinal) && !line.EndsWith("} 0", StringComparison.Ordinal)),
     ];
 
-    private static async Task PutAsync(DavClient phone, List<SampleItem> contacts)
+    private static async Task PutAsync(Phone phone, List<SampleItem> contacts)
     {
         foreach (var contact in new ContactSource(seed: 31 + contacts.Count).Take(10))
         {
-            using var answer = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text);
-            Assert.True(answer is { IsSuccessStatusCode: true }, $"{contact.Uid}: {answer?.StatusCode}");
+            var answer = await phone.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+            Assert.True(answer is { IsSuccess: true }, $"{contact.Uid}: {answer?.Status}");
             contacts.Add(contact);
         }
     }

@@ -4,6 +4,7 @@ using Azure.Storage.Blobs;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
 using OrleansPim.TestKit.S3;
 
@@ -53,7 +54,7 @@ public sealed class AzureReplacementTests : IAsyncLifetime
 
         await using var node = await NodeProcess.StartNewAsync(Before());
         var account = await node.Administration.AddSubscriberAsync("erin", "phone", Stop);
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         var answers = new ConcurrentQueue<HttpStatusCode?>();
         AcknowledgedWrites[] writers =
             [.. Enumerable.Range(0, Writers).Select(writer => new AcknowledgedWrites(client, writer) { Answered = (_, status) => answers.Enqueue(status) })];

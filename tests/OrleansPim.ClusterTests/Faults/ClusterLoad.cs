@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -9,7 +11,7 @@ internal sealed class ClusterLoad : IAsyncDisposable
 {
     private static int _loads;
 
-    private readonly List<DavClient> _clients = [];
+    private readonly List<Phone> _clients = [];
     private readonly List<AcknowledgedWrites> _writers = [];
     private readonly List<string> _subscribers = [];
     private readonly CancellationTokenSource _stop = new();
@@ -40,7 +42,7 @@ internal sealed class ClusterLoad : IAsyncDisposable
             var account = await gateways[0].Administration.AddSubscriberAsync($"load-{number}-{index}", "phone", TestContext.Current.CancellationToken);
             for (var gateway = 0; gateway < gateways.Length; gateway++)
             {
-                var client = new DavClient(gateways[gateway].Gateway, account);
+                var client = PhoneSteps.NewPhone(gateways[gateway].Gateway, account);
                 load._clients.Add(client);
                 load._subscribers.Add(account.Id);
                 load._writers.Add(new AcknowledgedWrites(client, 100 * gateway + index) { Answered = load.Meter.Note });
@@ -128,7 +130,6 @@ internal sealed class ClusterLoad : IAsyncDisposable
         }
         finally
         {
-            _clients.ForEach(client => client.Dispose());
             _stop.Dispose();
         }
     }

@@ -3,6 +3,7 @@ using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -22,9 +23,9 @@ public sealed class DeploymentRecoveryTests
         var contact = new ContactSource(seed: 5).Take(1)[0];
         await StartAsync(cluster, silo, gateway);
         var account = await gateway.Administration.AddSubscriberAsync("ann", "phone", Stop);
-        using (var phone = new DavClient(gateway.Gateway, account))
-        using (var answer = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text))
-            Assert.True(answer is { IsSuccessStatusCode: true }, $"{answer?.StatusCode}\n{cluster}");
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, account);
+        var answer = await phone.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(answer is { IsSuccess: true }, $"{answer?.Status}\n{cluster}");
         await Eventually.HoldsAsync("all regions are whole", async () => (await silo.Administration.GetRegionsAsync(Stop)).Healthy, cluster.ToString);
         Assert.Equal((0, 0), (await gateway.StopAsync(), await silo.StopAsync()));
 
@@ -37,14 +38,14 @@ public sealed class DeploymentRecoveryTests
         await silo.Administration.BeginRecoveryAsync(Stop);
         await Eventually.HoldsAsync("both are ready", async () => await silo.IsReadyAsync() && await gateway.IsReadyAsync(), cluster.ToString);
 
-        using var later = new DavClient(gateway.Gateway, account);
-        using (var held = await later.ListAsync("contacts"))
-            Assert.Equal(HttpStatusCode.ServiceUnavailable, held?.StatusCode);
+        var later = PhoneSteps.NewPhone(gateway.Gateway, account);
+        var held = await later.TryListAsync("contacts");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, held?.Status);
         var recovery = await silo.Administration.GetRecoveryAsync(Stop);
         var released = await silo.Administration.RecoverAsync(new RecoveryRequest { Release = true }, Stop);
         await silo.Administration.EndRecoveryAsync(recovery.Id!.Value, Stop);
         Assert.Equal((1, 1), (released.Released, released.Served));
-        Assert.Equal(contact.Text, await later.GetAsync("contacts", contact.Uid + ".vcf"));
+        Assert.Equal(contact.Text, await later.ReadAsync("contacts", contact.Uid + ".vcf"));
         await Eventually.HoldsAsync("all regions are whole again", async () => (await silo.Administration.GetRegionsAsync(Stop)).Healthy, cluster.ToString);
     }
 
@@ -63,9 +64,9 @@ public sealed class DeploymentRecoveryTests
             Copy(cluster.RegionFolder(region), cluster.RegionFolder(region) + ".copy");
 
         await StartAsync(cluster, silo, gateway);
-        using (var phone = new DavClient(gateway.Gateway, account))
-        using (var answer = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text))
-            Assert.True(answer is { IsSuccessStatusCode: true }, $"{answer?.StatusCode}\n{cluster}");
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, account);
+        var answer = await phone.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(answer is { IsSuccess: true }, $"{answer?.Status}\n{cluster}");
 
         // A region's new incarnation is in the configuration, which is older in the copies.
         await silo.Administration.QuarantineAsync("alpha", Stop);
@@ -79,9 +80,9 @@ public sealed class DeploymentRecoveryTests
         }
 
         await StartAsync(cluster, silo, gateway);
-        using var later = new DavClient(gateway.Gateway, account);
-        using (var held = await later.ListAsync("contacts"))
-            Assert.Equal(HttpStatusCode.ServiceUnavailable, held?.StatusCode);
+        var later = PhoneSteps.NewPhone(gateway.Gateway, account);
+        var held = await later.TryListAsync("contacts");
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, held?.Status);
         var recovery = await silo.Administration.GetRecoveryAsync(Stop);
         Assert.Equal((RecoveryReport.Recovering, false), (recovery.State, recovery.Declared));
         await silo.Administration.RecoverAsync(new RecoveryRequest { Subscribers = ["ann"], Release = true }, Stop);

@@ -1,6 +1,8 @@
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Disks;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -18,7 +20,7 @@ public sealed class FsyncFailureTests
         Assert.SkipWhen(disk is null, ForgetfulDisk.Missing);
         await using var node = await NodeProcess.StartNewAsync(disk!.Settings);
         var account = await node.Administration.AddSubscriberAsync("carol", "phone", TestContext.Current.CancellationToken);
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         var contacts = new ContactSource(seed: 7).Take(10).ToList();
         await PutAsync(client, contacts.Take(5));
 
@@ -41,20 +43,20 @@ public sealed class FsyncFailureTests
 
         await node.StartAsync();
         foreach (var contact in contacts)
-            Assert.Equal(contact.Text, await client.GetAsync("contacts", contact.Uid + ".vcf"));
+            Assert.Equal(contact.Text, await client.ReadAsync("contacts", contact.Uid + ".vcf"));
         await node.AllRegionsVoteAsync();
         await node.AllReplicasAreEqualAsync();
     }
 
     // What was not answered with success is sent again, as phones do.
-    private static async Task PutAsync(DavClient client, IEnumerable<SampleItem> contacts)
+    private static async Task PutAsync(Phone client, IEnumerable<SampleItem> contacts)
     {
         foreach (var contact in contacts)
         {
             await Eventually.HoldsAsync($"{contact.Uid} is acknowledged", async () =>
             {
-                using var answer = await client.PutContactAsync(contact.Uid + ".vcf", contact.Text);
-                return answer is { IsSuccessStatusCode: true };
+                var answer = await client.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+                return answer is { IsSuccess: true };
             });
         }
     }

@@ -1,5 +1,6 @@
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -16,7 +17,7 @@ public sealed class KillTests
     {
         await using var node = await NodeProcess.StartNewAsync();
         var account = await node.Administration.AddSubscriberAsync("carol", "phone", TestContext.Current.CancellationToken);
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         AcknowledgedWrites[] writers = [.. Enumerable.Range(0, Writers).Select(writer => new AcknowledgedWrites(client, writer))];
 
         for (var kill = 1; kill <= Kills; kill++)

@@ -2,7 +2,9 @@ using Azure.Storage.Blobs;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.TestKit.S3;
 
 namespace OrleansPim.ClusterTests.Faults;
@@ -41,7 +43,7 @@ public sealed class MixedRegionsTests : IAsyncLifetime
     public async Task A_killed_provider_is_missed_by_no_phone_and_catches_up_when_it_is_back()
     {
         await using var node = await StartNodeAsync();
-        using var client = await NewPhoneAsync(node);
+        var client = await NewPhoneAsync(node);
         var contacts = new ContactSource(seed: 21).Take(50);
         await PutAsync(client, contacts.Take(10));
         await AzuriteProcess.SavedAsync(Stop);
@@ -70,7 +72,7 @@ public sealed class MixedRegionsTests : IAsyncLifetime
     public async Task A_wiped_provider_is_missed_by_no_phone_and_refilled_only_after_an_operator_created_its_store()
     {
         await using var node = await StartNodeAsync();
-        using var client = await NewPhoneAsync(node);
+        var client = await NewPhoneAsync(node);
         var contacts = new ContactSource(seed: 22).Take(30);
         await PutAsync(client, contacts.Take(10));
         await node.AllRegionsVoteAsync();
@@ -96,7 +98,7 @@ public sealed class MixedRegionsTests : IAsyncLifetime
         await IsRebuiltAsync(node, InS3, before);
 
         foreach (var contact in contacts)
-            Assert.Equal(contact.Text, await client.GetAsync("contacts", contact.Uid + ".vcf"));
+            Assert.Equal(contact.Text, await client.ReadAsync("contacts", contact.Uid + ".vcf"));
     }
 
     private Task<NodeProcess> StartNodeAsync() => NodeProcess.StartNewAsync(
@@ -112,15 +114,15 @@ public sealed class MixedRegionsTests : IAsyncLifetime
         await AllCopiesAreEqualAsync(node);
     }
 
-    private static async Task<DavClient> NewPhoneAsync(NodeProcess node) =>
-        new(node.Gateway, await node.Administration.AddSubscriberAsync("bob.", "phone", Stop));
+    private static async Task<Phone> NewPhoneAsync(NodeProcess node) =>
+        PhoneSteps.NewPhone(node.Gateway, await node.Administration.AddSubscriberAsync("bob.", "phone", Stop));
 
-    private static async Task PutAsync(DavClient client, IEnumerable<SampleItem> contacts)
+    private static async Task PutAsync(Phone client, IEnumerable<SampleItem> contacts)
     {
         foreach (var contact in contacts)
         {
-            using var answer = await client.PutContactAsync(contact.Uid + ".vcf", contact.Text);
-            Assert.True(answer is { IsSuccessStatusCode: true }, $"{contact.Uid}: {answer?.StatusCode}");
+            var answer = await client.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+            Assert.True(answer is { IsSuccess: true }, $"{contact.Uid}: {answer?.Status}");
         }
     }
 

@@ -4,6 +4,8 @@ using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -24,7 +26,7 @@ public sealed class RegionLossTests
     {
         await using var node = await NodeProcess.StartNewAsync();
         var account = await ProvisionAsync(node);
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         var contacts = new ContactSource(seed: 11).Take(40);
         foreach (var contact in contacts.Take(20))
             await PutAsync(client, contact);
@@ -47,7 +49,7 @@ public sealed class RegionLossTests
     public async Task A_remade_region_is_believed_when_another_one_is_lost_after_it()
     {
         await using var node = await NodeProcess.StartNewAsync();
-        using var client = new DavClient(node.Gateway, await ProvisionAsync(node));
+        var client = PhoneSteps.NewPhone(node.Gateway, await ProvisionAsync(node));
         var contacts = new ContactSource(seed: 12).Take(12);
         foreach (var contact in contacts)
             await PutAsync(client, contact);
@@ -64,7 +66,7 @@ public sealed class RegionLossTests
         await node.KillAsync();
         await node.StartAsync();
         foreach (var contact in contacts)
-            Assert.Equal(contact.Text, await client.GetAsync("contacts", contact.Uid + ".vcf"));
+            Assert.Equal(contact.Text, await client.ReadAsync("contacts", contact.Uid + ".vcf"));
     }
 
     [Fact]
@@ -72,7 +74,7 @@ public sealed class RegionLossTests
     public async Task Deletion_of_all_regions_stops_the_node_with_a_message_and_it_never_starts_as_new()
     {
         await using var node = await NodeProcess.StartNewAsync();
-        using var client = new DavClient(node.Gateway, await ProvisionAsync(node));
+        var client = PhoneSteps.NewPhone(node.Gateway, await ProvisionAsync(node));
         await PutAsync(client, new ContactSource(seed: 13).Take(1)[0]);
 
         foreach (var region in NodeProcess.RegionNames)
@@ -91,7 +93,7 @@ public sealed class RegionLossTests
     public async Task Two_regions_that_take_no_writes_answer_503_and_service_resumes_by_itself()
     {
         await using var node = await NodeProcess.StartNewAsync(("Pim__Replication__ReplicaTimeout", $"{ReplicaTimeout}"));
-        using var client = new DavClient(node.Gateway, await ProvisionAsync(node));
+        var client = PhoneSteps.NewPhone(node.Gateway, await ProvisionAsync(node));
         var contacts = new ContactSource(seed: 14).Take(3);
         await PutAsync(client, contacts[0]);
 
@@ -102,20 +104,20 @@ public sealed class RegionLossTests
             for (var attempt = 0; attempt < 2; attempt++)
             {
                 var clock = Stopwatch.StartNew();
-                using var refused = await client.PutContactAsync(contacts[1].Uid + ".vcf", contacts[1].Text);
+                var refused = await client.TryPutContactAsync(contacts[1].Uid + ".vcf", contacts[1].Text);
                 FaultTestSettings.AssertPromise(clock.Elapsed, MaximumWait);
-                Assert.Equal(HttpStatusCode.ServiceUnavailable, refused?.StatusCode);
-                Assert.NotNull(refused!.Headers.RetryAfter);
+                Assert.Equal(HttpStatusCode.ServiceUnavailable, refused?.Status);
+                Assert.Contains("Retry-After", refused!.Headers);
             }
         }
 
         await Eventually.HoldsAsync("a write is acknowledged again", async () =>
         {
-            using var answer = await client.PutContactAsync(contacts[2].Uid + ".vcf", contacts[2].Text);
-            return answer is { IsSuccessStatusCode: true };
+            var answer = await client.TryPutContactAsync(contacts[2].Uid + ".vcf", contacts[2].Text);
+            return answer is { IsSuccess: true };
         }, node.Log.ToString);
-        Assert.Equal(contacts[0].Text, await client.GetAsync("contacts", contacts[0].Uid + ".vcf"));
-        Assert.Equal(contacts[2].Text, await client.GetAsync("contacts", contacts[2].Uid + ".vcf"));
+        Assert.Equal(contacts[0].Text, await client.ReadAsync("contacts", contacts[0].Uid + ".vcf"));
+        Assert.Equal(contacts[2].Text, await client.ReadAsync("contacts", contacts[2].Uid + ".vcf"));
     }
 
     [Fact]
@@ -123,7 +125,7 @@ public sealed class RegionLossTests
     public async Task One_region_that_takes_no_writes_is_noticed_by_nobody_but_the_operator()
     {
         await using var node = await NodeProcess.StartNewAsync();
-        using var client = new DavClient(node.Gateway, await ProvisionAsync(node));
+        var client = PhoneSteps.NewPhone(node.Gateway, await ProvisionAsync(node));
 
         using (RegionLock.Take(node.RegionFolder("alpha")))
         {
@@ -143,7 +145,7 @@ public sealed class RegionLossTests
     public async Task A_node_restarted_with_one_region_of_three_serves_nothing_that_it_cannot_prove()
     {
         await using var node = await NodeProcess.StartNewAsync();
-        using var client = new DavClient(node.Gateway, await ProvisionAsync(node));
+        var client = PhoneSteps.NewPhone(node.Gateway, await ProvisionAsync(node));
         var contact = new ContactSource(seed: 15).Take(1)[0];
         await PutAsync(client, contact);
         Assert.Equal(0, await node.StopAsync());
@@ -153,8 +155,8 @@ public sealed class RegionLossTests
         node.Launch();
         await Eventually.HoldsAsync("the gateway answers", async () =>
         {
-            using var answer = await client.ListAsync("contacts");
-            Assert.True(answer is null or { StatusCode: HttpStatusCode.ServiceUnavailable }, $"{answer?.StatusCode}");
+            var answer = await client.TryListAsync("contacts");
+            Assert.True(answer is null or { Status: HttpStatusCode.ServiceUnavailable }, $"{answer?.Status}");
             return answer is not null;
         }, node.Log.ToString);
 
@@ -162,19 +164,19 @@ public sealed class RegionLossTests
         MoveBack(node, "gamma");
         await Eventually.HoldsAsync("the contact is served again", async () =>
         {
-            using var answer = await client.ListAsync("contacts");
-            return answer is { StatusCode: HttpStatusCode.MultiStatus };
+            var answer = await client.TryListAsync("contacts");
+            return answer is { Status: HttpStatusCode.MultiStatus };
         }, node.Log.ToString);
-        Assert.Equal(contact.Text, await client.GetAsync("contacts", contact.Uid + ".vcf"));
+        Assert.Equal(contact.Text, await client.ReadAsync("contacts", contact.Uid + ".vcf"));
     }
 
     private static Task<SubscriberAdded> ProvisionAsync(NodeProcess node) =>
         node.Administration.AddSubscriberAsync(Subscriber, "phone", TestContext.Current.CancellationToken);
 
-    private static async Task PutAsync(DavClient client, SampleItem item)
+    private static async Task PutAsync(Phone client, SampleItem item)
     {
-        using var answer = await client.PutContactAsync(item.Uid + ".vcf", item.Text);
-        Assert.True(answer is { IsSuccessStatusCode: true }, $"{item.Uid}: {answer?.StatusCode}");
+        var answer = await client.TryPutContactAsync(item.Uid + ".vcf", item.Text);
+        Assert.True(answer is { IsSuccess: true }, $"{item.Uid}: {answer?.Status}");
     }
 
     private static void MoveAway(NodeProcess node, string region) => Directory.Move(node.RegionFolder(region), node.RegionFolder(region) + ".away");

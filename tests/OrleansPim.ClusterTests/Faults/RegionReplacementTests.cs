@@ -15,7 +15,7 @@ public sealed class RegionReplacementTests
     {
         await using var node = await NodeProcess.StartNewAsync(("Pim__Standby__Name", "delta"));
         var account = await node.Administration.AddSubscriberAsync("erin", "phone", TestContext.Current.CancellationToken);
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         AcknowledgedWrites[] writers = [.. Enumerable.Range(0, Writers).Select(writer => new AcknowledgedWrites(client, writer))];
         using var stop = new CancellationTokenSource();
         var running = writers.Select(writer => writer.RunAsync(stop.Token)).ToList();

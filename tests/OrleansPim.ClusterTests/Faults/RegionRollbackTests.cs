@@ -3,6 +3,8 @@ using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair.Witness;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -17,7 +19,7 @@ public sealed class RegionRollbackTests
     {
         await using var node = await NodeProcess.StartNewAsync();
         var account = await node.Administration.AddSubscriberAsync(Subscriber, "phone", TestContext.Current.CancellationToken);
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         var contacts = new ContactSource(seed: 21).Take(20);
         foreach (var contact in contacts.Take(10))
             await PutAsync(client, contact);
@@ -44,7 +46,7 @@ public sealed class RegionRollbackTests
         Assert.True(node.Log.Contains("was rolled back"), node.Log.ToString());
         await node.AllRegionsVoteAsync();
         foreach (var contact in contacts)
-            Assert.Equal(contact.Text, await client.GetAsync("contacts", contact.Uid + ".vcf"));
+            Assert.Equal(contact.Text, await client.ReadAsync("contacts", contact.Uid + ".vcf"));
         await node.AllReplicasAreEqualAsync();
     }
 
@@ -54,10 +56,10 @@ public sealed class RegionRollbackTests
         return WitnessRecord.TryRead(blobs[WitnessRecord.Key.Value], out _)!;
     }
 
-    private static async Task PutAsync(DavClient client, SampleItem item)
+    private static async Task PutAsync(Phone client, SampleItem item)
     {
-        using var answer = await client.PutContactAsync(item.Uid + ".vcf", item.Text);
-        Assert.True(answer is { IsSuccessStatusCode: true }, $"{item.Uid}: {answer?.StatusCode}");
+        var answer = await client.TryPutContactAsync(item.Uid + ".vcf", item.Text);
+        Assert.True(answer is { IsSuccess: true }, $"{item.Uid}: {answer?.Status}");
     }
 
     private static void CopyFolder(string from, string to)

@@ -3,6 +3,7 @@ using System.Globalization;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Faults;
 

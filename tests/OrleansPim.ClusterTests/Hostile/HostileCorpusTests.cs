@@ -39,9 +39,9 @@ public sealed class HostileCorpusTests
         await using var node = await NodeProcess.StartNewAsync(Optimised);
         var mallory = await AddAsync(node, "mallory");
         var victim = await AddAsync(node, "victim");
-        using var bystander = new DavClient(node.Gateway, victim);
-        using (var stored = await bystander.PutContactAsync("a.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Victim\r\nEND:VCARD\r\n"))
-            Assert.True(stored is { IsSuccessStatusCode: true });
+        var bystander = PhoneSteps.NewPhone(node.Gateway, victim);
+        var stored = await bystander.TryPutContactAsync("a.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:Victim\r\nEND:VCARD\r\n");
+        Assert.True(stored is { IsSuccess: true });
         var sequence = await node.SequenceAsync("victim");
         var connection = new RawConnection(node.Gateway, mallory.Id, mallory.Password);
         var findings = new List<string>();
@@ -49,7 +49,7 @@ public sealed class HostileCorpusTests
         foreach (var request in Corpus)
         {
             findings.AddRange(await TryAsync(node, connection, request));
-            Assert.True(await bystander.GetAsync("contacts", "a.vcf") is { Length: > 0 }, $"After '{request}' others are not served any more.");
+            Assert.True(await bystander.ReadAsync("contacts", "a.vcf") is { Length: > 0 }, $"After '{request}' others are not served any more.");
         }
         findings.AddRange(await TryForestAsync(node));
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Text;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -15,6 +14,8 @@ using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Stores.Sqlite;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Library;
 
@@ -117,7 +118,7 @@ public sealed class LateSiloTests
         (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Stop)).Entries["OrleansPim"].Status;
 
     private static void SignIn(HttpClient phone, string password) =>
-        phone.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"ann:{password}")));
+        phone.DefaultRequestHeaders.Authorization = Phone.Credential("ann", password);
 
     private static async Task<HttpStatusCode?> StatusAsync(HttpClient phone, string path)
     {

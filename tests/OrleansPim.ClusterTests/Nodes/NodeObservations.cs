@@ -1,5 +1,6 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Nodes;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using OrleansPim.Client.Administration;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.ClusterTests.Nodes;

@@ -49,11 +49,11 @@ public sealed class ContainerTests
         await Task.WhenAll(silo.StartAsync(), gateway.StartAsync());
 
         var account = await gateway.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
-        using var phone = new DavClient(gateway.Gateway, account);
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, account);
         var contact = new ContactSource(seed: 71).Take(1)[0];
-        using (var answer = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text))
-            Assert.True(answer is { IsSuccessStatusCode: true }, $"{answer?.StatusCode}\n{cluster}");
-        Assert.Equal(contact.Text, await phone.GetAsync("contacts", contact.Uid + ".vcf"));
+        var answer = await phone.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(answer is { IsSuccess: true }, $"{answer?.Status}\n{cluster}");
+        Assert.Equal(contact.Text, await phone.ReadAsync("contacts", contact.Uid + ".vcf"));
 
         foreach (var process in new[] { silo, gateway })
         {

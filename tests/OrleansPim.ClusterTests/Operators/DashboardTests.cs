@@ -1,6 +1,8 @@
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -16,7 +18,7 @@ public sealed class DashboardTests
         await using var node = new NodeProcess(("Pim__Replication__RebuildsByItself", "false")) { IsPatient = false };
         await node.StartAsync();
         var account = await node.Administration.AddSubscriberAsync("fritz", "phone", TestContext.Current.CancellationToken);
-        using var phone = new DavClient(node.Gateway, account);
+        var phone = PhoneSteps.NewPhone(node.Gateway, account);
         await node.AllRegionsVoteAsync();
         await using var prometheus = await PrometheusProcess.StartNewAsync(node.AdministrationAddress, Path.Combine(Checkout.Monitoring, "alerts.yaml"));
 
@@ -27,8 +29,8 @@ public sealed class DashboardTests
         using (RegionLock.Take(node.RegionFolder("alpha")))
         using (RegionLock.Take(node.RegionFolder("beta")))
         {
-            using var refused = await phone.PutContactAsync("refused.vcf", Contact("refused"));
-            Assert.Equal(503, (int?)refused?.StatusCode);
+            var refused = await phone.TryPutContactAsync("refused.vcf", Contact("refused"));
+            Assert.Equal(503, (int?)refused?.Status);
             await FiresAsync(prometheus, "PimBelowQuorum");
         }
 
@@ -37,7 +39,7 @@ public sealed class DashboardTests
         Assert.DoesNotContain("PimIntegrityViolation", await prometheus.FiringAsync());
     }
 
-    private static async Task EveryQueryAnswersAsync(PrometheusProcess prometheus, DavClient phone)
+    private static async Task EveryQueryAnswersAsync(PrometheusProcess prometheus, Phone phone)
     {
         var silent = Dashboard.Queries(Path.Combine(Checkout.Monitoring, "dashboards")).ToList();
         Assert.True(silent.Count > 40, $"{silent.Count} queries");
@@ -55,12 +57,12 @@ public sealed class DashboardTests
         }, () => string.Join('\n', silent));
     }
 
-    private static async Task WorkAsync(DavClient phone, int number)
+    private static async Task WorkAsync(Phone phone, int number)
     {
-        using var stored = await phone.PutContactAsync($"c{number}.vcf", Contact($"c{number}"));
-        Assert.True(stored is { IsSuccessStatusCode: true }, $"{stored?.StatusCode}");
-        await phone.GetAsync("contacts", $"c{number}.vcf");
-        using var listed = await phone.ListAsync("contacts");
+        var stored = await phone.TryPutContactAsync($"c{number}.vcf", Contact($"c{number}"));
+        Assert.True(stored is { IsSuccess: true }, $"{stored?.Status}");
+        await phone.ReadAsync("contacts", $"c{number}.vcf");
+        var listed = await phone.TryListAsync("contacts");
     }
 
     private static async Task MetricsAreCleanAndFewAsync(NodeProcess node)

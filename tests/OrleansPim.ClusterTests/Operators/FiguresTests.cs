@@ -1,6 +1,7 @@
 using System.Globalization;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -13,14 +14,14 @@ public sealed class FiguresTests
     {
         await using var node = new NodeProcess { IsPatient = false };
         await node.StartAsync();
-        using var phone = new DavClient(
+        var phone = PhoneSteps.NewPhone(
             node.Gateway, await node.Administration.AddSubscriberAsync("fritz", "phone", TestContext.Current.CancellationToken));
         await node.AllRegionsVoteAsync();
 
         using (RegionLock.Take(node.RegionFolder("beta")))
         {
-            using var stored = await phone.PutContactAsync("a.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:A\r\nN:A;;;;\r\nEND:VCARD\r\n");
-            Assert.True(stored is { IsSuccessStatusCode: true }, $"{stored?.StatusCode}");
+            var stored = await phone.TryPutContactAsync("a.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:a\r\nFN:A\r\nN:A;;;;\r\nEND:VCARD\r\n");
+            Assert.True(stored is { IsSuccess: true }, $"{stored?.Status}");
             await BecomesAsync(node, "pim_under_replicated", value => value == 1);
             await BecomesAsync(node, "pim_repair_oldest_age_seconds", value => value > 0);
             Assert.Equal(0, await ReadAsync(node, "pim_below_quorum"));

@@ -1,6 +1,7 @@
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -20,12 +21,12 @@ public sealed class GatewayFiguresTests
         var gateway = cluster.NewGateway();
         await silo.StartAsync();
         await gateway.StartAsync();
-        using var phone = new DavClient(gateway.Gateway, await gateway.Administration.AddSubscriberAsync("zaphod.4917", "phone", TestContext.Current.CancellationToken));
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, await gateway.Administration.AddSubscriberAsync("zaphod.4917", "phone", TestContext.Current.CancellationToken));
         var contact = new ContactSource(seed: 3).Take(1)[0];
         for (var count = 1; count <= 3; count++)
         {
-            using var answer = await phone.PutContactAsync($"{count}-{contact.Uid}.vcf", contact.Text.Replace(contact.Uid, $"{count}-{contact.Uid}", StringComparison.Ordinal));
-            Assert.True(answer is { IsSuccessStatusCode: true }, $"{answer?.StatusCode}\n{cluster}");
+            var answer = await phone.TryPutContactAsync($"{count}-{contact.Uid}.vcf", contact.Text.Replace(contact.Uid, $"{count}-{contact.Uid}", StringComparison.Ordinal));
+            Assert.True(answer is { IsSuccess: true }, $"{answer?.Status}\n{cluster}");
         }
 
         // The exporter answers a scrape that follows at once from its cache.

@@ -4,6 +4,8 @@ using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
 using OrleansPim.Replication.Seals;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -71,7 +73,7 @@ public sealed class IncidentTests : IAsyncLifetime
 
         // As a script does it, which has nothing to answer with.
         Assert.Contains("rules out a rollback", (await PimAsync(silo, "", "region", "seal")).Succeeded().Output, StringComparison.Ordinal);
-        using var phone = await StoreAsync(silo, gateway);
+        var phone = await StoreAsync(silo, gateway);
 
         await silo.StopAsync();
         silo.Set(RecordKey, Present);
@@ -98,7 +100,7 @@ public sealed class IncidentTests : IAsyncLifetime
     public async Task Three_regions_become_five_by_the_way_that_the_refusal_names()
     {
         var (silo, gateway, vault) = (await StartAsync(_cluster.NewSilo()), await StartAsync(_cluster.NewGateway()), await StartAsync(_cluster.NewVault(Vault)));
-        using var phone = await StoreAsync(silo, gateway);
+        var phone = await StoreAsync(silo, gateway);
         await gateway.StopAsync();
         Assert.True((await vault.Administration.RunVaultAsync(Stop)).Healthy);
         await Task.WhenAll(silo.StopAsync(), vault.StopAsync());
@@ -130,17 +132,17 @@ public sealed class IncidentTests : IAsyncLifetime
         return process;
     }
 
-    private static async Task<DavClient> StoreAsync(NodeProcess silo, NodeProcess gateway)
+    private static async Task<Phone> StoreAsync(NodeProcess silo, NodeProcess gateway)
     {
-        var phone = new DavClient(gateway.Gateway, await silo.Administration.AddSubscriberAsync("ann", "phone", Stop));
-        Assert.Equal(HttpStatusCode.Created, (await phone.PutContactAsync("a.vcf", Contact))?.StatusCode);
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, await silo.Administration.AddSubscriberAsync("ann", "phone", Stop));
+        Assert.Equal(HttpStatusCode.Created, (await phone.TryPutContactAsync("a.vcf", Contact))?.Status);
         return phone;
     }
 
-    private async Task AssertServedAsync(DavClient phone)
+    private async Task AssertServedAsync(Phone phone)
     {
-        await Eventually.HoldsAsync("the phone is served", async () => await phone.ListAsync("contacts") is { IsSuccessStatusCode: true }, _cluster.ToString);
-        Assert.Equal(Contact, await phone.GetAsync("contacts", "a.vcf"));
+        await Eventually.HoldsAsync("the phone is served", async () => await phone.TryListAsync("contacts") is { IsSuccess: true }, _cluster.ToString);
+        Assert.Equal(Contact, await phone.ReadAsync("contacts", "a.vcf"));
     }
 
     private Task HoldsAsync(NodeProcess process, string what, Func<RegionsReport, bool> holds) =>

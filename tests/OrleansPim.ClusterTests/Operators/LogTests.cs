@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -51,25 +52,25 @@ public sealed class LogTests
     private static async Task RunSessionAsync(NodeProcess node)
     {
         var account = await node.Administration.AddSubscriberAsync(Subscriber, "phone", TestContext.Current.CancellationToken);
-        using var phone = new DavClient(node.Gateway, account);
-        using var stored = await phone.PutContactAsync($"{Item}.vcf", Text);
-        Assert.True(stored is { IsSuccessStatusCode: true }, $"{stored?.StatusCode}");
-        using var thief = new DavClient(node.Gateway, account with { Password = "wrong" });
-        using var denied = await thief.ListAsync("contacts");
+        var phone = PhoneSteps.NewPhone(node.Gateway, account);
+        var stored = await phone.TryPutContactAsync($"{Item}.vcf", Text);
+        Assert.True(stored is { IsSuccess: true }, $"{stored?.Status}");
+        var thief = PhoneSteps.NewPhone(node.Gateway, account with { Password = "wrong" });
+        var denied = await thief.TryListAsync("contacts");
 
         using (RegionLock.Take(node.RegionFolder("beta")))
         using (RegionLock.Take(node.RegionFolder("gamma")))
         {
-            using var refused = await phone.PutContactAsync($"{Item}.vcf", Text.Replace("8841", "8841-b", StringComparison.Ordinal));
-            Assert.Equal(503, (int?)refused?.StatusCode);
+            var refused = await phone.TryPutContactAsync($"{Item}.vcf", Text.Replace("8841", "8841-b", StringComparison.Ordinal));
+            Assert.Equal(503, (int?)refused?.Status);
         }
 
         // A rebuild and a second start of the node have something to tell as well.
         Directory.Delete(node.RegionFolder("alpha"), recursive: true);
         await node.AllRegionsVoteAsync();
-        using var listed = await phone.ListAsync("contacts");
+        var listed = await phone.TryListAsync("contacts");
         await node.KillAsync();
         await node.StartAsync();
-        using var again = await phone.ListAsync("contacts");
+        var again = await phone.TryListAsync("contacts");
     }
 }

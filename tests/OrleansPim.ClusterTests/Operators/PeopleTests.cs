@@ -1,7 +1,8 @@
-using System.Net.Http.Headers;
 using System.Text;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Clusters;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -42,9 +43,7 @@ public sealed class PeopleTests
 
     private static async Task<string> ReadOrdersAsync(Uri gateway, SubscriberAdded account)
     {
-        using var phone = new HttpClient { BaseAddress = gateway };
-        phone.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
-            "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{account.Id}:{account.Password}")));
+        using var phone = Phone.NewClient(gateway, account.Id, account.Password);
         return await phone.GetStringAsync(new Uri($"/api/v1/subscribers/{account.Id}/orders", UriKind.Relative), Stop);
     }
 }

@@ -5,6 +5,7 @@ using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
 using OrleansPim.ClusterTests.Replicas;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -27,10 +28,10 @@ public sealed partial class PimTests
 
         var added = await RunAsync(node, Ok, "subscriber", "add", "dora", "--device", "tablet", "--json");
         var account = JsonSerializer.Deserialize<SubscriberAdded>(added.Output, JsonSerializerOptions.Web)!;
-        using var client = new DavClient(node.Gateway, account);
+        var client = PhoneSteps.NewPhone(node.Gateway, account);
         var contact = new ContactSource(seed: 21).Take(1)[0];
-        using (var answer = await client.PutContactAsync(contact.Uid + ".vcf", contact.Text))
-            Assert.True(answer is { IsSuccessStatusCode: true }, $"{answer?.StatusCode}");
+        var answer = await client.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(answer is { IsSuccess: true }, $"{answer?.Status}");
 
         await RunAsync(node, Exists, "subscriber", "add", "dora");
         Assert.Contains("dora", (await RunAsync(node, Ok, "subscriber", "list")).Output, StringComparison.Ordinal);
@@ -47,11 +48,11 @@ public sealed partial class PimTests
         await using var node = await NodeProcess.StartNewAsync();
         var phone = await node.Administration.AddSubscriberAsync("emil", "phone", TestContext.Current.CancellationToken);
         var added = await RunAsync(node, Ok, "device", "add", "emil", "tablet", "--json");
-        using var tablet = new DavClient(node.Gateway, JsonSerializer.Deserialize<SubscriberAdded>(added.Output, JsonSerializerOptions.Web)!);
+        var tablet = PhoneSteps.NewPhone(node.Gateway, JsonSerializer.Deserialize<SubscriberAdded>(added.Output, JsonSerializerOptions.Web)!);
         Assert.Empty(await tablet.NamesAsync("contacts"));
         var contact = new ContactSource(seed: 22).Take(1)[0];
-        using (var stored = await tablet.PutContactAsync(contact.Uid + ".vcf", contact.Text))
-            Assert.True(stored is { IsSuccessStatusCode: true });
+        var stored = await tablet.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+        Assert.True(stored is { IsSuccess: true });
         var listed = await RunAsync(node, Ok, "device", "list", "emil", "--json");
         var devices = JsonSerializer.Deserialize<DeviceFigures[]>(listed.Output, JsonSerializerOptions.Web)!;
         Assert.Equal([("phone", false), ("tablet", true)], devices.Select(device => (device.Device, device.LastUsedAt is not null)));
@@ -60,10 +61,10 @@ public sealed partial class PimTests
 
         await Eventually.HoldsAsync("the revoked device is denied", async () =>
         {
-            using var answer = await tablet.ListAsync("contacts");
-            return answer is { StatusCode: System.Net.HttpStatusCode.Unauthorized };
+            var answer = await tablet.TryListAsync("contacts");
+            return answer is { Status: System.Net.HttpStatusCode.Unauthorized };
         });
-        using var other = new DavClient(node.Gateway, phone);
+        var other = PhoneSteps.NewPhone(node.Gateway, phone);
         Assert.Single(await other.NamesAsync("contacts"));
     }
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using OrleansPim.Clustering.Hosting;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Operators;
 

@@ -1,6 +1,7 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -17,7 +18,7 @@ public sealed class StartTests
         await Eventually.HoldsAsync("the account is printed", () => Task.FromResult(node.Log.ValueOf("Password") is not null), node.Log.ToString);
         var password = node.Log.ValueOf("Password")!;
         Assert.Equal(node.Gateway.ToString(), node.Log.ValueOf("URL"));
-        using var client = new DavClient(node.Gateway, new SubscriberAdded(node.Log.ValueOf("User")!, "phone", password));
+        var client = PhoneSteps.NewPhone(node.Gateway, new SubscriberAdded(node.Log.ValueOf("User")!, "phone", password));
         Assert.Empty(await client.NamesAsync("contacts"));
 
         Assert.Equal(0, await node.StopAsync());
@@ -49,9 +50,9 @@ public sealed class StartTests
     {
         var promtool = ExternalProgram.Require("promtool", "prometheus");
         await using var node = await NodeProcess.StartNewAsync();
-        using var phone = new DavClient(
+        var phone = PhoneSteps.NewPhone(
             node.Gateway, await node.Administration.AddSubscriberAsync("fritz", "phone", TestContext.Current.CancellationToken));
-        using var answer = await phone.ListAsync("contacts");
+        var answer = await phone.TryListAsync("contacts");
 
         var metrics = await node.ReadAsync("metrics");
 

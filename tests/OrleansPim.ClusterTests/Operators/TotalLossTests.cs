@@ -1,11 +1,11 @@
 using System.IO.Compression;
-using System.Net.Http.Headers;
 using System.Text;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Clients;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -34,11 +34,11 @@ public sealed class TotalLossTests : IAsyncLifetime
     {
         await _node.StartAsync();
         _account = await _node.Administration.AddSubscriberAsync("ann", "phone", Stop);
-        using var phone = new DavClient(_node.Gateway, _account);
+        var phone = PhoneSteps.NewPhone(_node.Gateway, _account);
         foreach (var contact in new ContactSource(seed: 31).Take(30))
         {
-            using var stored = await phone.PutContactAsync(contact.Uid + ".vcf", contact.Text);
-            Assert.True(stored is { IsSuccessStatusCode: true }, $"{stored?.StatusCode}");
+            var stored = await phone.TryPutContactAsync(contact.Uid + ".vcf", contact.Text);
+            Assert.True(stored is { IsSuccess: true }, $"{stored?.Status}");
         }
 
         var photo = new byte[PhotoLength];
@@ -59,7 +59,7 @@ public sealed class TotalLossTests : IAsyncLifetime
     [Trait("Category", "Smoke")]
     public async Task One_command_brings_everybody_back_and_a_phone_goes_on_with_its_token_and_password()
     {
-        using var phone = new TokenDevice(_node.Gateway, _account!);
+        var phone = new TokenDevice(_node.Gateway, _account!);
         Assert.All(await phone.SyncAsync(), status => Assert.Equal(207, status));
         var held = phone.Held("contacts").ToDictionary();
         var before = await ExportAsync();
@@ -90,10 +90,10 @@ public sealed class TotalLossTests : IAsyncLifetime
             File.Copy(file, target);
         }
 
-        using var phone = new TokenDevice(_node.Gateway, _account!);
-        using (var client = new DavClient(_node.Gateway, _account!))
-        using (var stored = await client.PutContactAsync("late.vcf", new ContactSource(seed: 33).Take(1)[0].Text))
-            Assert.True(stored is { IsSuccessStatusCode: true }, $"{stored?.StatusCode}");
+        var phone = new TokenDevice(_node.Gateway, _account!);
+        var client = PhoneSteps.NewPhone(_node.Gateway, _account!);
+        var stored = await client.TryPutContactAsync("late.vcf", new ContactSource(seed: 33).Take(1)[0].Text);
+        Assert.True(stored is { IsSuccess: true }, $"{stored?.Status}");
         await phone.SyncAsync();
         var held = phone.Held("contacts").ToDictionary();
         await _node.KillAsync();
@@ -175,7 +175,6 @@ public sealed class TotalLossTests : IAsyncLifetime
 
     private HttpClient NewClient()
     {
-        var credential = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{_account!.Id}:{_account.Password}"));
-        return new HttpClient { BaseAddress = _node.Gateway, DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Basic", credential) } };
+        return Phone.NewClient(_node.Gateway, _account!.Id, _account.Password);
     }
 }

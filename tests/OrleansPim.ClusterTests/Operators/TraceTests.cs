@@ -1,4 +1,5 @@
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Operators;
 
@@ -16,12 +17,12 @@ public sealed class TraceTests
         await using var collector = await TraceCollector.StartNewAsync(grpc: protocol == "grpc");
         await using var node = await NodeProcess.StartNewAsync(
             ("Pim__Traces__Endpoint", collector.Address), ("Pim__Traces__Protocol", protocol), ("Pim__Traces__Share", "1"));
-        using var phone = new DavClient(
+        var phone = PhoneSteps.NewPhone(
             node.Gateway, await node.Administration.AddSubscriberAsync(Subscriber, "phone", TestContext.Current.CancellationToken));
         await node.AllRegionsVoteAsync();
 
-        using var stored = await phone.PutContactAsync("a.vcf", Contact);
-        Assert.Equal(201, (int?)stored?.StatusCode);
+        var stored = await phone.TryPutContactAsync("a.vcf", Contact);
+        Assert.Equal(201, (int?)stored?.Status);
 
         IReadOnlyList<TracedSpan> trace = [];
         await Eventually.HoldsAsync("the trace has arrived whole", () =>

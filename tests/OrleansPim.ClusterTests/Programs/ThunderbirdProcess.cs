@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Programs;
 

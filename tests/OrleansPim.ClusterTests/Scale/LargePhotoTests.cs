@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
-using System.Text;
 using Microsoft.Data.Sqlite;
 using OrleansPim.ClusterTests.Hostile;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Scale;
 
@@ -162,8 +162,6 @@ public sealed class LargePhotoTests
 
     private static HttpClient NewClient(NodeProcess node, string user, string password)
     {
-        var http = new HttpClient { BaseAddress = new Uri(node.Gateway, $"dav/photos/{user}/") };
-        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")));
-        return http;
+        return Phone.NewClient(new Uri(node.Gateway, $"dav/photos/{user}/"), user, password);
     }
 }

@@ -5,6 +5,7 @@ using System.Text;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Hostile;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Scale;
 
@@ -116,9 +117,6 @@ public sealed class LargeSubscriberTests
 
     private static HttpClient NewClient(NodeProcess node, SubscriberAdded account)
     {
-        var http = new HttpClient { BaseAddress = node.Gateway };
-        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
-            "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{account.Id}:{account.Password}")));
-        return http;
+        return Phone.NewClient(node.Gateway, account.Id, account.Password);
     }
 }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Text;
 using Azure.Storage.Blobs;
 using Azure.Storage.Sas;
@@ -9,7 +8,9 @@ using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Programs;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Vault;
 
@@ -51,15 +52,15 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         var (silo, gateway) = (_cluster.NewSilo(), _cluster.NewGateway());
         await Task.WhenAll(silo.StartAsync(), gateway.StartAsync());
         var account = await silo.Administration.AddSubscriberAsync("ann", "phone", Stop);
-        using var phone = new DavClient(gateway.Gateway, account);
+        var phone = PhoneSteps.NewPhone(gateway.Gateway, account);
         var contacts = new ContactSource(seed: 5).Take(2);
         var contact = contacts[0].Text;
-        Assert.Equal(HttpStatusCode.Created, (await phone.PutContactAsync(Card, contact))?.StatusCode);
+        Assert.Equal(HttpStatusCode.Created, (await phone.TryPutContactAsync(Card, contact))?.Status);
         var bob = await silo.Administration.AddSubscriberAsync("bob", "phone", Stop);
-        using var bobs = new DavClient(gateway.Gateway, bob);
-        Assert.Equal(HttpStatusCode.Created, (await bobs.PutContactAsync(Card, contact))?.StatusCode);
+        var bobs = PhoneSteps.NewPhone(gateway.Gateway, bob);
+        Assert.Equal(HttpStatusCode.Created, (await bobs.TryPutContactAsync(Card, contact))?.Status);
         await PutPhotosAsync(gateway.Gateway, bob);
-        using var token = new TokenDevice(gateway.Gateway, bob);
+        var token = new TokenDevice(gateway.Gateway, bob);
         Assert.All(await token.SyncAsync(), status => Assert.Equal(207, status));
         var held = token.Held("contacts").ToDictionary();
 
@@ -77,8 +78,8 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
         await RestoreFirstShardAsync();
 
         await Eventually.HoldsAsync("the cluster serves", async () => await silo.IsReadyAsync() && await gateway.IsReadyAsync(), _cluster.ToString);
-        Assert.Equal(contact, await phone.GetAsync("contacts", Card));
-        Assert.Equal(HttpStatusCode.Created, (await phone.PutContactAsync("two.vcf", contacts[1].Text))?.StatusCode);
+        Assert.Equal(contact, await phone.ReadAsync("contacts", Card));
+        Assert.Equal(HttpStatusCode.Created, (await phone.TryPutContactAsync("two.vcf", contacts[1].Text))?.Status);
         await AssertOnHoldAsync(gateway.Gateway, bob, token);
         await AssertTrustAsync(silo, owners[^1]);
         await AssertRestoreCannotBeEndedAsync(silo, owners);
@@ -95,9 +96,9 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
 
         await Eventually.HoldsAsync("bob is served", async () => (await token.SyncAsync()).All(status => status == 207), silo.Log.ToString);
         Assert.Equal(held, token.Held("contacts").ToDictionary());
-        Assert.Equal(contact, await bobs.GetAsync("contacts", Card));
+        Assert.Equal(contact, await bobs.ReadAsync("contacts", Card));
         await AssertPhotosAsync(gateway.Gateway, bob);
-        Assert.Equal(contacts[1].Text, await phone.GetAsync("contacts", "two.vcf"));
+        Assert.Equal(contacts[1].Text, await phone.ReadAsync("contacts", "two.vcf"));
         await Eventually.HoldsAsync("the restore is over", async () => (await silo.Administration.GetRegionsAsync(Stop)).RecoveringSince is null, silo.Log.ToString);
         kept = await vault.Administration.RunVaultAsync(Stop);
         Assert.True(kept.Healthy, $"{kept}\n{vault.Log}");
@@ -139,7 +140,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
     }
 
     // One person, while everybody is served; and everybody only where nobody is.
-    private async Task RestoreOneAsync(DavClient phone, string contact, params NodeProcess[] processes)
+    private async Task RestoreOneAsync(Phone phone, string contact, params NodeProcess[] processes)
     {
         // No process can do it alone, and none sends anybody to another one.
         foreach (var process in processes)
@@ -150,12 +151,12 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
 
         // The vault may have the deletion by then.
         var then = TimeProvider.System.GetUtcNow().ToString("O", System.Globalization.CultureInfo.InvariantCulture);
-        Assert.Equal(HttpStatusCode.NoContent, (await phone.DeleteAsync("contacts", Card))?.StatusCode);
+        Assert.Equal(HttpStatusCode.NoContent, (await phone.TryDeleteAsync("contacts", Card))?.Status);
         var told = await PimAsync("vault", "restore", "ann", "--to", then, "--direct", "--dry-run");
         Assert.Contains("Items to restore: 1. Items to remove: 0.", told.Succeeded().Output, StringComparison.Ordinal);
-        Assert.Null(await phone.GetAsync("contacts", Card));
+        Assert.Null(await phone.ReadAsync("contacts", Card));
         Assert.Contains("--only-restores", (await PimAsync("vault", "restore", "ann", "--to", then, "--direct")).Succeeded().Output, StringComparison.Ordinal);
-        await Eventually.HoldsAsync("the contact is back", async () => await phone.GetAsync("contacts", Card) == contact, _cluster.ToString);
+        await Eventually.HoldsAsync("the contact is back", async () => await phone.ReadAsync("contacts", Card) == contact, _cluster.ToString);
 
         // A restore of everybody asks first.
         var refused = await PimAsync("vault", "restore", "--all");
@@ -264,8 +265,7 @@ public sealed class VaultOfClusterTests : IAsyncLifetime
 
     private static HttpClient NewHttp(Uri gateway, SubscriberAdded account)
     {
-        var credential = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{account.Id}:{account.Password}"));
-        return new HttpClient { BaseAddress = gateway, DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Basic", credential) } };
+        return Phone.NewClient(gateway, account.Id, account.Password);
     }
 
     private static byte[] PhotoOf(int number)

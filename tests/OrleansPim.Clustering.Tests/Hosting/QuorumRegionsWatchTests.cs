@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansPim.Clustering.Hosting;
 using OrleansPim.Replication.Regions;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Silo.Diagnoses;
 
@@ -108,16 +109,5 @@ public sealed class QuorumRegionsWatchTests
         await task;
     }
 
-    // A host does its work on the thread pool, which a busy machine may not serve for seconds. So the simulated clock leaves it time to
-    // follow, and what ends the wait for it is the real one.
-    private static async Task PassUntilAsync(SimulatedCluster cluster, Func<bool> condition)
-    {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(Stop);
-        patience.CancelAfter(Patience);
-        while (!condition())
-        {
-            cluster.Time.Advance(Step);
-            await Task.Delay(Breath, TimeProvider.System, patience.Token);
-        }
-    }
+    private static Task PassUntilAsync(SimulatedCluster cluster, Func<bool> condition) => cluster.Time.AdvanceUntilAsync(Step, "the host follows", condition);
 }

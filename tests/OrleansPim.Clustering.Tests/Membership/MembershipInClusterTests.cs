@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
 using OrleansPim.Clustering.Hosting;
 using OrleansPim.Clustering.Membership;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Clustering.Clusters;
@@ -66,21 +67,21 @@ public sealed class MembershipInClusterTests : IAsyncLifetime
         var silo = await StartSiloAsync(mayForm: true, services => services.AddSingleton<TimeProvider>(clock).AddSingleton<IMeterFactory>(meters));
         var other = AddressOf(await StartSiloAsync());
         var register = silo.Services.GetRequiredService<MembershipRegister>();
-        await HoldsAsync("it probes the other", async () => Probes() > 0);
+        await Eventually.HoldsAsync("it probes the other", async () => Probes() > 0);
 
         // As a game day does: an hour ahead, so that every loop sees that time, then two days back.
         clock.Offset = TimeSpan.FromHours(1);
         var (probes, beat) = (Probes(), await BeatAsync());
-        await HoldsAsync("every loop has gone round an hour ahead", async () => Probes() > probes + 1 && await BeatAsync() > beat);
+        await Eventually.HoldsAsync("every loop has gone round an hour ahead", async () => Probes() > probes + 1 && await BeatAsync() > beat);
         clock.Offset = TimeSpan.FromDays(-2);
         (probes, beat) = (Probes(), await BeatAsync());
-        await HoldsAsync("it probes and says that it lives", async () => Probes() > probes + 2 && await BeatAsync() > beat);
+        await Eventually.HoldsAsync("it probes and says that it lives", async () => Probes() > probes + 2 && await BeatAsync() > beat);
 
         // Whoever joins now tells nobody, so the silo has to look by itself; and nobody is there, so it has to find out.
         var ghost = new MembershipWorld(_cluster).NewEntry();
         while (!await register.TryChangeAsync(table => table.Insert(ghost, table.Version.Next()), Stop))
             await Task.Yield();
-        await HoldsAsync("it saw the ghost and found it dead", async () =>
+        await Eventually.HoldsAsync("it saw the ghost and found it dead", async () =>
             (await register.ReadTableAsync(Stop)).Find(ghost.SiloAddress)!.Value.Entry.Status == SiloStatus.Dead);
         Assert.True(Probes() > probes);
 
@@ -105,17 +106,6 @@ public sealed class MembershipInClusterTests : IAsyncLifetime
     }
 
     private static SiloAddress AddressOf(IHost silo) => silo.Services.GetRequiredService<ILocalSiloDetails>().SiloAddress;
-
-    // Real silos go by the real clock.
-    private static async Task HoldsAsync(string what, Func<Task<bool>> condition)
-    {
-        var begun = TimeProvider.System.GetTimestamp();
-        while (!await condition())
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(begun) < Deadline, $"Not within {Deadline.TotalSeconds:0} s: {what}.");
-            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Stop);
-        }
-    }
 
     private async Task<IHost> StartSiloAsync(bool mayForm = false, Action<IServiceCollection>? configure = null)
     {

@@ -1,4 +1,5 @@
 using OrleansPim.TestKit.Browser;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Portal.Items;
 using OrleansPim.Tests.Silo.Desk;
 

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Playwright;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Hosting;
-using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Photos;
 using OrleansPim.Tests.Portal.Items;
 using OrleansPim.Tests.Silo.Desk;

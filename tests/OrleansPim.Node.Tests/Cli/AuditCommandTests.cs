@@ -1,6 +1,6 @@
 using System.Text.Json;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;

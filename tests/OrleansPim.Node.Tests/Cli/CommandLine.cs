@@ -1,7 +1,8 @@
 using System.Text.Json;
 using OrleansPim.Cli;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
@@ -13,19 +14,14 @@ internal sealed record CommandLine(int ExitCode, string Output, string Error)
     public static Task<CommandLine> RunAsync(RunningNode node, params string[] arguments) =>
         RunInAsync(node.Folder, VariablesOf(node), arguments);
 
-    /// <summary>Runs a command until it reports no problem, for up to a minute, and fails with its last output otherwise.</summary>
+    /// <summary>Runs a command until it reports no problem, and fails with its last output otherwise.</summary>
     /// <remarks>A write to the slowest region can time out after it was acknowledged, so a node that was just healthy may briefly report a repair.</remarks>
     public static async Task<CommandLine> RunUntilClearAsync(RunningNode node, params string[] arguments)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(500));
-        for (var attempt = 1; ; attempt++)
-        {
-            var result = await RunAsync(node, arguments);
-            if (result.ExitCode == 0)
-                return result;
-            Assert.True(attempt < 120, $"pim {string.Join(' ', arguments)} exited with {result.ExitCode}: {result.Output}{result.Error}");
-            await timer.WaitForNextTickAsync(TestContext.Current.CancellationToken);
-        }
+        CommandLine? result = null;
+        await Eventually.HoldsAsync($"pim {string.Join(' ', arguments)} succeeds", async () => (result = await RunAsync(node, arguments)).ExitCode == 0,
+            () => $"It exited with {result!.ExitCode}: {result.Output}{result.Error}");
+        return result!;
     }
 
     /// <summary>Fails with the command's output unless it exited with 0.</summary>

@@ -1,9 +1,9 @@
-using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
@@ -98,7 +98,6 @@ public sealed class HeldGarbageTests
     private static HttpClient NewPhone(RunningNode node, CommandLine account)
     {
         using var answer = JsonDocument.Parse(account.Output);
-        var pair = Convert.ToBase64String(Encoding.UTF8.GetBytes($"held:{answer.RootElement.GetProperty("password").GetString()}"));
-        return new HttpClient { BaseAddress = node.Gateway, DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Basic", pair) } };
+        return Phone.NewClient(node.Gateway, "held", answer.RootElement.GetProperty("password").GetString());
     }
 }

@@ -1,6 +1,7 @@
 using OrleansPim.Cli.Commands;
 using OrleansPim.Cli.Output;
 using OrleansPim.Client.Administration;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Silo;
 

@@ -1,6 +1,6 @@
-using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
@@ -61,7 +61,6 @@ public sealed class NewerRegionsTests
     private static HttpClient NewPhone(RunningNode node, CommandLine account)
     {
         using var answer = JsonDocument.Parse(account.Output);
-        var pair = Convert.ToBase64String(Encoding.UTF8.GetBytes($"ann:{answer.RootElement.GetProperty("password").GetString()}"));
-        return new HttpClient { BaseAddress = node.Gateway, DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Basic", pair) } };
+        return Phone.NewClient(node.Gateway, "ann", answer.RootElement.GetProperty("password").GetString());
     }
 }

@@ -12,7 +12,7 @@ public sealed class PimProgramTests(RunningNode node)
     [Fact]
     public async Task Status_shows_every_region_and_the_quorum()
     {
-        var run = await WellAsync("status");
+        var run = await CommandLine.RunUntilClearAsync(node, "status");
 
         Assert.True(run.ExitCode == 0, run.Output);
         Assert.All(Regions, region => Assert.Contains(region, run.Output, StringComparison.Ordinal));
@@ -22,7 +22,7 @@ public sealed class PimProgramTests(RunningNode node)
     [Fact]
     public async Task Status_is_to_be_had_as_JSON()
     {
-        var run = await WellAsync("status", "--json");
+        var run = await CommandLine.RunUntilClearAsync(node, "status", "--json");
 
         using var report = JsonDocument.Parse(run.Output);
         Assert.True(report.RootElement.GetProperty("healthy").GetBoolean());
@@ -100,18 +100,5 @@ public sealed class PimProgramTests(RunningNode node)
         Assert.Empty(run.Output);
         Assert.StartsWith("pim: ", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("   at ", run.Error, StringComparison.Ordinal);
-    }
-
-    // Other tests of the same node take a region's vote away; it is back within seconds.
-    private async Task<CommandLine> WellAsync(params string[] arguments)
-    {
-        var run = await CommandLine.RunAsync(node, arguments);
-        for (var looks = 0; run.ExitCode != 0 && looks < 300; looks++)
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, TestContext.Current.CancellationToken);
-            run = await CommandLine.RunAsync(node, arguments);
-        }
-
-        return run;
     }
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Sqlite;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Silo;
 

@@ -1,4 +1,4 @@
-using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Silo;
 

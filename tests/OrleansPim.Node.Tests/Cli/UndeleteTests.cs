@@ -1,6 +1,6 @@
-using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
@@ -93,7 +93,6 @@ public sealed class UndeleteTests(RunningNode node)
     private HttpClient PhoneOf(string id, string json)
     {
         using var answer = JsonDocument.Parse(json);
-        var pair = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{answer.RootElement.GetProperty("password").GetString()}"));
-        return new HttpClient { BaseAddress = node.Gateway, DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Basic", pair) } };
+        return Phone.NewClient(node.Gateway, id, answer.RootElement.GetProperty("password").GetString());
     }
 }

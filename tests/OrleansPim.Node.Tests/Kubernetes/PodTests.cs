@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Text.Json;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.TestKit.Programs;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Silo;
@@ -104,14 +106,11 @@ public sealed class PodTests : IAsyncLifetime
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
         using var http = new HttpClient { BaseAddress = new Uri($"http://{address}:8081") };
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(200));
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(Stop);
-        limit.CancelAfter(TimeSpan.FromMinutes(2));
-        while (!await IsReadyAsync(http, limit.Token))
+        await Eventually.HoldsAsync($"{pod} is ready", () =>
         {
             Assert.False(process.HasExited, $"{pod} ended:\n{string.Join('\n', log)}");
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
+            return IsReadyAsync(http, Stop);
+        });
     }
 
     private static async Task<bool> IsReadyAsync(HttpClient http, CancellationToken cancellationToken)

@@ -7,6 +7,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
 using OrleansPim.Tests.Gateway.EndToEnd;
 

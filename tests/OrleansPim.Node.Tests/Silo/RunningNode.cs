@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Programs;
 
 namespace OrleansPim.Tests.Silo;
@@ -79,15 +80,12 @@ public sealed class RunningNode : IAsyncLifetime
     public async Task AwaitAsync(string path, Func<HttpResponseMessage, string, bool> isExpected, TimeSpan? patience = null)
     {
         using var client = NewAdministrationClient();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        using var limit = new CancellationTokenSource(patience ?? TimeSpan.FromMinutes(2));
-        while (true)
+        var body = "";
+        await Eventually.HoldsAsync($"{path} gives the expected response", async () =>
         {
-            using var response = await client.GetAsync(new Uri(path, UriKind.Relative), limit.Token);
-            if (isExpected(response, await response.Content.ReadAsStringAsync(limit.Token)))
-                return;
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
+            using var response = await client.GetAsync(new Uri(path, UriKind.Relative), CancellationToken.None);
+            return isExpected(response, body = await response.Content.ReadAsStringAsync(CancellationToken.None));
+        }, () => body, patience);
     }
 
     /// <summary>Waits until all regions vote and are complete.</summary>

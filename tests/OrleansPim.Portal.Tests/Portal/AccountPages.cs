@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using OrleansPim.TestKit.Browser;
-using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Portal;
 
@@ -18,14 +18,6 @@ public sealed partial class AccountPages : ICollectionFixture<AccountHost>
         401 => false,
         var other => throw new InvalidOperationException($"The phone got {other}."),
     };
-
-    /// <summary>Polls until a condition holds.</summary>
-    internal static async Task UntilAsync(Func<Task<bool>> holds)
-    {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        while (!await holds())
-            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, timeout.Token);
-    }
 
     [GeneratedRegex("Password ([0-9a-z]{32}) ")]
     private static partial Regex Password();

@@ -10,6 +10,7 @@ using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Mail;
 using OrleansPim.Tests.Gateway.Sharing;

@@ -4,7 +4,9 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Portal.Items;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Browser;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Portal.Items;
@@ -65,7 +67,7 @@ public sealed class FirstVisitTests(AccountHost host, SharedChromium chromium) :
         {
             var pages = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => owner.Browser.GetAsync("/")));
             Assert.All(pages, page => Assert.Contains(Loading, page.Text, StringComparison.Ordinal));
-            await AccountPages.UntilAsync(() => Task.FromResult(Volatile.Read(ref firstSyncs) > 0));
+            await Eventually.HoldsAsync("the phone has synced", () => Volatile.Read(ref firstSyncs) > 0);
             var complete = owner.Browser.FollowAsync(pages[0], "Wait and show everything");
             release.SetResult();
 
@@ -88,8 +90,8 @@ public sealed class FirstVisitTests(AccountHost host, SharedChromium chromium) :
         try
         {
             Assert.Contains(Loading, await owner.ReadAsync("/"), StringComparison.Ordinal);
-            await AccountPages.UntilAsync(
-                () => Task.FromResult(host.Gateway.Log.Lines.Any(line => line.Contains("in the background", StringComparison.Ordinal))));
+            await Eventually.HoldsAsync("the load continues in the background",
+                () => host.Gateway.Log.Lines.Any(line => line.Contains("in the background", StringComparison.Ordinal)));
 
             Assert.Equal(503, (await owner.Browser.GetAsync("/")).Status);
         }

@@ -3,8 +3,9 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Portal.SignIn;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Browser;
-using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Mail;
 
 namespace OrleansPim.Tests.Portal;
@@ -154,7 +155,7 @@ public sealed class MailSignInTests
 
     private async Task<int> CountLinksAsync(Phone phone)
     {
-        await AccountPages.UntilAsync(() => Task.FromResult(_host.Services.GetRequiredService<SignInMailer>().Pending == 0));
+        await Eventually.HoldsAsync("all mail is sent", () => _host.Services.GetRequiredService<SignInMailer>().Pending == 0);
         return (await _host.Of(phone).Access.GetAsync(Stop)).Links.Count;
     }
 

@@ -2,7 +2,7 @@ using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Portal.SignIn;
 using OrleansPim.TestKit.Browser;
-using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Portal;
 

@@ -1,9 +1,9 @@
-using System.Net.Http.Headers;
 using System.Text;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Portal.SignIn;
 using OrleansPim.TestKit.Browser;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Portal.Items;
 
@@ -243,7 +243,7 @@ public sealed class SignInTests(AccountHost host)
         Assert.StartsWith("Sign in", (await browser.GetAsync("/account")).Text, StringComparison.Ordinal);
         Assert.Equal((401, 401, 200), ((await phone.With(null).GetAsync("/account")).Code, (await phone.With("wrong").GetAsync("/account")).Code, (await phone.GetAsync("/account")).Code));
 
-        browser.Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{phone.Subscriber}:{phone.Password}")));
+        browser.Http.DefaultRequestHeaders.Authorization = Phone.Credential(phone.Subscriber.Value, phone.Password);
         var page = await browser.GetAsync("/account");
 
         Assert.Equal("/devices", (await browser.FollowAsync(page, "Devices")).Address);

@@ -18,6 +18,7 @@ using OrleansPim.Portal;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.TestKit.Metering;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.TestKit.Regions;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;

@@ -10,6 +10,7 @@ using OrleansPim.Gateway;
 using OrleansPim.Gateway.Outbound;
 using OrleansPim.Portal;
 using OrleansPim.TestKit.Browser;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Feeds;

@@ -2,6 +2,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

@@ -1,7 +1,6 @@
 using System.IO.Compression;
-using System.Net.Http.Headers;
 using System.Net.Sockets;
-using System.Text;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
@@ -29,7 +28,7 @@ public sealed class ArchiveMoveTests(GatewayHost host)
 
         using var client = SlowClient();
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(host.Address, "/api/v1/subscribers/mover/export"));
-        request.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"mover:{password}")));
+        request.Headers.Authorization = Phone.Credential("mover", password);
         using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, CancellationToken.None);
         await MoveAsync(phone, "y/one.bin", "one.bin");
         await MoveAsync(phone, "z/", "a/");

@@ -1,4 +1,5 @@
 using System.Text;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

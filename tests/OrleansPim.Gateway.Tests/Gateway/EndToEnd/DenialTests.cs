@@ -1,3 +1,5 @@
+using OrleansPim.TestKit.Phones;
+
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
 /// <summary>Goal: whoever guesses at passwords is stopped, and locks nobody out. Method: guesses from the address that the devices have as well.</summary>

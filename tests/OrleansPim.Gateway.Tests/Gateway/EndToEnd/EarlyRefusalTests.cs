@@ -1,3 +1,5 @@
+using OrleansPim.TestKit.Phones;
+
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
 /// <summary>Goal: who asks first whether to send is told before it sends, and nothing is stored for nothing (RFC 9110 section 10.1.1). Method: bodies that count what was read of them.</summary>

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

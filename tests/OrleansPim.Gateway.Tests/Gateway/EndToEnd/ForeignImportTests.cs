@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.ImportExport;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

@@ -1,3 +1,5 @@
+using OrleansPim.TestKit.Phones;
+
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
 /// <summary>Goal: a careless field costs nobody a contact or an event. Method: what other servers store, as programs send it.</summary>

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Stores;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

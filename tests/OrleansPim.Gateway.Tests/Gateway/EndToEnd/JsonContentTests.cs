@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Gateway;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
@@ -82,9 +84,7 @@ public sealed class JsonUploadTests(GatewayHost host)
             await client.GetStream().WriteAsync((byte[])[.. Encoding.ASCII.GetBytes($"{part.Length:x}\r\n"), .. part, .. "\r\n"u8], cancellation);
 
             // The request has not ended, so a gateway that buffered the body would never store a chunk.
-            using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-            while (CountChunks() == before)
-                await Task.Delay(TimeSpan.FromMilliseconds(10), timeout.Token);
+            await Eventually.HoldsAsync("a chunk is stored", () => CountChunks() != before);
             if (!isDisconnected)
             {
                 await client.GetStream().WriteAsync("not a chunk\r\n"u8.ToArray(), cancellation);

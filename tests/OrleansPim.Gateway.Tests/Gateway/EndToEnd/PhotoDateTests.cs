@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Photos;
 using SkiaSharp;
 

@@ -1,3 +1,4 @@
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Photos;
 using SkiaSharp;
 

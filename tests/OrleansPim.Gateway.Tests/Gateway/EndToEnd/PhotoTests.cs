@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Photos;
 using SkiaSharp;
 

@@ -1,8 +1,7 @@
-using System.Net.Http.Headers;
 using System.Net.Sockets;
-using System.Text;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Grains.State;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
@@ -53,7 +52,7 @@ public sealed class RenamedMeanwhileTests(GatewayHost host)
                 return new NetworkStream(socket, ownsSocket: true);
             },
         });
-        client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{Id}:{password}")));
+        client.DefaultRequestHeaders.Authorization = Phone.Credential(Id, password);
         return client;
     }
 }

@@ -4,6 +4,8 @@ using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.TestKit.Stores;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
@@ -238,11 +240,7 @@ public sealed class SetAsideTests(GatewayHost host)
     private async Task LoseContentAsync(Phone phone, int blobs)
     {
         var prefix = $"content/{phone.Subscriber}/";
-        for (var look = 0; host.Cluster.Stores.Any(store => KeysOf(store).Count() < blobs); look++)
-        {
-            Assert.True(look < 3_000, "A region was never given what the others have.");
-            await Task.Delay(TimeSpan.FromMilliseconds(20), TestContext.Current.CancellationToken);
-        }
+        await Eventually.HoldsAsync("all regions have the content", () => host.Cluster.Stores.All(store => KeysOf(store).Count() >= blobs));
         foreach (var key in KeysOf(host.Cluster.Stores[0]).ToList())
         {
             for (var region = 0; region < host.Cluster.Stores.Count; region++)

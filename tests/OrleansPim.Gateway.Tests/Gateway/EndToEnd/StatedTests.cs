@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Xml.Linq;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

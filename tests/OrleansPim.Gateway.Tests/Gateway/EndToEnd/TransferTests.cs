@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 

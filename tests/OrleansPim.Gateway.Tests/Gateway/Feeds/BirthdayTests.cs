@@ -3,6 +3,7 @@ using System.Xml.Linq;
 using OrleansPim.Formats;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Gateway.Feeds;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Portal;
 

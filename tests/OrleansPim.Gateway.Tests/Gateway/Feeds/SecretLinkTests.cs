@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Portal;
 

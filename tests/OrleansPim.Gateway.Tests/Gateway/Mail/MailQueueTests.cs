@@ -112,11 +112,6 @@ public sealed class MailQueueTests : IDisposable
     {
         var before = Counts;
         _clock.Advance(MailQueue.RetryInterval);
-        for (var polls = 0; Counts == before; polls++)
-        {
-            Assert.InRange(polls, 0, 20_000);
-            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Stop);
-            _clock.Advance(TimeSpan.FromMilliseconds(500));
-        }
+        await _clock.AdvanceUntilAsync(TimeSpan.FromMilliseconds(500), "the queue retries", () => Counts != before);
     }
 }

@@ -1,8 +1,9 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Text;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway.JsonApi;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Push;
@@ -80,11 +81,7 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
         Assert.Equal((HttpStatusCode.TooManyRequests, TimeSpan.FromMinutes(1)), (refused.StatusCode, refused.Headers.RetryAfter?.Delta));
         await OpenAsync(await host.Gateway.NewPhoneAsync());
         _responses[0].Dispose();
-        for (var tries = 0; !(await SendAsync(phone)).IsSuccessStatusCode; tries++)
-        {
-            Assert.InRange(tries, 0, 1_000);
-            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Stop);
-        }
+        await Eventually.HoldsAsync("a stream is accepted again", async () => (await SendAsync(phone)).IsSuccessStatusCode);
     }
 
     [Fact]
@@ -118,7 +115,7 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
     private async Task<HttpResponseMessage> SendAsync(Phone phone, GatewayHost? gateway = null)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri((gateway ?? host.Gateway).Address, AddressOf(phone)));
-        request.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{phone.Subscriber}:{phone.Password}")));
+        request.Headers.Authorization = Phone.Credential(phone.Subscriber.Value, phone.Password);
         if (_lastId is not null)
             request.Headers.Add("Last-Event-ID", _lastId);
         _responses.Add(await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Stop));

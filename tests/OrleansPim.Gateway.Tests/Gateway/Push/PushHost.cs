@@ -8,6 +8,7 @@ using OrleansPim.Gateway.Outbound;
 using OrleansPim.Gateway.Push;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Push;
@@ -69,14 +70,7 @@ public sealed class PushHost : IAsyncLifetime
     internal PushReceiver NewReceiver() => new(FreePort.Take(), Clock);
 
     /// <summary>Lets time pass until nothing waits any more.</summary>
-    internal async Task SettleAsync()
-    {
-        while (_outlets.Any(outlet => outlet.Waiting > 0))
-        {
-            Clock.Advance(TimeSpan.FromSeconds(30));
-            await Task.Delay(TimeSpan.FromMilliseconds(2), TimeProvider.System, TestContext.Current.CancellationToken);
-        }
-    }
+    internal Task SettleAsync() => Clock.AdvanceUntilAsync(TimeSpan.FromSeconds(30), "no message waits", () => _outlets.All(outlet => outlet.Waiting <= 0));
 
     private void Add(IServiceCollection services) => services
         .Configure<OutboundOptions>(outbound => outbound.AllowedHosts = "127.0.0.1")

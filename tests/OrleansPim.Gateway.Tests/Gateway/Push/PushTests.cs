@@ -11,7 +11,9 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway.Push;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Portal;
 
@@ -251,11 +253,8 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
         var postponed = host.Gateway.Meters.Read("pim.push.messages", "outcome=postponed");
 
         await PutAsync(laptop, laptop.Calendar);
-        while (host.Gateway.Meters.Read("pim.push.messages", "outcome=postponed") == postponed)
-        {
-            host.Clock.Advance(TimeSpan.FromMilliseconds(100));
-            await Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System, Stop);
-        }
+        await host.Clock.AdvanceUntilAsync(
+            TimeSpan.FromMilliseconds(100), "the message is postponed", () => host.Gateway.Meters.Read("pim.push.messages", "outcome=postponed") != postponed);
 
         await PutAsync(other, other.Calendar);
 

@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Network;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Push;
 

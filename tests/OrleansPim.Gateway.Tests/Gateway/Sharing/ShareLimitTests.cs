@@ -7,6 +7,7 @@ using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Sharing;
 using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Sharing;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Headers;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using MimeKit;
@@ -11,6 +10,7 @@ using OrleansPim.Gateway.Mail;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.TestKit.Browser;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.Mail;
 
 namespace OrleansPim.Tests.Silo.Desk;
@@ -138,7 +138,7 @@ internal sealed record DeskCustomer(DeskNode Desk, string Id, string Password)
     private async Task<HttpStatusCode> SendAsync(HttpMethod method, string path, HttpContent? body)
     {
         using var request = new HttpRequestMessage(method, new Uri(Desk.Node.Gateway, $"/dav/{path}")) { Content = body, Headers = { { "Depth", "0" } } };
-        request.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{Id}:{Password}")));
+        request.Headers.Authorization = Phone.Credential(Id, Password);
         using var answer = await Http.SendAsync(request, Stop);
         return answer.StatusCode;
     }

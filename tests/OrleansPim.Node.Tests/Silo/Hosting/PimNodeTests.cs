@@ -1,6 +1,7 @@
 using System.Net;
 using OrleansPim.Silo.Hosting;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
 
 namespace OrleansPim.Tests.Silo.Hosting;
@@ -121,8 +122,7 @@ public sealed class PimNodeTests : IAsyncLifetime
 
     private async Task<HttpStatusCode> KnockAsync(string password)
     {
-        using var phone = new HttpClient { BaseAddress = _node.Gateway };
-        phone.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"demo:{password}")));
+        using var phone = Phone.NewClient(_node.Gateway, "demo", password);
         using var request = new HttpRequestMessage(HttpMethod.Options, new Uri("/dav/addressbooks/demo/contacts/", UriKind.Relative));
         return (await phone.SendAsync(request, Stop)).StatusCode;
     }

@@ -3,7 +3,7 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Silo.Security;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
-using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Secrets;
 using OrleansPim.Vault.Storage;

@@ -2,6 +2,7 @@ using System.Text;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit.Browser;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 

@@ -1,3 +1,4 @@
+using OrleansPim.TestKit;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Sharing;
 
@@ -39,8 +40,7 @@ public sealed class EventFormTests(GatewayHost host)
         var saved = await owner.Browser.PressAsync(form, "Save", ("from", "2021-07-20T19:00"));
         var later = DateTime.UtcNow.AddSeconds(1);
         await owner.Browser.PressAsync(saved, "Undo");
-        while (DateTime.UtcNow < later)
-            await Task.Delay(50, TestContext.Current.CancellationToken);
+        await Eventually.HoldsAsync("a second has passed", () => DateTime.UtcNow >= later);
 
         var again = await owner.Browser.PressAsync(form, "Save", ("from", "2021-07-20T19:00"));
 

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Gateway.Dav.Dispatch;
+using OrleansPim.TestKit;
 
 namespace OrleansPim.Tests.Silo.Monitoring.Metrics;
 
@@ -9,7 +10,6 @@ namespace OrleansPim.Tests.Silo.Monitoring.Metrics;
 public sealed partial class MetricsTests(RunningNode node)
 {
     private const int MaximumSeries = 1_500;
-    private const int MaximumScrapes = 25;
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -109,13 +109,10 @@ public sealed partial class MetricsTests(RunningNode node)
     // The exporter answers with the last scrape for a moment (300 ms), and that may be another test's, from before the requests.
     private async Task<Match> FindAsync(string name)
     {
-        for (var attempt = 1; ; attempt++)
-        {
-            var found = (await ScrapeAsync()).Select(line => Series().Match(line)).FirstOrDefault(match => match.Groups["name"].Value == name);
-            if (found is not null || attempt == MaximumScrapes)
-                return found ?? throw new InvalidOperationException($"{name} is not among the metrics.");
-            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, Stop);
-        }
+        Match? found = null;
+        await Eventually.HoldsAsync($"{name} is among the metrics", async () =>
+            (found = (await ScrapeAsync()).Select(line => Series().Match(line)).FirstOrDefault(match => match.Groups["name"].Value == name)) is not null);
+        return found!;
     }
 
     private async Task<List<string>> ScrapeAsync()

@@ -3,8 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Silo.Regions.Start;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Cli;
-using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Silo.Regions.Start;
 
@@ -96,10 +97,8 @@ public sealed class RegionNotesTests
     private static async Task AwaitRaisesAsync(RunningNode node)
     {
         var recoverer = node.Node.Services.GetRequiredService<RegionRecoverer>();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var first = recoverer.See()!;
-        while (!first.Stores.All(store => recoverer.See()!.Stores[store.Key].Counter > store.Value.Counter + 1))
-            await timer.WaitForNextTickAsync(limit.Token);
+        await Eventually.HoldsAsync(
+            "all witness counters rise twice", () => first.Stores.All(store => recoverer.See()!.Stores[store.Key].Counter > store.Value.Counter + 1));
     }
 }

@@ -2,23 +2,24 @@ using System.Net.Http.Headers;
 using System.Text;
 using OrleansPim.Contracts.Identity;
 
-namespace OrleansPim.Tests.Gateway.EndToEnd;
+namespace OrleansPim.TestKit.Phones;
 
 /// <summary>A device that speaks HTTP to the gateway with its app password.</summary>
 public sealed class Phone
 {
     private static readonly HttpClient Http = new(new SocketsHttpHandler { AllowAutoRedirect = false });
 
-    private readonly Uri _gateway;
     private readonly string? _password;
 
     public Phone(Uri gateway, SubscriberId subscriber, string? password)
     {
-        _gateway = gateway;
+        Gateway = gateway;
         _password = password;
         Subscriber = subscriber;
         Segment = Uri.EscapeDataString(subscriber.Value).Replace("%40", "@", StringComparison.Ordinal);
     }
+
+    public Uri Gateway { get; }
 
     public SubscriberId Subscriber { get; }
 
@@ -35,8 +36,16 @@ public sealed class Phone
 
     public string Photos => $"/dav/photos/{Segment}/";
 
-    /// <summary>Somebody at the same gateway with another password, or none.</summary>
-    public Phone With(string? password) => new(_gateway, Subscriber, password);
+    /// <summary>The Authorization header for a user name and password.</summary>
+    public static AuthenticationHeaderValue Credential(string user, string? password) =>
+        new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")));
+
+    /// <summary>Creates a signed-in client with its own connections, for a test that streams bodies or measures them.</summary>
+    public static HttpClient NewClient(Uri gateway, string user, string? password) =>
+        new() { BaseAddress = gateway, DefaultRequestHeaders = { Authorization = Credential(user, password) } };
+
+    /// <summary>A device of the same subscriber with another password, or none.</summary>
+    public Phone With(string? password) => new(Gateway, Subscriber, password);
 
     /// <summary>The same device at another gateway.</summary>
     public Phone At(Uri gateway) => new(gateway, Subscriber, _password);
@@ -46,12 +55,9 @@ public sealed class Phone
 
     public async Task<Answer> SendAsync(string method, string path, HttpContent? content, params (string Name, string Value)[] headers)
     {
-        using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(_gateway, path)) { Content = content };
+        using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(Gateway, path)) { Content = content };
         if (_password is not null)
-        {
-            var pair = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{Subscriber.Value}:{_password}"));
-            request.Headers.Authorization = new AuthenticationHeaderValue("Basic", pair);
-        }
+            request.Headers.Authorization = Credential(Subscriber.Value, _password);
         foreach (var (name, value) in headers)
         {
             if (!request.Headers.TryAddWithoutValidation(name, value))

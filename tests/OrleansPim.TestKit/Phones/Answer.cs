@@ -1,7 +1,7 @@
 using System.Net;
 using System.Xml.Linq;
 
-namespace OrleansPim.Tests.Gateway.EndToEnd;
+namespace OrleansPim.TestKit.Phones;
 
 /// <summary>What the gateway answered.</summary>
 public sealed record Answer(HttpStatusCode Status, IReadOnlyDictionary<string, string> Headers, byte[] Body)
@@ -9,6 +9,8 @@ public sealed record Answer(HttpStatusCode Status, IReadOnlyDictionary<string, s
     private static readonly XNamespace Dav = "DAV:";
 
     public int Code => (int)Status;
+
+    public bool IsSuccess => Code is >= 200 and < 300;
 
     public string Text => System.Text.Encoding.UTF8.GetString(Body);
 
@@ -24,6 +26,9 @@ public sealed record Answer(HttpStatusCode Status, IReadOnlyDictionary<string, s
 
     /// <summary>The local names of the preconditions in an error body.</summary>
     public IReadOnlyList<string> Preconditions => [.. Xml.Descendants(Dav + "error").Elements().Select(element => element.Name.LocalName)];
+
+    /// <exception cref="HttpRequestException">The status is not a success.</exception>
+    public Answer EnsureSuccess() => IsSuccess ? this : throw new HttpRequestException($"The gateway answered {Code}: {Text}", null, Status);
 
     /// <summary>The response for an address.</summary>
     public XElement Response(string href) =>
