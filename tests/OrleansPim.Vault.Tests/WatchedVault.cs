@@ -16,6 +16,8 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
 
     public Func<string, Task> BeforeRead { get; init; } = _ => Task.CompletedTask;
 
+    public Func<string, Task> BeforeDelete { get; init; } = _ => Task.CompletedTask;
+
     public string Place => store.Place;
 
     public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) => store.ListAsync(folder, cancellationToken);
@@ -33,5 +35,9 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
     public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>
         store.TryCreateAsync(name, content, cancellationToken);
 
-    public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken) => ((IPrunableVault)store).TryDeleteAsync(name, cancellationToken);
+    public async Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken)
+    {
+        await BeforeDelete(name);
+        return await ((IPrunableVault)store).TryDeleteAsync(name, cancellationToken);
+    }
 }

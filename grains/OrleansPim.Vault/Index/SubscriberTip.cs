@@ -17,6 +17,9 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     /// <inheritdoc cref="VaultHistory.Tip"/>
     public EntryChain Tip { get; private set; } = EntryChain.Start(subscriber);
 
+    /// <summary>The highest entry beyond the tip, in pieces that overlap the tip or follow a gap; <see langword="null"/> if there is none.</summary>
+    public EntryChain? Farthest { get; private set; }
+
     /// <inheritdoc cref="VaultHistory.ForkTip"/>
     public EntryChain? ForkTip { get; private set; }
 
@@ -48,6 +51,7 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     public static SubscriberTip Load(SavedTip saved) => new(new LedgerId(saved.Subscriber))
     {
         Tip = saved.Tip,
+        Farthest = saved.Farthest,
         ForkTip = saved.ForkTip,
         Acceptance = saved.Acceptance,
         IsEnded = saved.IsEnded,
@@ -62,6 +66,7 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     /// <summary>Describes it for a checkpoint.</summary>
     public SavedTip Save() => new(Subscriber.Value, Tip, Pieces, Keys, IsEnded)
     {
+        Farthest = Farthest,
         ForkTip = ForkTip,
         Acceptance = Acceptance,
         EndedKeys = EndedKeys.Count > 0 ? EndedKeys : null,
@@ -104,8 +109,12 @@ internal sealed class SubscriberTip(LedgerId subscriber)
                 break;
             case { Kind: PieceKind.Entries, LastHash: not null, PreviousHash: { } previous }:
                 Add(new DetachedRun(new EntryChain(piece.First - 1, previous), end, IsMerged: false) { DeletedAt = piece.DeletedAt }, cuts);
+                Farthest = piece.Last > (Farthest?.Sequence ?? 0) ? end : Farthest;
                 break;
         }
+
+        if (IsEnded || piece.Kind == PieceKind.Accepted || Farthest?.Sequence <= Tip.Sequence)
+            Farthest = null;
     }
 
     // After a pruning, all entries precede the state that they continue. Merging them keeps the memory independent of their number.
@@ -163,6 +172,8 @@ internal sealed record DetachedRun(EntryChain After, EntryChain End, bool IsMerg
 /// <summary>A <see cref="SubscriberTip"/> in a checkpoint. It contains only what the unencrypted footers of the packs contain.</summary>
 internal sealed record SavedTip(string Subscriber, EntryChain Tip, int Pieces, IReadOnlyList<string> Keys, bool IsEnded)
 {
+    public EntryChain? Farthest { get; init; }
+
     public EntryChain? ForkTip { get; init; }
 
     public ForkAcceptance? Acceptance { get; init; }

@@ -82,6 +82,10 @@ internal sealed class VaultHistory(LedgerId subscriber)
     {
         switch (stored.Piece.Kind)
         {
+            case PieceKind.Content when stored.Piece.LastHash is not null:
+                if (At(stored.Piece.LastTime) is var former && former != this)
+                    former.Add(stored with { Piece = stored.Piece with { Kind = PieceKind.State } });
+                break;
             case PieceKind.Content:
                 // Its name proves it, and it is written anew only where an earlier copy was found damaged.
                 _content[stored.Piece.Sha256] = stored;

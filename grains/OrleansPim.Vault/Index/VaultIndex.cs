@@ -46,6 +46,9 @@ internal sealed class VaultIndex
     /// <summary>The names of packs that others hold all of that is needed: a pruner may delete them.</summary>
     public IReadOnlySet<string> Replaced => _replaced;
 
+    /// <summary>The time of the newest pack that replaces others; <see langword="null"/> if none does.</summary>
+    public DateTimeOffset? ReplacedAt { get; private set; }
+
     /// <summary>The packs that can be used, in the order of writing.</summary>
     public IReadOnlyList<Pack> Packs => _packs;
 
@@ -116,6 +119,7 @@ internal sealed class VaultIndex
     {
         _scope.Tips?.Add(pack.Footer);
         _replaced.UnionWith(pack.Footer.Replaces ?? []);
+        ReplacedAt = pack.Footer.Replaces is null ? ReplacedAt : pack.Name.Time;
         if (pack.Footer.Previous is { } previous && previous != Newest?.Name.ToString())
             _gaps.Add(previous);
         if (_scope.Only is { } only)

@@ -12,6 +12,11 @@ namespace OrleansPim.Vault.Intake;
 /// <remarks>Content goes ahead of the entries that name it, so that no vault ever has the one without the other.</remarks>
 internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known, PackSink sink)
 {
+    /// <summary>A thorough run also takes the content that these newest entries name: a backup beside a pruning may have counted on a deleted copy.</summary>
+    private const int RecentEntries = 64;
+
+    private static readonly TimeSpan RecentAge = TimeSpan.FromDays(7);
+
     private readonly LedgerBlobs _blobs = settings.NewBlobs(known.Subscriber);
     private readonly HashSet<BlobHash> _taken = [];
 
@@ -29,11 +34,13 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         if (await register.ReadAsync(cancellationToken) is not { } value)
             return known.Tip.Sequence == 0 || settings.Regions.Recovery is { IsFromVault: true };
         var head = LedgerHead.Read(known.Subscriber, value.Payload);
-        var isContinued = (head.Chain == known.Tip && !await IsMissedAsync(head, cancellationToken)) || ((known.IsEnded || head.Sequence > known.Tip.Sequence) && await TryContinueAsync(head, cancellationToken));
+        var isContinued = await AgreesWithFarthestAsync(head, cancellationToken)
+            && ((head.Chain == known.Tip && !await IsMissedAsync(head, cancellationToken))
+                || ((known.IsEnded || head.Sequence > known.Tip.Sequence) && await TryContinueAsync(head, cancellationToken)));
         if (!isContinued)
             await TakeForkAsync(head, cancellationToken);
         if (isThorough)
-            await TakeContentAsync((await new LedgerReplay<SubscriberState>(_blobs, head, settings.Logger).RunAsync(cancellationToken)).Chunks(), cancellationToken);
+            await TakeNamedContentAsync(head, cancellationToken);
         return isContinued;
     }
 
@@ -47,6 +54,38 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         await using var register = settings.NewRegister(_blobs.Keys.Head);
         var value = await register.ReadAsync(cancellationToken) ?? throw new CorruptReplicasException($"No region has ledger {known.Subscriber}.");
         await TakeWholeAsync(LedgerHead.Read(known.Subscriber, value.Payload), reason, cancellationToken);
+    }
+
+    // A restore replays entries beyond the tip too. If the ledger lacks them, continuing from the tip would mix two histories.
+    private async Task<bool> AgreesWithFarthestAsync(LedgerHead head, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return known.Farthest is not { } farthest || farthest.Sequence <= head.Beginning?.Sequence
+                || await _blobs.ContainsAsync(head, farthest, cancellationToken);
+        }
+        catch (CorruptReplicasException)
+        {
+            // The regions have lost that entry, so it contradicts nothing.
+            return true;
+        }
+    }
+
+    private async Task TakeNamedContentAsync(LedgerHead head, CancellationToken cancellationToken)
+    {
+        await TakeContentAsync((await new LedgerReplay<SubscriberState>(_blobs, head, settings.Logger).RunAsync(cancellationToken)).Chunks(), cancellationToken);
+        var (after, since) = (Math.Max(head.Beginning?.Sequence ?? 0, head.Sequence - RecentEntries), settings.Time.GetUtcNow() - RecentAge);
+        if (head.Tail is [.., var newest] && Entry.Read(newest).Time < since)
+            return;
+        try
+        {
+            await foreach (var run in LedgerRuns.ReadAsync(_blobs, head, after, cancellationToken))
+                await TakeContentAsync(run.Where(entry => entry.Time >= since).SelectMany(SubscriberState.ContentOf), cancellationToken);
+        }
+        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+        {
+            // The regions have lost these entries. The state that continues without them is backed up.
+        }
     }
 
     // Whoever may add to a vault can say there that somebody has ended: the regions know who is alive.

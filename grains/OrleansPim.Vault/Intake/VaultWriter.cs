@@ -40,17 +40,20 @@ internal sealed class VaultWriter : IAsyncDisposable
     private bool _isThorough;
     private DateTimeOffset _lookedAt = DateTimeOffset.MinValue;
 
-    // How many of the round's damaged packs the index excludes.
-    private int _excluded;
+    // The round's damaged packs that the index excludes.
+    private HashSet<string> _excluded;
+
+    // The packs that the index excludes as unreadable, and that can be read again.
+    private readonly HashSet<string> _readable = [];
 
     // Whether the daily listing lacked a pack of the index.
     private bool _lacksPacks;
 
     private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, TipsCache cache, VaultIndex index, PackRound round, PruningMarks prunings)
     {
-        (_settings, _store, _keys, _cache, Index, _round, _excluded) = (settings, store, keys, cache, index, round, round.Damaged.Count);
+        (_settings, _store, _keys, _cache, Index, _round, _excluded) = (settings, store, keys, cache, index, round, NamesOf(round));
         (_rehearsals, _prunings) = (new RehearsalRound(store, keys, settings.Time), prunings);
-        _isThorough = _excluded > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack));
+        _isThorough = _excluded.Count > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack));
     }
 
     /// <summary>The usable packs, and the <see cref="VaultIndex.Tips"/> of all subscribers.</summary>
@@ -95,7 +98,9 @@ internal sealed class VaultWriter : IAsyncDisposable
         await prunings.HasNewAsync(keys.Seals, cancellationToken);
         var index = await cache.OpenAsync(round.Damaged, cancellationToken);
         keys.Forget(index.Tips.EndedKeys);
-        return new VaultWriter(settings, store, keys, cache, index, round, prunings);
+        var writer = new VaultWriter(settings, store, keys, cache, index, round, prunings);
+        writer._isThorough |= await prunings.IsUncheckedAsync(index.ReplacedAt, keys.Seals, settings.Time.GetUtcNow(), cancellationToken);
+        return writer;
     }
 
     /// <summary>Whether the vault still lies where it was opened: a disk may be gone, or somebody may have deleted the folder.</summary>
@@ -156,11 +161,14 @@ internal sealed class VaultWriter : IAsyncDisposable
     public async Task<bool> VerifyAsync(CancellationToken cancellationToken)
     {
         await _round.GoOnAsync(Index, Pace, cancellationToken);
-        var hasLosses = _round.Damaged.Count > _excluded || _lacksPacks;
-        if (hasLosses)
+
+        // A pack that is back may contradict what was backed up without it.
+        _readable.UnionWith(await _round.RetryAsync(Index.Damaged, cancellationToken));
+        var isOutdated = !_excluded.IsSupersetOf(NamesOf(_round)) || _lacksPacks || _readable.Count > 0;
+        if (isOutdated)
             await RenewAsync(cancellationToken);
         await _round.SaveAsync(Index, _keys.Seals, Pace, cancellationToken);
-        return hasLosses;
+        return isOutdated;
     }
 
     /// <summary>Brings some people back into memory, from the vault alone, and compares them with the regions; everybody has their turn.</summary>
@@ -268,11 +276,16 @@ internal sealed class VaultWriter : IAsyncDisposable
     // What is missing then is taken again.
     private async Task RenewAsync(CancellationToken cancellationToken)
     {
-        List<DamagedPackException> known = [.. Index.Damaged.UnionBy(_round.Damaged.Skip(_excluded), damage => damage.Pack, StringComparer.Ordinal)];
-        Index = await _cache.ReadAsync(known, cancellationToken);
+        var known = Index.Damaged.Where(damage => !_readable.Contains(damage.Pack))
+            .UnionBy(_round.Damaged.Where(damage => !_excluded.Contains(damage.Pack)), damage => damage.Pack, StringComparer.Ordinal);
+        Index = await _cache.ReadAsync([.. known], cancellationToken);
+        _readable.Clear();
+        _keys.Forget(Index.Tips.EndedKeys);
         _rehearsals.Forget();
-        (_heads, _isThorough, _excluded, _lacksPacks) = (new HeadWatch(), true, _round.Damaged.Count, false);
+        (_heads, _isThorough, _excluded, _lacksPacks) = (new HeadWatch(), true, NamesOf(_round), false);
     }
+
+    private static HashSet<string> NamesOf(PackRound round) => [.. round.Damaged.Select(damage => damage.Pack)];
 
     private async Task<string?> TryTakeAsync(LedgerIntake intake, LedgerId ledger, CancellationToken cancellationToken)
     {

@@ -17,8 +17,11 @@ internal sealed class DamagedPackException(string pack, string reason, IReadOnly
     /// <summary>Whether the file was listed, and is no longer there.</summary>
     public bool IsGone { get; init; }
 
-    /// <summary>Whether the storage failed to return its footer, so that it may well be intact.</summary>
+    /// <summary>Whether the storage failed to return its bytes, so that it may well be intact.</summary>
     public bool IsUnreadable { get; init; }
+
+    /// <summary>The length of the file, if it <see cref="IsUnreadable"/>.</summary>
+    public long Length { get; init; }
 
     /// <summary>What it says of itself if it is whole, and the vault's own process did not write it.</summary>
     public PackFooter? Claims { get; init; }

@@ -44,7 +44,7 @@ internal enum PieceKind
     /// <summary>The whole state at one entry, as a <c>SnapshotChunkRecord</c> without a frame.</summary>
     State,
 
-    /// <summary>One chunk of a photo or of a long body, as it is.</summary>
+    /// <summary>One chunk of a photo or of a long body, as it is. With a last hash, it is a <see cref="PackWriter.AddFormer">former state</see>.</summary>
     Content,
 
     /// <summary>Entries that do not continue what the vault has.</summary>

@@ -68,6 +68,7 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
             {
                 IsGone = exception.InnerException is FileNotFoundException,
                 IsUnreadable = exception.InnerException is VaultUnavailableException,
+                Length = file.Length,
             };
         }
     }
@@ -138,7 +139,11 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         }
         catch (InvalidDataException exception)
         {
-            throw Damaged(pack, exception.Message);
+            throw new DamagedPackException($"{pack.Name}", exception.Message, pack.Subscribers)
+            {
+                IsUnreadable = exception.InnerException is VaultUnavailableException,
+                Length = pack.Length,
+            };
         }
     }
 

@@ -86,6 +86,11 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
             DeletedAt = AccountEnd.FindDeletion(records),
         });
 
+    /// <summary>Adds a state of the history that an accepted fork replaced. It has the kind of content, so that no version takes it for the current one.</summary>
+    public void AddFormer(LedgerId subscriber, EntryChain at, DateTimeOffset time, Replication.Ledger.Format.SnapshotChunkRecord records) => Add(
+        subscriber, PieceKind.Content, Google.Protobuf.MessageExtensions.ToByteArray(records),
+        piece => piece with { First = at.Sequence, Last = at.Sequence, LastHash = at.Hash, LastTime = time });
+
     /// <summary>Says that nobody may need what there is of somebody up to an entry.</summary>
     /// <param name="subscriber">Whose account was deleted for good.</param>
     /// <param name="at">The last entry.</param>

@@ -20,6 +20,9 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
     /// <summary>Larger than a backup's pack, since a pruning has its process to itself and each pack costs requests.</summary>
     private const int PackLength = 30 * 1024 * 1024;
 
+    /// <summary>Versions before 0.4.0 restore a former state as a content chunk, so it must be short. With a longer one, the subscriber's packs stay.</summary>
+    private const int MaximumFormerLength = 4 * 1024 * 1024;
+
     private readonly HashSet<PackName> _names = [.. old.Select(pack => pack.Name)];
     private readonly HashSet<PackName> _needed = [];
     private PackWriter _writer = NewWriter(vault, newest);
@@ -48,13 +51,17 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
 
         var replaced = old.Where(pack => !_needed.Contains(pack.Name)).ToList();
         if (replaced.Count > 0)
-            _writer.Replaces = [.. replaced.Select(pack => pack.Name.ToString())];
+            _writer.Replaces = [.. replaced.Select(pack => pack.Name.ToString()), .. StillNamed(earlier)];
         if (replaced.Count > 0 || (_hasNamed && !_writer.IsEmpty))
             await WriteAsync(now, cancellationToken);
         return [.. earlier.Where(pack => !_needed.Contains(pack.Name)), .. replaced];
     }
 
     private static PackWriter NewWriter(VaultReader vault, Pack previous) => new(vault.View.Store, vault.View.Identity.Deployment, previous, vault.Keys);
+
+    // A pack that stays may name a pruned one as its predecessor for longer than the pack that replaced that one stays.
+    private IEnumerable<string> StillNamed(IReadOnlyList<Pack> earlier) =>
+        source.Findings.Named.Where(source.Findings.Replaced.Contains).Union(earlier.Select(pack => pack.Name.ToString()), StringComparer.Ordinal);
 
     private bool IsOld(StoredPiece stored) => _names.Contains(stored.Pack.Name);
 
@@ -88,8 +95,9 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
             || (!isWhole && await TryKeepAsync(await vault.ReadWholeAsync(history.Subscriber, cancellationToken), isWhole: true, now, cancellationToken));
     }
 
-    private async Task<bool> TryKeepAsync(VaultHistory history, bool isWhole, DateTimeOffset now, CancellationToken cancellationToken)
+    private async Task<bool> TryKeepAsync(VaultHistory current, bool isWhole, DateTimeOffset now, CancellationToken cancellationToken)
     {
+        var history = plan.OldPartOf(current);
         var (pieces, content) = (history.Pieces.Concat(history.Others).ToList(), history.Content.Values.Where(IsOld).ToList());
 
         // Of a subscriber with nothing but photos in the old packs, all else lies in others that stay.
@@ -102,10 +110,10 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
         if (replay.LastCommon < last.Last || replay.Past?.Sequence != last.Last)
             return false;
 
-        // What a later state or a lost entry names is not known, so all content stays then.
+        // What a later state, an accepted fork or a lost entry names is not known, so all content stays then.
         var states = pieces.FindAll(stored => stored.Piece.Kind == PieceKind.State && !IsOld(stored) && !source.Findings.Replaced.Contains($"{stored.Pack.Name}"));
         named.UnionWith(replay.Past.Chunks());
-        var keepsAll = replay.Lost.Count > 0 || states.Exists(stored => stored.Piece.Last > last.Last);
+        var keepsAll = history != current || replay.Lost.Count > 0 || states.Exists(stored => stored.Piece.Last > last.Last);
         var kept = content.FindAll(stored => keepsAll || named.Contains(stored.Piece.Sha256));
 
         // A later entry may name a chunk again, so only the whole history can give one up.
@@ -113,8 +121,15 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
             return false;
 
         // An interrupted pruning may have written the state already.
-        if (replay.Unreadable.Count > 0 || !states.Exists(stored => stored.Piece.LastHash == hash))
-            await AddAsync(pack => pack.Add(history.Subscriber, new EntryChain(last.Last, hash), time, PackWriter.RecordsOf(replay.Past)), now, cancellationToken);
+        if (replay.Unreadable.Count == 0 && states.Exists(stored => stored.Piece.LastHash == hash))
+            return true;
+        var (at, records) = (new EntryChain(last.Last, hash), PackWriter.RecordsOf(replay.Past));
+        if (history == current)
+            await AddAsync(pack => pack.Add(history.Subscriber, at, time, records), now, cancellationToken);
+        else if (current.At(time) == history && records.CalculateSize() <= MaximumFormerLength)
+            await AddAsync(pack => pack.AddFormer(history.Subscriber, at, time, records), now, cancellationToken);
+        else
+            return false;
         return true;
     }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Rehearsing;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Storage;
 
@@ -13,6 +14,9 @@ internal sealed class PruningMarks(IVaultStore store)
     public const string Folder = "prunings";
 
     private const int MaximumLength = 4096;
+
+    /// <summary>A backup that ends this long after a pruning is taken to have begun after it.</summary>
+    private static readonly TimeSpan LongestRun = TimeSpan.FromHours(1);
 
     private HashSet<string> _seen = [];
 
@@ -47,6 +51,28 @@ internal sealed class PruningMarks(IVaultStore store)
 
         _seen = [.. files.Select(file => file.Name)];
         return hasNew;
+    }
+
+    /// <summary>Whether no vault process may have looked for deleted content since the last pruning. Call it after <see cref="HasNewAsync"/>.</summary>
+    /// <remarks>A restore test follows a complete backup, so a later note of one shows that a process has looked.</remarks>
+    /// <param name="replacedAt">When packs were last replaced. A pruning that was killed leaves no mark.</param>
+    /// <param name="seals">The vault's seals.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async Task<bool> IsUncheckedAsync(DateTimeOffset? replacedAt, VaultSeals seals, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var marked = _seen.Select(name => PackName.TryParseTime(name[(Folder.Length + 1)..].Split('-')[0], out var time) && time <= now ? time : default);
+        if (marked.Append(replacedAt ?? default).Max() is var prunedAt && prunedAt == default)
+            return false;
+        try
+        {
+            return !((await RehearsalNote.ReadAsync(new CheckedReads(store), seals, now, cancellationToken))?.WrittenAt > prunedAt + LongestRun);
+        }
+        catch (InvalidDataException)
+        {
+            return true;
+        }
     }
 
     private sealed record Mark(int Format, DateTimeOffset WrittenAt, int Packs);

@@ -22,18 +22,21 @@ internal sealed class PruningPlan(VaultReader vault, DateTimeOffset horizon)
         var id = old.History.Subscriber;
         if (old.HasLaterEnd && (await vault.FindAsync(id, ReadDepth.Recent, cancellationToken))?.TryLoad() is { IsEnded: true } ended)
             return (ended, true);
-        return old.HasLaterEnd || HasGap(old.History) ? (await vault.ReadWholeAsync(id, cancellationToken), true) : (old.History, false);
+        return old.HasLaterEnd || HasGap(old.History) || IsRecentlyAccepted(old.History)
+            ? (await vault.ReadWholeAsync(id, cancellationToken), true)
+            : (old.History, false);
     }
+
+    /// <summary>The history that the old packs belong to. Until an acceptance is old itself, the history that it replaced can still be restored.</summary>
+    public VaultHistory OldPartOf(VaultHistory history) => IsRecentlyAccepted(history) ? history.Former! : history;
 
     /// <summary>Takes one subscriber of the old packs into account.</summary>
     /// <inheritdoc cref="ResolveAsync"/>
     public async Task AddAsync(OldHistory old, CancellationToken cancellationToken)
     {
         var (history, _) = await ResolveAsync(old, cancellationToken);
-
-        // Until an acceptance is old itself, the history that it replaced can still be restored.
-        var isRecentlyAccepted = history.Pieces is [{ Piece.Kind: PieceKind.Accepted } first, ..] && first.Pack.Name.Time >= horizon;
-        if (!history.IsEnded && (history.Forks.Count > 0 || isRecentlyAccepted || HasGap(history)))
+        var past = OldPartOf(history);
+        if (!history.IsEnded && (history.Forks.Count > 0 || HasGap(history) || HasGap(past) || IsRecentlyAccepted(past)))
             Disputed.UnionWith(old.Old.Select(stored => stored.Pack.Name));
 
         // Only its end marks a key for erasure, and no end is written again for an id that has a new life.
@@ -49,10 +52,17 @@ internal sealed class PruningPlan(VaultReader vault, DateTimeOffset horizon)
             var earlier = old.Old.Where(stored => stored.Piece.Kind != PieceKind.Content && stored.Pack.Name.CompareTo(pack) < 0);
             _overrules[pack] = [.. EarlierThan(pack), .. earlier.Select(stored => stored.Pack.Name)];
         }
+
+        // Without the state that begins a new life, an earlier end with a higher sequence would outrank the end of that life.
+        var ends = old.Old.Where(stored => stored.Piece.Kind == PieceKind.Ended).Select(stored => stored.Pack.Name).ToList();
+        foreach (var pack in ends.Count == 0 ? [] : old.Old.Where(stored => stored.Piece.Kind == PieceKind.State).Select(stored => stored.Pack.Name))
+            _overrules[pack] = [.. EarlierThan(pack), .. ends.Where(end => end.CompareTo(pack) < 0)];
     }
 
     /// <summary>The packs that must be gone before a pack is deleted: it overrules pieces in them, which would count again without it.</summary>
     public IReadOnlyCollection<PackName> EarlierThan(PackName pack) => _overrules.GetValueOrDefault(pack) ?? [];
+
+    private bool IsRecentlyAccepted(VaultHistory history) => history.Pieces is [{ Piece.Kind: PieceKind.Accepted } first, ..] && first.Pack.Name.Time >= horizon;
 
     // Pieces that overlap leave no gap: two vault processes may have cut the same entries differently.
     private static bool HasGap(VaultHistory history)

@@ -30,11 +30,12 @@ internal sealed class PackRound
     private VerificationNote _note;
     private VerificationNote? _saved;
     private bool _hasStepped;
+    private int _retries;
 
     private PackRound(IVaultStore store, TimeProvider time, VerificationNote note) => (_store, _time, _reader, _note) =
         (store, time, new(new CheckedReads(store, maximumUnreadable: int.MaxValue)), note);
 
-    /// <summary>The packs that were found damaged, in the order of discovery. The list only grows.</summary>
+    /// <summary>The packs that were found damaged, in the order of discovery. Only <see cref="RetryAsync"/> removes any.</summary>
     public IReadOnlyList<DamagedPackException> Damaged => _damaged;
 
     /// <summary>Resumes the stored round. Packs that it found damaged are read again, because an operator may have put them back.</summary>
@@ -123,6 +124,32 @@ internal sealed class PackRound
         }
 
         return true;
+    }
+
+    /// <summary>Reads unreadable packs again, until one still fails. Each call begins with another one.</summary>
+    /// <returns>The names of those that are intact now.</returns>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async Task<IReadOnlySet<string>> RetryAsync(IEnumerable<DamagedPackException> known, CancellationToken cancellationToken)
+    {
+        var (unreadable, intact) = (known.Where(damage => damage.IsUnreadable).ToList(), new HashSet<string>(StringComparer.Ordinal));
+        var first = unreadable.Count == 0 ? 0 : _retries++ % unreadable.Count;
+        try
+        {
+            foreach (var damage in unreadable.Skip(first).Concat(unreadable.Take(first)))
+            {
+                if (!PackName.TryParse(damage.Pack, out var name))
+                    continue;
+                await _reader.VerifyAsync(new Pack(name, damage.Length, PackFooter.Omitted), cancellationToken);
+                intact.Add(damage.Pack);
+            }
+        }
+        catch (DamagedPackException)
+        {
+            // It stays among the known ones.
+        }
+
+        _damaged.RemoveAll(damage => intact.Contains(damage.Pack));
+        return intact;
     }
 
     /// <summary>Reads one pack out of turn, and adds it to <see cref="Damaged"/> if it is.</summary>

@@ -48,6 +48,7 @@ internal static class NodeBuilder
         services.Configure<HostOptions>(host => host.ShutdownTimeout = DrainTimeout);
         services.AddClock();
         builder.Logging.AddConsoleFormatter<TracedLogFormatter, ConsoleFormatterOptions>();
+        services.AddSingleton<LoggerFactory>().AddSingleton<ILoggerFactory, AliasingLoggerFactory>();
         services.AddSingleton<NodeStop>();
         services.AddNodeMetrics();
         services.AddNodeTraces(settings.Traces);

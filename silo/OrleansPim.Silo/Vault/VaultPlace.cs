@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
@@ -12,11 +13,11 @@ internal static class VaultPlace
 {
     /// <summary>Makes what reads and writes it; sends nothing.</summary>
     /// <exception cref="StartRefusedException">A folder lies inside the data folder, or the file of recovery keys is damaged.</exception>
-    public static LockedVault Open(NodeSettings settings, TimeProvider time) => new(
+    public static LockedVault Open(NodeSettings settings, TimeProvider time, ILogger? logger = null) => new(
         settings.Vault switch
         {
             { Azure: { } azure } => new AzureVaultStore(azure, time),
-            { S3: { } s3 } => new S3VaultStore(s3, time),
+            { S3: { } s3 } => new S3VaultStore(s3, time) { Logger = logger ?? NullLogger.Instance },
             _ => new VaultFolder(VaultPath.Of(settings.Node, settings.Vault)),
         },
         RecoveryKeyFile.Read(settings))

@@ -20,7 +20,8 @@ internal static class VaultServiceCollectionExtensions
     {
         services.AddSingleton<VaultMemory>();
         services.AddSingleton<VaultPruning>();
-        services.AddSingleton<IVaultStore>(node => VaultPlace.Open(settings, node.GetRequiredService<TimeProvider>()));
+        services.AddSingleton<IVaultStore>(
+            node => VaultPlace.Open(settings, node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<VaultKeeper>>()));
         if (settings.Node.Role is NodeRole.All or NodeRole.Silo)
             services.AddHostedService<WaitingPhones>();
         if (!settings.KeepsVault)

@@ -140,7 +140,7 @@ public sealed class GuardedHousehold : IAsyncDisposable
         var client = PhoneSteps.NewPhone(
             other.Gateway, await other.Administration.AddSubscriberAsync(Subscriber, "phone", TestContext.Current.CancellationToken));
         var answer = await client.TryPutContactAsync("new.vcf", new ContactSource(seed: 34).Take(1)[0].Text);
-        Assert.True(answer is { IsSuccessStatusCode: true });
+        Assert.True(answer is { IsSuccess: true });
         await other.StopAsync();
         return Keep("other", other);
     }

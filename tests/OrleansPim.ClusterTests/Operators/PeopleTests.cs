@@ -1,4 +1,3 @@
-using System.Text;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.TestKit;

@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using System.Text;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Clients;
 using OrleansPim.ClusterTests.Data;

@@ -59,7 +59,7 @@ internal sealed class Account(BackupWorld world, SubscriberId id)
             await world.PassAsync(TimeSpan.FromMilliseconds(_random.Pick([100, 600])));
         }
 
-        if (!_isDeleted && _random.Chance(0.12))
+        if (!_isDeleted && _random.Chance(0.12) && !world.IsPruning)
             await new SubscriberGarbage(process.Settings) { HistoryLimit = HistoryLimit }.CollectAsync(id, TimeSpan.Zero, CancellationToken.None);
         if (_copies.Count == 3)
             _copies.Dequeue();

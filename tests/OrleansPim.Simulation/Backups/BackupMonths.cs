@@ -17,6 +17,7 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
     private readonly SeededRandom _random = world.Regions.SplitRandom();
     private readonly ErasureCheck _erasure = new(world);
     private BackupProcess _backup = new(world, slot: 0);
+    private bool _isRewound;
 
     /// <summary>The subscribers whose ledgers do not continue the vault's history.</summary>
     public IReadOnlyCollection<string> Forked => _backup.Writer!.Forked;
@@ -36,6 +37,14 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
         }
 
         await SettleAsync();
+
+        // A ledger that was put back while its packs were unreadable left two histories that look like one with a gap. The operator decides.
+        var packs = await PackReplay.OpenAsync(world.Vault);
+        foreach (var account in accounts.Where(account => !world.HarmsPacks && Forked.Contains(account.Id.Value)).ToList())
+        {
+            if ((await packs.ReplayAsync(account.Ledger)).Lost.Count > 0)
+                await _backup.AcceptAsync();
+        }
     }
 
     private async Task InjectAsync()
@@ -55,6 +64,7 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
         if (_backup.HadRival)
             _backup.Process.Kill();
         _random.Pick(accounts).Rewind();
+        _isRewound = true;
     }
 
     private async Task VisitAsync()
@@ -120,6 +130,9 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
 
     private async Task PruneAsync()
     {
+        // A pruning learns of a fork only from the vault process, which needs one backup with all packs readable to find it.
+        if (_isRewound)
+            await SettleAsync();
         var (pruner, isBesideBackup) = (world.Start("pruner", PrunerSlot), _random.Chance(0.3));
         if (_random.Chance(0.3))
             world.Protected.UnionWith(world.Vault.In(PackName.Folder, RunManifest.FileFolder, BaseCatalog.Folder).Where(_ => _random.Chance(0.3)));
@@ -129,7 +142,9 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
             pruner.Vault.FatalChange = 1 + _random.Next(25);
         var work = new VaultPruner(pruner.Vault, pruner.Settings.Time, world.Retention) { Scratch = pruner.Scratch };
         var pruning = pruner.TryAsync(() => work.RunAsync(isDryRun: false, CancellationToken.None));
+        world.IsPruning = true;
         await Task.WhenAll(pruning, isBesideBackup ? VisitAsync() : Task.CompletedTask);
+        world.IsPruning = false;
         pruner.Kill();
         await world.PassAsync(TimeSpan.FromSeconds(1));
         world.Protected.Clear();
@@ -151,5 +166,7 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
                 throw new Violation("availability", $"No complete backup in {run} runs, although the vault and the regions answer.");
             await world.PassAsync(TimeSpan.FromMinutes(5));
         }
+
+        _isRewound = false;
     }
 }

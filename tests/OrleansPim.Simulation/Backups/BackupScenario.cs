@@ -47,7 +47,7 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
         if (!(isInPacks && content.IsSupersetOf(state?.Chunks() ?? [])) && !world.HarmsPacks)
         {
             throw new Violation("backup", $"After a complete backup, the packs lack {(isInPacks ? "content" : "the state")} of {account.Id} at entry "
-                + $"{chain.Sequence}. They end at {replay.Chain.Sequence}, and have lost [{string.Join(", ", replay.Lost)}].");
+                + $"{chain.Sequence}. They end at {replay.Chain.Sequence}. {await packs.DescribeAsync(account.Ledger)}");
         }
 
         // A run may have a copy of a state whose pack is damaged.
@@ -56,6 +56,7 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
         {
             Replay = replay,
             Content = content,
+            UndamagedChain = written.Lost.Count == 0 && written.Chain.Sequence > 0 && written.Chain != chain ? written.Chain : null,
             Beginning = Math.Max(replay.Beginning?.Chain.Sequence ?? 0, written.Beginning?.Chain.Sequence ?? 0),
             IsInPacks = isInPacks && content.IsSupersetOf(state?.Chunks() ?? []),
             IsDisputed = account.WasReplaced && replay.Beginning?.Chain != history.Tip && !chains.Contains(history.Tip),

@@ -43,6 +43,9 @@ internal sealed class BackupWorld
 
     public int RangeLength { get; }
 
+    /// <summary>Whether a pruning runs. Garbage is collected without the usual grace, so it must wait for the backup that follows.</summary>
+    public bool IsPruning { get; set; }
+
     /// <summary>The full restore that is in progress.</summary>
     public ClusterRecovery? Recovery { get; private set; }
 

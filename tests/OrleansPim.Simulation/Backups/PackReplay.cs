@@ -33,6 +33,15 @@ internal sealed class PackReplay(VaultIndex index, PackReader packs)
         return replay;
     }
 
+    /// <summary>Describes a history and its replay, for a failure's message.</summary>
+    public async Task<string> DescribeAsync(LedgerId id, DateTimeOffset? time = null)
+    {
+        var (history, replay) = (Of(id).At(time), await ReplayAsync(id, time));
+        return $"Pieces: {TextOf(history.Pieces)}; others: {TextOf(history.Others)}; {replay.Unreadable.Count} unreadable; lost: [{string.Join(", ", replay.Lost)}].";
+
+        static string TextOf(IEnumerable<StoredPiece> pieces) => string.Join(", ", pieces.Select(one => $"{one.Piece.Kind} {one.Piece.First}-{one.Piece.Last}"));
+    }
+
     /// <summary>Those of some content chunks that can be read.</summary>
     public async Task<HashSet<BlobHash>> FindIntactAsync(LedgerId id, IEnumerable<BlobHash> chunks)
     {

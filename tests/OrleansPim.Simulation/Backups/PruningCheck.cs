@@ -55,8 +55,16 @@ internal sealed class PruningCheck(BackupWorld world, IReadOnlyList<Account> acc
         if (await FindAsync(before, id, time) is not { } was)
             return false;
         var (state, moment) = (await FindAsync(after, id, time), time is null ? "its newest state" : $"its state of {time:u}");
+
+        // The next entry was in a damaged pack, and the pruning found its copy in a run.
+        if (state?.Sequence > was.Sequence && (await before.ReplayAsync(id, time)).LastCommon == was.Sequence)
+            return false;
         if (state is null || PackReplay.DigestOf(state) != PackReplay.DigestOf(was))
-            throw new Violation("pruning", $"{id.Value}: {moment} was that of entry {was.Sequence}, and is now {state?.Sequence.ToString() ?? "lost"}.");
+        {
+            throw new Violation("pruning", $"{id.Value}: {moment} was that of entry {was.Sequence}, and is now {state?.Sequence.ToString() ?? "lost"}. "
+                + await after.DescribeAsync(id, time));
+        }
+
         await CompareContentAsync(id, before, after, [.. was.Chunks()], $"of {moment}");
         return true;
     }

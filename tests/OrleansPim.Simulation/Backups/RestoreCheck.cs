@@ -34,6 +34,12 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
             return;
         }
 
+        if (world.HarmsPacks && ledger is not null && account.UndamagedChain is { } undamaged && await ContainsAsync(subscriber, ledger, undamaged))
+        {
+            world.Reach("a cache has what damaged packs lack");
+            return;
+        }
+
         if (account.State is null && ledger is not null)
             throw new Violation("resurrection", $"{_id} was erased, and is back after the restore.");
         if (account.State is null)
@@ -61,10 +67,14 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
         await register.HealAsync(TimeSpan.FromSeconds(2), CancellationToken.None);
     }
 
+    private static async Task<bool> ContainsAsync(SubscriberLedger subscriber, Ledger<SubscriberState> ledger, EntryChain entry) =>
+        ledger.Head.Beginning is { } first && first.Sequence >= entry.Sequence
+            ? new EntryChain(first.Sequence, BlobHash.Of(first.LastHash)) == entry
+            : await subscriber.Blobs.ContainsAsync(ledger.Head, entry, CancellationToken.None);
+
     private async Task CheckStateAsync(SubscriberLedger subscriber, Ledger<SubscriberState> ledger, SubscriberState state)
     {
-        var beginsThere = ledger.Head.Beginning is { } first && new EntryChain(first.Sequence, BlobHash.Of(first.LastHash)) == account.Chain;
-        if (!beginsThere && !await subscriber.Blobs.ContainsAsync(ledger.Head, account.Chain, CancellationToken.None))
+        if (!await ContainsAsync(subscriber, ledger, account.Chain))
             throw new Violation("restore", $"The restored ledger of {_id} ends at {ledger.Head.Sequence}, and lacks the backup's entry {state.Sequence}.");
         if (PackReplay.DigestOf(await ledger.ReplayAsync(state.Sequence, CancellationToken.None)) != PackReplay.DigestOf(state))
             throw new Violation("restore", $"{_id} is restored to another state than the backup has at entry {state.Sequence}.");

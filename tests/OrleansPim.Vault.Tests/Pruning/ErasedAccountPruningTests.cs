@@ -43,6 +43,31 @@ public sealed class ErasedAccountPruningTests : IDisposable
         Assert.False((await _vault.ReadIndexAsync()).Subscribers["bob"].HasData);
     });
 
+    /// <summary>The first end stays beside a fork. Without the second life's state, the second end would not count.</summary>
+    [Fact]
+    public Task The_state_that_begins_a_new_life_stays_while_the_earlier_end_does() => GrainScheduler.RunAsync(async () =>
+    {
+        var ann = new VaultedSubscriber(_cluster, _vault.Store);
+        await ann.World.ProvisionAsync();
+        await _vault.CreateAsync();
+        var (bob, state, entries) = (new LedgerId("bob"), PackWriter.RecordsOf(await ann.ReadAsync()), VaultSample.NewEntries("bob", 5));
+        await AddAsync(pack =>
+        {
+            pack.End(bob, entries[4].Chain, key: null);
+            pack.Add(new LedgerId("eve"), PieceKind.Fork, [VaultSample.NewEntries("eve", 1)[0]]);
+        });
+        await AddAsync(pack => pack.Add(bob, entries[1].Chain, _cluster.Time.GetUtcNow(), state));
+        await AddAsync(pack => pack.Add(new LedgerId("carl"), entries[0].Chain, _cluster.Time.GetUtcNow(), state));
+        _cluster.Time.Advance(TimeSpan.FromDays(400));
+        await AddAsync(pack => pack.Add(bob, PieceKind.Entries, [entries[2]]));
+        await AddAsync(pack => pack.End(bob, entries[2].Chain, key: null));
+        await AddAsync(pack => pack.Add(bob, entries[0].Chain, _cluster.Time.GetUtcNow(), state));
+
+        Assert.NotEqual(0, (await new VaultPruner(_vault.Store, _cluster.Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop)).Packs);
+
+        Assert.Empty((await _vault.ReadIndexAsync()).Subscribers["bob"].Others);
+    });
+
     /// <summary>With a retention of 30 days, the end is old before the key sheets may go.</summary>
     [Fact]
     public Task The_end_of_an_id_that_has_a_new_life_stays_until_its_key_is_erased() => GrainScheduler.RunAsync(async () =>

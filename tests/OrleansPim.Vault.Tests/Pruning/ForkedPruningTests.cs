@@ -2,12 +2,14 @@ using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Content;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.State;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Restoring;
 
 namespace OrleansPim.Tests.Vault.Pruning;
 
@@ -56,6 +58,47 @@ public sealed class ForkedPruningTests : IDisposable
         var regions = new RestoredRegions(_vault.Store);
         Assert.Equal(await _ann.ReadContentsAsync(), await (await regions.RunAsync()).ReadContentsAsync());
         Assert.DoesNotContain(regions.Lacks, lack => lack.StartsWith("ann", StringComparison.Ordinal));
+    });
+
+    /// <summary>Bob's pack stays, and names a predecessor that the first pruning replaced.</summary>
+    [Fact]
+    public Task A_pruned_pack_is_not_missed_after_its_replacement_is_pruned_too() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.KeepAsync();
+        var (tip, state) = ((await _vault.ReadIndexAsync()).Subscribers["ann"].Tip, PackWriter.RecordsOf(await _ann.ReadAsync()));
+        await AddAsync(pack => pack.Add(new LedgerId("bob"), PieceKind.Fork, [VaultSample.NewEntries("bob", 1)[0]]));
+        for (var year = 0; year < 3; year++)
+        {
+            Time.Advance(TimeSpan.FromDays(400));
+            await AddAsync(pack => pack.Add(new LedgerId($"dora{year}"), tip, Time.GetUtcNow(), state));
+
+            Assert.NotEqual(0, (await PruneAsync()).Packs);
+
+            Assert.Empty((await _vault.ReadIndexAsync()).Missing);
+        }
+    });
+
+    [Fact]
+    public Task Old_packs_are_pruned_after_a_recent_acceptance_and_the_overruled_history_can_still_be_restored() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        var (accepted, ann) = (PackWriter.RecordsOf(await _ann.ReadAsync()), new LedgerId("ann"));
+        await _ann.ChangeAsync("overruled");
+        await _ann.PutPhotoAsync();
+        await _ann.KeepAsync();
+        Time.Advance(TimeSpan.FromDays(400));
+        var before = Time.GetUtcNow().AddDays(-1);
+        await AddAsync(pack => pack.Add(ann, VaultSample.NewEntries("ann", 1)[0].Chain, Time.GetUtcNow(), accepted, "old copy"));
+
+        Assert.Equal(1, (await PruneAsync()).Packs);
+
+        var history = (await _vault.ReadIndexAsync()).Subscribers["ann"];
+        var replay = new HistoryReplay(new PackReader(_vault.Store), history.At(before), SubscriberState.Empty, new HistoryMoment(null, before));
+        await replay.RunAsync(Stop);
+        Assert.Equal(await _ann.ReadContentsAsync(), VaultedSubscriber.ContentsOf(replay.Past!));
+        Assert.Equal(replay.Past!.Chunks(), history.Content.Keys);
+        Assert.Equal((1, 0), (history.Tip.Sequence, history.Others.Count));
     });
 
     /// <summary>What is inside it has rotted, and no region has it any more.</summary>

@@ -36,6 +36,25 @@ public sealed class ResumedPruningTests : IDisposable
         Assert.Equal(isUploaded ? 1 : 0, (await _vault.ReadIndexAsync()).Subscribers["ann"].Content.Count);
     });
 
+    /// <summary>The backup counts on the old pack, the pruning has not seen that backup, and the vault process restarts.</summary>
+    [Fact]
+    public Task A_photo_that_is_uploaded_again_during_a_pruning_is_backed_up_after_a_restart() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await UploadAndDeleteAsync();
+        _ann.World.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _ann.ChangeAsync("bob");
+        await _ann.KeepAsync();
+        var oldest = (await _vault.ReadIndexAsync()).Packs[0].Name.Path;
+
+        var store = new WatchedVault(_vault.Store) { BeforeDelete = name => name == oldest ? UploadAndDeleteAsync() : Task.CompletedTask };
+        Assert.Equal(1, (await PruneAsync(store)).Packs);
+        Assert.Empty((await _vault.ReadIndexAsync()).Subscribers["ann"].Content);
+        await _ann.KeepAsync();
+
+        Assert.Single((await _vault.ReadIndexAsync()).Subscribers["ann"].Content);
+    });
+
     private async Task UploadAndDeleteAsync()
     {
         await _ann.PutPhotoAsync();

@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
-using OrleansPim.Replication.Blobs;
+using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Stores.Cloud;
@@ -17,7 +17,7 @@ namespace OrleansPim.Silo.Vault.Stores;
 /// Every file is made by one request that refuses to overwrite (<c>If-None-Match: *</c>), so Object Lock may keep what is there, and a policy of the bucket may refuse whatever
 /// else would write. The client repeats requests: a file's name tells its content, so it does no harm if the first one was carried out.
 /// </remarks>
-internal sealed class S3VaultStore : IPrunableVault, IDisposable
+internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
 {
     /// <summary>How often a file is sent while others make the same one.</summary>
     private const int MaximumConflicts = 5;
@@ -49,6 +49,8 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     }
 
     public string Place { get; }
+
+    public ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>How many files one request lists; 1,000 at most, which is the default.</summary>
     public int PageSize { get; init; } = 1_000;
@@ -100,13 +102,11 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
         "written", "s3:PutObject", async () =>
     {
         RefuseIfReadingHidden();
+        if (!_isProbed)
+            await ProbeAsync(cancellationToken);
 
-        // A name with its content's hash is only ever overwritten with the same bytes. So an existing vault continues on a server that ignores the
-        // condition, and no new one begins there: the names of its first files have no hash.
-        var isHashed = name.Split('/', '-', '.').Any(part => BlobHash.TryParse(part, out _));
-        if (!_isProbed && !(_isIgnored && isHashed))
-            await ProbeAsync(mayIgnore: isHashed, cancellationToken);
-        return await TryPutAsync(name, content, cancellationToken);
+        // Reading first leaves only the race of two processes that create the same file at once.
+        return !(_isIgnored && await ReadAsync(name, 0, 1, cancellationToken) is not null) && await TryPutAsync(name, content, cancellationToken);
     }, cancellationToken);
 
     /// <inheritdoc/>
@@ -147,7 +147,7 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     }
 
     // The file stays, because the vault process may not delete. Concurrent probes are harmless: every second write must fail.
-    private async Task ProbeAsync(bool mayIgnore, CancellationToken cancellationToken)
+    private async Task ProbeAsync(CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte>[] content = ["This file checks that the server refuses to overwrite it.\n"u8.ToArray()];
         try
@@ -155,24 +155,25 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
             if (!await TryPutAsync(ProbeName, content, cancellationToken))
             {
                 if (await ReadAsync(ProbeName, 0, 1, cancellationToken) is null)
-                    throw Unfit("refuses", "even for a new file");
+                    throw Unfit("even for a new file");
             }
             else if (await TryPutAsync(ProbeName, content, cancellationToken))
             {
-                _isIgnored = mayIgnore ? true : throw Unfit("ignores", "so it would overwrite backups");
-                return;
+                // Backups on such a server are better than none.
+                _isIgnored = true;
+                LogIgnored(Logger, Place);
             }
         }
         catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.NotImplemented || failure.ErrorCode == "NotImplemented")
         {
-            throw Unfit("refuses", "as not implemented");
+            throw Unfit("as not implemented");
         }
 
         _isProbed = true;
     }
 
-    private VaultUnavailableException Unfit(string verb, string detail) => new(
-        $"The vault {Place} cannot be written. Its server {verb} the condition 'If-None-Match: *' ({detail}). "
+    private VaultUnavailableException Unfit(string detail) => new(
+        $"The vault {Place} cannot be written. Its server refuses the condition 'If-None-Match: *' ({detail}). "
         + "Check that no proxy changes that header, or move the vault to a provider that supports it (docs/s3.md, \"Which stores qualify\").");
 
     private async Task<bool> TryPutAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
@@ -237,6 +238,10 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
             };
         }
     }
+
+    [LoggerMessage(5340, LogLevel.Warning, "The server of the vault {Place} ignores the condition 'If-None-Match: *', so it does not protect backups from being "
+        + "overwritten. Backups continue. Check that no proxy removes that header, or move the vault to a provider that supports it (docs/s3.md).")]
+    private static partial void LogIgnored(ILogger logger, string place);
 
     private static string AdviceFor(RegionUnavailableException failure) => failure.Reason switch
     {

@@ -5,14 +5,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
 /// <summary>Keeps what the gateway logs as an operator sees it by default: from information up.</summary>
-internal sealed class GatewayLog : ILoggerProvider
+internal sealed class GatewayLog(string category = "OrleansPim.Gateway") : ILoggerProvider
 {
     private readonly ConcurrentQueue<string> _lines = new();
 
     public IReadOnlyList<string> Lines => [.. _lines];
 
     public ILogger CreateLogger(string categoryName) =>
-        categoryName.StartsWith("OrleansPim.Gateway", StringComparison.Ordinal) || categoryName.StartsWith("OrleansPim.Portal", StringComparison.Ordinal)
+        categoryName.StartsWith(category, StringComparison.Ordinal) || categoryName.StartsWith("OrleansPim.Portal", StringComparison.Ordinal)
             ? new Logger(_lines)
             : NullLogger.Instance;
 

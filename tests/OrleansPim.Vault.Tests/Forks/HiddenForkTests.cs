@@ -1,0 +1,71 @@
+using OrleansPim.Replication.Ledger;
+using OrleansPim.TestKit;
+using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Intake;
+using OrleansPim.Vault.Packs;
+
+namespace OrleansPim.Tests.Vault.Forks;
+
+/// <summary>Goal: a rollback is found even if the tip in the vault does not show it. Method: packs that are unreadable, or overlap.</summary>
+public sealed class HiddenForkTests : IDisposable
+{
+    private static readonly Dictionary<string, byte[]> NoSecrets = [];
+
+    private readonly VaultSample _vault = new();
+    private readonly SimulatedCluster _cluster = new(3, seed: 68);
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _vault.Dispose();
+
+    [Fact]
+    public Task A_pack_that_becomes_readable_again_reveals_a_fork() => GrainScheduler.RunAsync(async () =>
+    {
+        var later = await RollBackAfterAsync(ann => ann.KeepAsync());
+        var lastPack = (await _vault.ReadIndexAsync()).Newest!.Name.Path;
+        var store = new WatchedVault(_vault.Store) { IsUnreadable = name => name == lastPack };
+        await using var writer = await VaultWriter.OpenAsync(later.World.Ledger.Settings, store, VaultSample.Deployment, Stop);
+        await writer.RunAsync(NoSecrets, Stop);
+        Assert.False(await writer.VerifyAsync(Stop));
+        Assert.Empty(writer.Forked);
+
+        store.IsUnreadable = _ => false;
+        Assert.True(await writer.VerifyAsync(Stop));
+        await writer.RunAsync(NoSecrets, Stop);
+
+        Assert.Equal(["ann"], writer.Forked);
+        Assert.Empty(writer.Index.Damaged);
+    });
+
+    /// <summary>A second vault process stored the whole history in one piece, which begins before the tip.</summary>
+    [Fact]
+    public Task Entries_that_overlap_the_tip_reveal_a_fork() => GrainScheduler.RunAsync(async () =>
+    {
+        var later = await RollBackAfterAsync(async ann =>
+        {
+            var head = (await ann.World.Ledger.OpenAsync(Stop)).Head;
+            var pack = new PackWriter(_vault.Store, VaultSample.Deployment, (await _vault.ReadIndexAsync()).Newest, await _vault.OpenKeysAsync());
+            pack.Add(new LedgerId("ann"), PieceKind.Entries, [.. head.Tail.Select(Entry.Read)]);
+            await pack.WriteAsync(_cluster.Time.GetUtcNow(), Stop);
+        });
+
+        Assert.Equal(["ann"], await later.KeepAsync());
+    });
+
+    // Backs up one change in the given way, rolls it back, and makes another.
+    private async Task<VaultedSubscriber> RollBackAfterAsync(Func<VaultedSubscriber, Task> backUp)
+    {
+        var (ann, later) = (new VaultedSubscriber(_cluster, _vault.Store), new VaultedSubscriber(_cluster, _vault.Store));
+        await ann.World.ProvisionAsync();
+        await ann.KeepAsync();
+        var old = _cluster.Stores.Select(store => store.TakeSnapshot()).ToList();
+        await ann.ChangeAsync("lost");
+        await backUp(ann);
+        for (var region = 0; region < old.Count; region++)
+            _cluster.Stores[region].Restore(old[region]!);
+        await later.ChangeAsync("tom");
+        await _cluster.DriveAsync(later.World.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+        return later;
+    }
+}
