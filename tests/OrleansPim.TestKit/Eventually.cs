@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Time.Testing;
-
 namespace OrleansPim.TestKit;
 
 /// <summary>Polls for a condition that depends on another thread or process, which a fake clock does not control.</summary>
@@ -35,7 +33,7 @@ public static class Eventually
 
     /// <summary>Advances a fake clock in steps until a condition holds. Between the steps, other threads get real time to follow.</summary>
     /// <exception cref="TimeoutException">The condition did not hold in time.</exception>
-    public static async Task AdvanceUntilAsync(this FakeTimeProvider clock, TimeSpan step, string what, Func<bool> condition)
+    public static async Task AdvanceUntilAsync(this TestClock clock, TimeSpan step, string what, Func<bool> condition)
     {
         for (var begun = TimeProvider.System.GetTimestamp(); !condition(); await Task.Delay(StepPause, TimeProvider.System))
         {

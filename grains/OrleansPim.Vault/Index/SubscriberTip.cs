@@ -38,6 +38,9 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     /// <summary>The ids of the keys that the pieces need.</summary>
     public IReadOnlyList<string> Keys { get; private set; } = [];
 
+    /// <summary>Whether data follows the account's end, as after a backup that could not read the pack with that end. It must be ended again.</summary>
+    public bool IsRepeated => IsEnded && Keys.Count > 0;
+
     /// <summary>The number of pieces that a restore of the subscriber has to index.</summary>
     public int Pieces { get; private set; }
 

@@ -23,7 +23,7 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyR
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var gone = regions.Time.GetUtcNow() - AccountRemoval.Grace - ClockMargin;
-        foreach (var history in tips.Subscribers.Values.Where(history => !history.IsEnded && history.DeletedAt <= gone).ToList())
+        foreach (var history in tips.Subscribers.Values.Where(history => history.IsEnded ? history.IsRepeated : history.DeletedAt <= gone).ToList())
         {
             if (!await IsGoneAsync(history, gone, cancellationToken))
                 continue;

@@ -135,11 +135,11 @@ internal sealed class VaultWriter : IAsyncDisposable
                 postponed.Add(change.Ledger.Value, reason);
         });
         await sink.FlushAsync(cancellationToken);
-        if (await _keys.NeedsRenewalAsync(startedAt, cancellationToken))
-        {
+        var needsRenewal = await _keys.NeedsRenewalAsync(startedAt, cancellationToken);
+        if (needsRenewal || Index.Tips.Subscribers.Values.Any(tip => tip.IsRepeated))
             await new AccountEnding(regions, Index.Tips, _keys, sink).RunAsync(cancellationToken);
+        if (needsRenewal)
             await _keys.RenewAsync(startedAt, cancellationToken);
-        }
 
         // Only now is it in the vault.
         foreach (var change in changes.Where(change => !postponed.ContainsKey(change.Ledger.Value)))

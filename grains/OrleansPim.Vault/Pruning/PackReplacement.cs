@@ -105,9 +105,15 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
             return await TryKeepAsync(history.Subscriber, content, now, cancellationToken);
 
         var (replay, named) = (new HistoryReplay(source.Packs, history, SubscriberState.Empty, new HistoryMoment(last.Last, null)), new HashSet<BlobHash>());
+        var (at, isReached) = (new EntryChain(last.Last, hash), false);
         await foreach (var run in replay.ReadAsync(cancellationToken))
+        {
             named.UnionWith(run.Where(entry => entry.Sequence > last.Last).SelectMany(SubscriberState.ContentOf));
-        if (replay.LastCommon < last.Last || replay.Past?.Sequence != last.Last)
+            isReached |= run.Any(entry => entry.Chain == at);
+        }
+
+        // The piece may belong to another history with the same sequences, whose hash must not label this state.
+        if (!(isReached || replay.Beginning?.Chain == at) || replay.LastCommon < last.Last || replay.Past?.Sequence != last.Last)
             return false;
 
         // What a later state, an accepted fork or a lost entry names is not known, so all content stays then.
@@ -123,7 +129,7 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
         // An interrupted pruning may have written the state already.
         if (replay.Unreadable.Count == 0 && states.Exists(stored => stored.Piece.LastHash == hash))
             return true;
-        var (at, records) = (new EntryChain(last.Last, hash), PackWriter.RecordsOf(replay.Past));
+        var records = PackWriter.RecordsOf(replay.Past);
         if (history == current)
             await AddAsync(pack => pack.Add(history.Subscriber, at, time, records), now, cancellationToken);
         else if (current.At(time) == history && records.CalculateSize() <= MaximumFormerLength)

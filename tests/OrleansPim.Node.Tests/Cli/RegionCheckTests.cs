@@ -82,7 +82,7 @@ public sealed class RegionCheckTests(S3Fixture s3) : IDisposable
     private static void AssertFailed(CommandLine result, string cause)
     {
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains(cause, result.Output, StringComparison.Ordinal);
+        Assert.True(result.Output.Contains(cause, StringComparison.Ordinal), result.Output);
     }
 
     private Task<CommandLine> CheckAsync(S3Process server, string bucket) => RunAsync(

@@ -1,4 +1,5 @@
 using OrleansPim.Grains.Accounts;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
@@ -114,6 +115,25 @@ public sealed class AccountEndingTests : IDisposable
         }
 
         Assert.True((await _vault.ReadIndexAsync()).Subscribers["ann"].IsEnded);
+    });
+
+    /// <summary>As after a backup that could read neither the history nor its end.</summary>
+    [Fact]
+    public Task History_that_is_backed_up_again_after_the_end_is_ended_again() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 42);
+        var (index, keys) = (await _vault.ReadIndexAsync(), await _vault.OpenKeysAsync());
+        keys.Forget(index.EndedKeys);
+        var again = new PackWriter(_vault.Store, VaultSample.Deployment, index.Newest, keys);
+        again.Add(new LedgerId("ann"), PieceKind.Entries, VaultSample.NewEntries("ann", 2));
+        var key = (await again.WriteAsync(Time.GetUtcNow(), Stop)).Footer.Pieces[0].Key;
+
+        await _ann.KeepAsync();
+
+        var history = (await _vault.ReadIndexAsync()).Subscribers["ann"];
+        Assert.Contains(key, history.EndedKeys);
+        Assert.Empty(history.Others);
     });
 
     private async Task<(Pack Pack, PackPiece Piece)> LiveAndDeleteAsync()

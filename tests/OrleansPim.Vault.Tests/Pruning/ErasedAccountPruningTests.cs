@@ -35,6 +35,7 @@ public sealed class ErasedAccountPruningTests : IDisposable
         await AddAsync(pack => pack.End(bob, entries[2].Chain, key: null));
         await AddAsync(pack => pack.Add(bob, entries[0].Chain, _cluster.Time.GetUtcNow(), state));
         await AddAsync(pack => pack.End(bob, entries[0].Chain, key: null));
+        await AddAsync(pack => pack.Add(new LedgerId("dora"), entries[0].Chain, _cluster.Time.GetUtcNow(), state));
         _cluster.Time.Advance(TimeSpan.FromDays(400));
         await AddAsync(pack => pack.Add(new LedgerId("carl"), entries[0].Chain, _cluster.Time.GetUtcNow(), state));
 

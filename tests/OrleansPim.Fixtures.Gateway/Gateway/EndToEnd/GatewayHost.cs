@@ -40,6 +40,9 @@ public sealed class GatewayHost : IAsyncLifetime
     /// <summary>The regions and their faults.</summary>
     public SimulatedCluster Cluster { get; init; } = new(regions: 3, seed: 7);
 
+    /// <summary>A new subscriber waits this long for a region that is gone, so a fixture that creates many without a region shortens it.</summary>
+    public TimeSpan ReplicaTimeout { get; init; } = PimClientOptions.LongestPatience;
+
     /// <summary>The host whose cluster this one joins as a further silo; <see langword="null"/> if it is a cluster of its own.</summary>
     public GatewayHost? First { get; init; }
 
@@ -121,10 +124,10 @@ public sealed class GatewayHost : IAsyncLifetime
     }
 
     // The regions are in memory and fail at once, so only a busy machine could reach a timeout or cause a hedged call.
-    private static void UsePatientTimeouts(IServiceCollection services)
+    private void UsePatientTimeouts(IServiceCollection services)
     {
         var timeout = PimClientOptions.LongestPatience;
-        services.Configure<PimGrainsOptions>(grains => grains.Register.ReplicaTimeout = timeout);
+        services.Configure<PimGrainsOptions>(grains => grains.Register.ReplicaTimeout = ReplicaTimeout);
         services.Configure<PimClientOptions>(client => client.AnswerPatience = timeout);
         services.Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = 2 * timeout);
         services.Configure<ClusterMembershipOptions>(membership => membership.NumMissedProbesLimit = 100);

@@ -5,9 +5,9 @@ namespace OrleansPim.Tests.Gateway.Sharing;
 /// <summary>One cluster of two silos, each with a gateway, on two regions of three. A subscriber lives in the silo at which it was made.</summary>
 public sealed class TwoSilos : IAsyncLifetime
 {
-    public TwoSilos() => Second = new GatewayHost { Cluster = First.Cluster, First = First };
+    public TwoSilos() => Second = new GatewayHost { Cluster = First.Cluster, First = First, ReplicaTimeout = First.ReplicaTimeout };
 
-    public GatewayHost First { get; } = new();
+    public GatewayHost First { get; } = new() { ReplicaTimeout = TimeSpan.FromSeconds(5) };
 
     public GatewayHost Second { get; }
 

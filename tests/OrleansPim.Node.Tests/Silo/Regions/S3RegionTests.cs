@@ -55,7 +55,8 @@ public sealed class S3RegionTests(S3Fixture s3)
     public async Task Node_serves_with_a_bucket_and_starts_again_after_it_was_deleted()
     {
         var bucket = await s3.NewBucketAsync();
-        await using var node = new RunningNode { MoreArguments = [.. Bucket("Regions:1", $"Endpoint={bucket.Endpoint} Bucket={bucket.Bucket}")] };
+        var settings = $"Endpoint={bucket.Endpoint} Bucket={bucket.Bucket} NetworkTimeoutMilliseconds={bucket.NetworkTimeoutMilliseconds}";
+        await using var node = new RunningNode { MoreArguments = [.. Bucket("Regions:1", settings)] };
         await node.InitializeAsync();
         Assert.Equal(0, (await CommandLine.RunAsync(node, "subscriber", "add", "ann")).ExitCode);
         await AwaitRegionsAsync(node, "SeaweedFS, which acknowledges a write before it is on disk");
