@@ -21,16 +21,14 @@ internal sealed partial class UpgradeWatch(
     NodeSettings settings,
     TimeProvider time,
     ILogger<UpgradeWatch> logger,
-    VaultContact? vault = null) : PeriodicWatch(Interval, time)
+    VaultContact? vault = null) : IPeriodicJob
 {
-    /// <summary>The time between two checks; each one lists a folder in every region.</summary>
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
-
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(20);
 
-    private readonly TimeProvider _time = time;
-    private readonly ILogger _logger = logger;
     private volatile IReadOnlyList<string> _obstacles = ["This silo has not yet checked for older processes."];
+
+    /// <summary>Each check lists a folder in every region.</summary>
+    public TimeSpan Period => TimeSpan.FromSeconds(30);
 
     /// <summary>The result of the last check; <see langword="null"/> until the configuration has been read.</summary>
     public UpgradeReport? Report => supervisor.Configuration is null ? null
@@ -38,7 +36,7 @@ internal sealed partial class UpgradeWatch(
         : new UpgradeReport(Finalized: false, _obstacles);
 
     /// <inheritdoc/>
-    public override async Task LookAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (!regions.IsUpgradeFinalized)
             await CheckAsync(cancellationToken);
@@ -62,7 +60,7 @@ internal sealed partial class UpgradeWatch(
     // A check that fails is an obstacle too: no answer never counts as "no older process".
     private async Task<IReadOnlyList<string>> CheckAsync(CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(CheckTimeout, _time);
+        using var timeout = new CancellationTokenSource(CheckTimeout, time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -109,5 +107,5 @@ internal sealed partial class UpgradeWatch(
     private partial void LogFinalized();
 
     [LoggerMessage(5576, LogLevel.Debug, "The check for processes of older versions failed: {Reason}")]
-    protected override partial void LogUnknown(string reason);
+    private partial void LogUnknown(string reason);
 }

@@ -1,16 +1,16 @@
 using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Diagnoses;
 
 /// <summary>Has every region judged once a second, and tells the log when a diagnosis begins and when it ends.</summary>
 /// <remarks>Readers may be many, looks are one at a time.</remarks>
-internal sealed partial class DiagnosisWatch(SignReader signs, RegionSet regions, TimeProvider time, ILogger<DiagnosisWatch> logger) : BackgroundService
+internal sealed partial class DiagnosisWatch(SignReader signs, RegionSet regions, TimeProvider time, ILogger<DiagnosisWatch> logger) : IPeriodicJob
 {
-    /// <summary>The time between two looks.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-
     private readonly Lock _gate = new();
     private volatile IReadOnlyList<RegionDiagnosis>? _diagnoses;
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
 
     /// <summary>What ails each region, in the order of the configuration.</summary>
     public IReadOnlyList<RegionDiagnosis> Diagnoses => _diagnoses ?? Look();
@@ -30,22 +30,7 @@ internal sealed partial class DiagnosisWatch(SignReader signs, RegionSet regions
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            try
-            {
-                Look();
-            }
-            catch (Exception exception)
-            {
-                // A fault of ours in it must not end the node, which serves all the same.
-                LogBroke(exception);
-            }
-        }
-    }
+    public Task RunAsync(CancellationToken cancellationToken) => Task.FromResult(Look());
 
     private RegionDiagnosis Compare(RegionDiagnosis? before, RegionDiagnosis now)
     {
@@ -63,7 +48,4 @@ internal sealed partial class DiagnosisWatch(SignReader signs, RegionSet regions
 
     [LoggerMessage(5031, LogLevel.Information, "Region {Region} is no longer {Kind}, after {Duration}.")]
     private partial void LogEnds(RegionName region, string kind, TimeSpan duration);
-
-    [LoggerMessage(5032, LogLevel.Critical, "Diagnosing the regions failed because of a bug; will retry.")]
-    private partial void LogBroke(Exception exception);
 }

@@ -3,6 +3,7 @@ using OrleansPim.Silo.Faults.Drills;
 using OrleansPim.Silo.Monitoring;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Monitoring.Metrics;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Settings;
@@ -22,17 +23,15 @@ internal static class AdministrationServiceCollectionExtensions
         services.AddSecurity(settings.Node);
         services.AddSingleton<Readiness>();
         services.AddSingleton<SignReader>();
-        services.AddSingleton<DiagnosisWatch>();
-        services.AddHostedService(node => node.GetRequiredService<DiagnosisWatch>());
-        services.AddHostedService<AccountWatch>();
+        services.AddPeriodicJob<DiagnosisWatch>();
+        services.AddPeriodicJob<AccountWatch>();
         services.AddSingleton<RegionReporter>();
         services.AddSubscribers(settings.Node.Role);
         services.AddSingleton<DrillRecord>();
         services.AddSingleton<AdministrationServer>();
         services.AddHostedService(node => node.GetRequiredService<AdministrationServer>());
         services.AddSingleton<CommitMeter>();
-        services.AddSingleton<NodeHistory>();
         services.AddSingleton<StatusReader>();
-        services.AddHostedService(node => node.GetRequiredService<NodeHistory>());
+        services.AddPeriodicJob<NodeHistory>();
     }
 }

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using OrleansPim.Gateway;
 using OrleansPim.Portal;
 using OrleansPim.Silo.Monitoring.Health;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.Settings.Secrets;
@@ -49,6 +50,6 @@ internal static class GatewayHosting
         builder.Services.AddHostedService(node => node.GetRequiredService<AdministrationServer>());
         builder.AddOrleansClient(settings);
         builder.Services.AddGateway(settings);
-        builder.Services.AddHostedService<ProcessBeat>();
+        builder.Services.AddPeriodicJob<ProcessBeat>();
     }
 }

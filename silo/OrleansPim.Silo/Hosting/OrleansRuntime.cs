@@ -8,6 +8,7 @@ using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Register;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Cluster.Placement;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
 
@@ -91,7 +92,7 @@ internal static class OrleansRuntime
         client.Services.AddSingleton(node => new NamedSilos(
             [.. settings.Gateway.Silos.Select(SiloPlace.Find).OfType<SiloPlace>()], node.GetRequiredService<TimeProvider>(), node.GetRequiredService<IOptions<GatewayOptions>>()));
         client.Services.AddSingleton<IGatewayListProvider>(node => node.GetRequiredService<NamedSilos>());
-        client.Services.AddHostedService<SiloRoll>();
+        client.Services.AddPeriodicJob<SiloRoll>();
     }
 
     private static void Name(ClusterOptions options, NodeSettings settings)

@@ -1,6 +1,7 @@
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Hosting;
@@ -11,15 +12,14 @@ internal static class ProcessServiceCollectionExtensions
     public static void AddProcessWatches(this IServiceCollection services, NodeRole role)
     {
         if (role is NodeRole.All or NodeRole.Silo or NodeRole.Gateway)
-            services.AddHostedService<ProcessBeat>();
+            services.AddPeriodicJob<ProcessBeat>();
         if (role.HoldsLedgers())
-            services.AddSingleton<UpgradeWatch>().AddHostedService(node => node.GetRequiredService<UpgradeWatch>());
+            services.AddPeriodicJob<UpgradeWatch>();
         if (role is NodeRole.Silo)
-            services.AddSingleton<GatewayWatch>().AddHostedService(node => node.GetRequiredService<GatewayWatch>());
+            services.AddPeriodicJob<GatewayWatch>();
         if (role is not (NodeRole.Silo or NodeRole.Gateway))
             return;
-        services.AddSingleton<SiloWatch>();
-        services.AddHostedService(node => node.GetRequiredService<SiloWatch>());
-        services.AddSingleton<MassDeletionWatch>().AddHostedService(node => node.GetRequiredService<MassDeletionWatch>());
+        services.AddPeriodicJob<SiloWatch>();
+        services.AddPeriodicJob<MassDeletionWatch>();
     }
 }

@@ -6,11 +6,8 @@ namespace OrleansPim.Silo.Processes;
 
 /// <summary>Tells that a gateway of the cluster is dead, hangs or reaches no silo: on the status page, in <c>pim status</c>, in the log and by a metric.</summary>
 /// <remarks>Readers may be many, looks are one at a time.</remarks>
-internal sealed partial class GatewayWatch : BackgroundService
+internal sealed partial class GatewayWatch : IPeriodicJob
 {
-    /// <summary>Time between two looks, and how long one may take.</summary>
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
-
     private readonly GatewayAttendance _attendance = new();
     private readonly IGrainFactory _grains;
     private readonly TimeProvider _time;
@@ -30,29 +27,18 @@ internal sealed partial class GatewayWatch : BackgroundService
     /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
     public GatewaysReport? Report => _report;
 
-    /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using var timer = new PeriodicTimer(Interval, _time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            try
-            {
-                await LookAsync(stoppingToken);
-            }
-            catch (Exception exception) when (exception is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
-            {
-                // The list lies on a silo that may be gone; what was found last is shown on.
-                LogUnknown(exception.Message);
-            }
-        }
-    }
+    /// <summary>Also the timeout of one check.</summary>
+    public TimeSpan Period => TimeSpan.FromSeconds(2);
 
-    private async Task LookAsync(CancellationToken cancellationToken)
+    // The silo that hosts the list may be gone. The last report stays.
+    public bool IsExpected(Exception failure) => true;
+
+    /// <inheritdoc/>
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         var answer = _grains.GetGrain<IProcessListGrain>(0).GetAsync(cancellationToken);
         answer.Ignore();
-        var report = _attendance.Hear(await answer.WaitAsync(Interval, _time, cancellationToken), _time.GetUtcNow());
+        var report = _attendance.Hear(await answer.WaitAsync(Period, _time, cancellationToken), _time.GetUtcNow());
         if (report.Missing.Count > (_report?.Missing.Count ?? 0))
             LogMissing(report.Describe());
         _report = report;
@@ -60,7 +46,4 @@ internal sealed partial class GatewayWatch : BackgroundService
 
     [LoggerMessage(5504, LogLevel.Warning, "{Found}")]
     private partial void LogMissing(string found);
-
-    [LoggerMessage(5505, LogLevel.Debug, "The check for missing gateways failed: {Reason}")]
-    private partial void LogUnknown(string reason);
 }

@@ -7,17 +7,13 @@ namespace OrleansPim.Silo.Processes;
 
 /// <summary>Tells that a silo of the cluster is missing: on the status page, in <c>pim status</c>, in the log and by a metric.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed partial class SiloWatch : PeriodicWatch
+internal sealed partial class SiloWatch : IPeriodicJob
 {
-    /// <summary>Time between two looks.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-
     private readonly MembershipRegister _membership;
     private readonly ILogger _logger;
     private volatile SilosReport? _report;
 
-    public SiloWatch(MembershipRegister membership, IMeterFactory meters, TimeProvider time, ILogger<SiloWatch> logger)
-        : base(Interval, time)
+    public SiloWatch(MembershipRegister membership, IMeterFactory meters, ILogger<SiloWatch> logger)
     {
         (_membership, _logger) = (membership, logger);
         meters.Create(SiloMeter.Name).CreateObservableGauge(
@@ -28,8 +24,10 @@ internal sealed partial class SiloWatch : PeriodicWatch
     /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
     public SilosReport? Report => _report;
 
+    public TimeSpan Period => TimeSpan.FromSeconds(5);
+
     /// <inheritdoc/>
-    public override async Task LookAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         var (serving, expected, missing) = (await _membership.ReadTableAsync(cancellationToken)).Attendance;
         var report = new SilosReport(
@@ -41,7 +39,4 @@ internal sealed partial class SiloWatch : PeriodicWatch
 
     [LoggerMessage(5502, LogLevel.Warning, "{Found}")]
     private partial void LogMissing(string found);
-
-    [LoggerMessage(5503, LogLevel.Debug, "The check for missing silos failed: {Reason}")]
-    protected override partial void LogUnknown(string reason);
 }

@@ -7,22 +7,21 @@ namespace OrleansPim.Silo.Regions;
 
 /// <summary>Notices when the region stores of a running node are all gone, and stops it.</summary>
 /// <remarks>Judges nothing else: who has a vote is decided by the supervisor, from markers and the configuration.</remarks>
-internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider time, RegionSupervisor? supervisor = null) : BackgroundService
+internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider time, RegionSupervisor? supervisor = null) : IPeriodicJob
 {
-    /// <summary>The wait between two looks.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
-
     /// <summary>How many looks in a row must find everything gone: one could meet folders that are being moved.</summary>
     private const int LooksThatProveLoss = 2;
 
     private int _lost;
+
+    public TimeSpan Period => TimeSpan.FromSeconds(2);
 
     /// <summary>Looks at every store once, all at the same time.</summary>
     public async Task<IReadOnlyList<StoreFinding>> LookAsync(CancellationToken cancellationToken) => await Task.WhenAll(
         regions.Regions.Select(region => StoreProbe.LookAsync(region.Store, time, cancellationToken)));
 
     /// <summary>Looks once, and stops the node if everything was gone the last time too.</summary>
-    public async Task JudgeAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         // The supervisor reads the markers every second anyway, and a listing costs as much as a write.
         var hasQuorum = supervisor?.Statuses.Count(status => status.IsAvailable && status.Region.Standing.HasVote) >= regions.Quorum.Size;
@@ -35,14 +34,6 @@ internal sealed class LossWatch(RegionSet regions, NodeStop stop, TimeProvider t
                 + "delete their own copies. Restore the regions' folders or containers, then restart. If they are permanently lost, "
                 + "restart anyway: the node prints the command for a full restore from the vault.");
         }
-    }
-
-    /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-            await JudgeAsync(stoppingToken);
     }
 
     /// <summary>

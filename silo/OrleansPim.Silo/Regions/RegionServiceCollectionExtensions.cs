@@ -55,10 +55,10 @@ internal static class RegionServiceCollectionExtensions
             return;
 
         // A vault's process knows the regions that are gone, and would not believe those that take their place: it begins anew.
-        services.AddHostedService(node => node.GetRequiredService<LossWatch>());
+        services.AddPeriodicJob<LossWatch>();
         if (!settings.Node.Role.HoldsLedgers())
             return;
-        services.AddHostedService(node => node.GetRequiredService<RegionNotes>());
+        services.AddPeriodicJob<RegionNotes>();
         services.AddSingleton(NewAudit);
     }
 

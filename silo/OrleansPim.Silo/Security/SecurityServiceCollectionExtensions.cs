@@ -29,15 +29,13 @@ internal static class SecurityServiceCollectionExtensions
         services.AddSingleton<AccountAuditLog>();
         services.AddSingleton<AccountLimit>();
         services.AddSingleton<AuditMeter>();
-        services.AddSingleton<AuditWriter>();
         services.AddSingleton<AdminActions>();
         services.AddSingleton<RefusedAttempts>();
         services.AddSingleton<LastUseNote>();
-        services.AddHostedService(provider => provider.GetRequiredService<AuditWriter>());
+        services.AddPeriodicJob<AuditWriter>();
         if (!node.Role.HoldsLedgers())
             return;
-        services.AddSingleton<ApprovalWatch>();
-        services.AddHostedService(provider => provider.GetRequiredService<ApprovalWatch>());
+        services.AddPeriodicJob<ApprovalWatch>();
     }
 
     /// <summary>Passes on the services that the admin API needs.</summary>

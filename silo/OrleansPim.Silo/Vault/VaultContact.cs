@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Vault;
@@ -8,17 +9,14 @@ namespace OrleansPim.Silo.Vault;
 /// <remarks>
 /// It reads what the process shows to everybody who measures it: a silo needs no credential for it, and gets none of the vault's. Thread-safe.
 /// </remarks>
-internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger<VaultContact> logger) : BackgroundService
+internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger<VaultContact> logger) : IPeriodicJob, IDisposable
 {
-    /// <summary>Time between two questions.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-
     /// <summary>How long an answer may take.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private const int MaximumAnswer = 4 << 20;
     private const string Behind = "pim_vault_behind_seconds";
-    private const string Period = "pim_vault_interval_seconds";
+    private const string RunInterval = "pim_vault_interval_seconds";
     private const string Ready = "pim_ready";
     private const string BlobFormat = "pim_blob_format";
 
@@ -56,19 +54,27 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
         }
     }
 
-    /// <summary>Asks once.</summary>
-    public async Task AskAsync(CancellationToken cancellationToken)
+    public TimeSpan Period => TimeSpan.FromSeconds(5);
+
+    public bool RunsAtStart => true;
+
+    /// <inheritdoc/>
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
+        var before = _last.Silence;
         try
         {
             _last = Read(await _http.GetStringAsync(new Uri(vault, "/metrics"), cancellationToken));
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
-            // Whatever it answers: what escapes from here ends the silo.
+            // A response that cannot be read counts as no response.
             var silence = exception is OperationCanceledException ? $"No response within {Patience.TotalSeconds:0} s." : exception.Message;
             _last = new Answer(_last.CompleteAt, _last.Interval, silence);
         }
+
+        if (_last.Silence is { } reason && reason != before)
+            LogSilent(vault, reason);
     }
 
     /// <summary>Asks which blob format the process reads.</summary>
@@ -87,29 +93,11 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
     }
 
     /// <inheritdoc/>
-    public override void Dispose()
-    {
-        _http.Dispose();
-        base.Dispose();
-    }
-
-    /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using var timer = new PeriodicTimer(Interval, time);
-        do
-        {
-            var before = _last.Silence;
-            await AskAsync(stoppingToken);
-            if (_last.Silence is { } silence && silence != before)
-                LogSilent(vault, silence);
-        }
-        while (await timer.WaitForNextTickAsync(stoppingToken));
-    }
+    public void Dispose() => _http.Dispose();
 
     private Answer Read(string figures)
     {
-        var known = Find(figures, Behind) is { } behind && Find(figures, Period) is { } interval
+        var known = Find(figures, Behind) is { } behind && Find(figures, RunInterval) is { } interval
             ? new Answer(time.GetUtcNow() - TimeSpan.FromSeconds(behind), TimeSpan.FromSeconds(interval), Silence: null)
             : null;
         if (Find(figures, Ready) == 0)

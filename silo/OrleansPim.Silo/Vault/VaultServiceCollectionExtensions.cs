@@ -22,7 +22,7 @@ internal static class VaultServiceCollectionExtensions
         services.AddSingleton<VaultPruning>();
         services.AddSingleton<IVaultStore>(node => VaultPlace.Open(settings, node.GetRequiredService<TimeProvider>()));
         if (settings.Node.Role is NodeRole.All or NodeRole.Silo)
-            services.AddHostedService<WaitingPhones>();
+            services.AddPeriodicJob<WaitingPhones>();
         if (!settings.KeepsVault)
             return;
         services.AddSingleton(node => new VaultCatalog(node.GetRequiredService<IVaultStore>(), node.GetRequiredService<TimeProvider>()));
@@ -60,6 +60,6 @@ internal static class VaultServiceCollectionExtensions
             return;
         services.AddSingleton(node => new VaultContact(
             new Uri(settings.Vault.Url), node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<VaultContact>>()));
-        services.AddHostedService(node => node.GetRequiredService<VaultContact>());
+        services.AddPeriodicJob<VaultContact>();
     }
 }

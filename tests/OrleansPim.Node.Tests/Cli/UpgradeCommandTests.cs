@@ -34,7 +34,7 @@ public sealed class UpgradeCommandTests
         Assert.Contains("old-host", (await CommandLine.RunAsync(node, "status")).Output, StringComparison.Ordinal);
 
         await west.BeatAsync(new Heartbeat(silo, TimeProvider.System.GetUtcNow().UtcDateTime), Stop);
-        await node.Node.Services.GetRequiredService<UpgradeWatch>().LookAsync(Stop);
+        await node.Node.Services.GetRequiredService<UpgradeWatch>().RunAsync(Stop);
         Assert.Contains("The upgrade can be finalized", (await CommandLine.RunAsync(node, "status")).Output, StringComparison.Ordinal);
         await node.AwaitAsync("/", static (_, page) => page.Contains("The upgrade can be finalized", StringComparison.Ordinal));
         Assert.Equal(2, (await CommandLine.PipeAsync(node, "no\n", "upgrade", "finalize")).ExitCode);

@@ -1,31 +1,31 @@
+using OrleansPim.Silo.Runtime;
+
 namespace OrleansPim.Silo.Cluster.Placement;
 
 /// <summary>Asks all silos for their numbers of activations while this silo places grains, and updates its plan. An idle silo sends nothing.</summary>
 internal sealed partial class PlacementPlanner(
-    BalancedLocalPlacement placement, ISiloStatusOracle silos, IGrainFactory grains, TimeProvider time, ILogger<PlacementPlanner> logger) : BackgroundService
+    BalancedLocalPlacement placement, ISiloStatusOracle silos, IGrainFactory grains, TimeProvider time, ILogger<PlacementPlanner> logger) : IPeriodicJob
 {
     /// <summary>The time between two plans, and the timeout for each silo's answer.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    public TimeSpan Period => Interval;
+
     /// <summary>Adds the placement to a silo of a cluster.</summary>
     public static void AddTo(IServiceCollection services) => services
         .AddSingleton<BalancedLocalPlacement>()
-        .AddHostedService<PlacementPlanner>()
+        .AddPeriodicJob<PlacementPlanner>()
         .AddPlacementDirector<PreferLocalPlacement>(node => node.GetRequiredService<BalancedLocalPlacement>());
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            if (!placement.TakeActivity())
-                continue;
-            var active = silos.GetApproximateSiloStatuses(onlyActive: true).Keys;
-            var answers = await Task.WhenAll(active.Select(async silo => (Silo: silo, Count: await CountAsync(silo, stoppingToken))));
-            var counts = answers.Where(answer => answer.Count is not null).ToDictionary(answer => answer.Silo, answer => answer.Count!.Value);
-            placement.Follow(new PlacementPlan(silos.SiloAddress, counts));
-        }
+        if (!placement.TakeActivity())
+            return;
+        var active = silos.GetApproximateSiloStatuses(onlyActive: true).Keys;
+        var answers = await Task.WhenAll(active.Select(async silo => (Silo: silo, Count: await CountAsync(silo, cancellationToken))));
+        var counts = answers.Where(answer => answer.Count is not null).ToDictionary(answer => answer.Silo, answer => answer.Count!.Value);
+        placement.Follow(new PlacementPlan(silos.SiloAddress, counts));
     }
 
     private async Task<int?> CountAsync(SiloAddress silo, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
@@ -9,9 +10,9 @@ internal static class CapacityServiceCollectionExtensions
     public static void AddCapacity(this IServiceCollection services, NodeSettings settings)
     {
         if (settings.Node.Role.HoldsLedgers())
-            services.AddSingleton<SharedCensus>().AddSingleton<CensusTaker>().AddHostedService(node => node.GetRequiredService<CensusTaker>());
+            services.AddSingleton<SharedCensus>().AddPeriodicJob<CensusTaker>();
         else if (!settings.KeepsVault)
             return;
-        services.AddSingleton<CapacityGauges>().AddSingleton<CapacityWatch>().AddHostedService(node => node.GetRequiredService<CapacityWatch>());
+        services.AddSingleton<CapacityGauges>().AddPeriodicJob<CapacityWatch>();
     }
 }

@@ -1,6 +1,7 @@
 using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Diagnoses;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Vault;
 
@@ -8,12 +9,10 @@ namespace OrleansPim.Silo.Monitoring.Capacity;
 
 /// <summary>Tells how much lies in each region and in the vault, what is free, and when it is full.</summary>
 /// <remarks>Readers may be many, looks are one at a time. A look touches no store.</remarks>
-internal sealed partial class CapacityWatch : BackgroundService
+internal sealed partial class CapacityWatch : IPeriodicJob
 {
     /// <summary>What the vault is called among the places.</summary>
     public const string VaultName = "vault";
-
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly List<Place> _places = [];
     private readonly GrowthHistory _history;
@@ -38,6 +37,10 @@ internal sealed partial class CapacityWatch : BackgroundService
             _places.Add(new Place(VaultName, () => vault.State.CompleteAt is null ? null : vault.State.Bytes, vault.IsInFolder ? new DiskGauge(vault.Place) : null, Capacity: null));
     }
 
+    public TimeSpan Period => TimeSpan.FromSeconds(2);
+
+    public bool RunsAtStart => true;
+
     /// <summary>As it was found last.</summary>
     public RoomReport Report => _report;
 
@@ -45,17 +48,13 @@ internal sealed partial class CapacityWatch : BackgroundService
     public static string NameOf(string region) => $"region {region}";
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Interval, _time);
-        do
-        {
-            var report = new RoomReport([.. _places.Select(Look)]) { Census = _census?.Report };
-            foreach (var place in report.Places.Where(place => place.IsShort && !_report.Places.Any(before => before.Name == place.Name && before.IsShort)))
-                LogShort(place.DescribeShortage(), PlaceReport.Step);
-            _report = report;
-        }
-        while (await timer.WaitForNextTickAsync(stoppingToken));
+        var report = new RoomReport([.. _places.Select(Look)]) { Census = _census?.Report };
+        foreach (var place in report.Places.Where(place => place.IsShort && !_report.Places.Any(before => before.Name == place.Name && before.IsShort)))
+            LogShort(place.DescribeShortage(), PlaceReport.Step);
+        _report = report;
+        return Task.CompletedTask;
     }
 
     private PlaceReport Look(Place place)

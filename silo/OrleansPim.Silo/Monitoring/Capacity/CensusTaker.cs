@@ -5,6 +5,7 @@ using OrleansPim.Gateway;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
@@ -13,7 +14,7 @@ namespace OrleansPim.Silo.Monitoring.Capacity;
 /// <remarks>Readers may be many, counts are one at a time.</remarks>
 internal sealed partial class CensusTaker(
     RegionSet regions, SharedCensus shared, NodeSettings settings, IOptions<GatewayOptions> gateway, TimeProvider time, ILogger<CensusTaker> logger)
-    : BackgroundService
+    : IPeriodicJob
 {
     /// <summary>So many blobs of a region are listed a second on average, however many there are.</summary>
     private const double BlobsPerSecond = 100;
@@ -31,6 +32,8 @@ internal sealed partial class CensusTaker(
     private readonly ConcurrentDictionary<string, long> _bytes = new();
     private volatile CensusReport? _report;
 
+    public TimeSpan Period => FolderGap;
+
     /// <summary>Who is in the regions; <see langword="null"/> before the first count.</summary>
     public CensusReport? Report => _report;
 
@@ -42,14 +45,10 @@ internal sealed partial class CensusTaker(
         TimeSpan.FromSeconds(Math.Clamp(blobs / BlobsPerSecond, (arePaidFor ? ContainerGap : FolderGap).TotalSeconds, LongestGap.TotalSeconds));
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         RegionTraffic.AttributeTo(TrafficCause.Survey);
-        for (var gap = FolderGap; ;)
-        {
-            await Task.Delay(gap, time, stoppingToken);
-            gap = await shared.GetAsync(CountAsync, stoppingToken) is { } result ? Publish(result) : FolderGap;
-        }
+        await Task.Delay(await shared.GetAsync(CountAsync, cancellationToken) is { } result ? Publish(result) : FolderGap, time, cancellationToken);
     }
 
     // Returns the wait until the next count. A result that another silo stored may be old.

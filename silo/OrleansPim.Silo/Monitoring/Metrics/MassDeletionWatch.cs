@@ -1,40 +1,38 @@
+using OrleansPim.Silo.Runtime;
+
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
 /// <summary>Fetches the mass deletions of the cluster's other silos. A wave of them is spread over all silos, so that none may notice it alone.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed partial class MassDeletionWatch(
-    IGrainFactory grains, CommitMeter meter, NodeHistory history, TimeProvider time, ILogger<MassDeletionWatch> logger, ILocalSiloDetails? silo = null)
-    : BackgroundService
+internal sealed class MassDeletionWatch(IGrainFactory grains, CommitMeter meter, NodeHistory history, TimeProvider time, ILocalSiloDetails? silo = null)
+    : IPeriodicJob
 {
     private volatile MassDeletionCounts _elsewhere = MassDeletionCounts.None;
 
     /// <summary>The sum over the other silos, at most a few seconds old. It is zero while the exchange fails.</summary>
     public MassDeletionCounts Elsewhere => _elsewhere;
 
+    public TimeSpan Period => NodeHistory.Interval;
+
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(NodeHistory.Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        try
         {
-            try
-            {
-                var own = MassDeletionCounts.Of(meter.MassDeletions, history.Samples, time.GetUtcNow() - history.Began);
-                var others = grains.GetGrain<IMassDeletionTallyGrain>(0).ExchangeAsync(silo?.SiloAddress, own, stoppingToken);
-                others.Ignore();
-                _elsewhere = await others.WaitAsync(NodeHistory.Interval, time, stoppingToken);
-            }
-            catch (Exception exception) when (exception is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
-            {
-                // The grain's silo may be gone, or all silos may be older than 0.3.0.
-                _elsewhere = MassDeletionCounts.None;
-                LogUnknown(exception.Message);
-            }
+            var own = MassDeletionCounts.Of(meter.MassDeletions, history.Samples, time.GetUtcNow() - history.Began);
+            var others = grains.GetGrain<IMassDeletionTallyGrain>(0).ExchangeAsync(silo?.SiloAddress, own, cancellationToken);
+            others.Ignore();
+            _elsewhere = await others.WaitAsync(Period, time, cancellationToken);
+        }
+        catch
+        {
+            _elsewhere = MassDeletionCounts.None;
+            throw;
         }
     }
 
-    [LoggerMessage(5549, LogLevel.Debug, "The mass deletions of other silos are unknown: {Reason}")]
-    private partial void LogUnknown(string reason);
+    // The grain's silo may be gone, or all silos may be older than 0.3.0.
+    public bool IsExpected(Exception failure) => true;
 }
 
 /// <summary>The mass deletions of one silo or several.</summary>

@@ -1,8 +1,10 @@
+using OrleansPim.Silo.Runtime;
+
 namespace OrleansPim.Silo.Monitoring.Metrics;
 
 /// <summary>The last ten minutes of this node, in memory.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class NodeHistory(CommitMeter meter, ReplicationGauges gauges, TimeProvider time) : BackgroundService
+internal sealed class NodeHistory(CommitMeter meter, ReplicationGauges gauges, TimeProvider time) : IPeriodicJob
 {
     /// <summary>How much one sample covers.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -20,6 +22,8 @@ internal sealed class NodeHistory(CommitMeter meter, ReplicationGauges gauges, T
 
     /// <summary>How far back it reaches.</summary>
     public static TimeSpan Length => Interval * MaximumSamples;
+
+    public TimeSpan Period => Interval;
 
     /// <summary>When the node began.</summary>
     public DateTimeOffset Began { get; } = time.GetUtcNow();
@@ -67,10 +71,9 @@ internal sealed class NodeHistory(CommitMeter meter, ReplicationGauges gauges, T
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-            Take();
+        Take();
+        return Task.CompletedTask;
     }
 }

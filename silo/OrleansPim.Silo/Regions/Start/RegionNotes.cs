@@ -2,6 +2,7 @@ using System.Text.Json;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Regions.Start;
@@ -12,7 +13,7 @@ namespace OrleansPim.Silo.Regions.Start;
 /// before anybody is answered. A process without a folder of its own notes nothing, and leaves it to others.
 /// </remarks>
 internal sealed partial class RegionNotes(
-    RegionRecoverer recoverer, RegionSet regions, NodeOptions options, TimeProvider time, ILogger<RegionNotes> logger) : BackgroundService
+    RegionRecoverer recoverer, RegionSet regions, NodeOptions options, TimeProvider time, ILogger<RegionNotes> logger) : IPeriodicJob
 {
     /// <summary>How often they are noted down: what was put back from a copy that is younger than this may go unseen.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
@@ -22,6 +23,11 @@ internal sealed partial class RegionNotes(
     private readonly RegionNotesFile _file = new(NodeFiles.RegionNotes(options));
     private bool _isCompared;
     private bool _hasFailed;
+
+    /// <summary>If no quorum voted at the start, the comparison is made as soon as one does.</summary>
+    public TimeSpan Period => RetryDelay;
+
+    public bool RunsAtStart => true;
 
     /// <summary>Compares, where a quorum votes; nobody may be answered before.</summary>
     public async Task CompareAsync(CancellationToken cancellationToken)
@@ -49,23 +55,19 @@ internal sealed partial class RegionNotes(
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            await CompareAsync(stoppingToken);
-            Note();
-
-            // Where no quorum voted at the start, it is compared as soon as one does.
-            await Task.Delay(_isCompared ? Interval : RetryDelay, time, stoppingToken);
-        }
+        await CompareAsync(cancellationToken);
+        Note();
+        if (_isCompared)
+            await Task.Delay(Interval, time, cancellationToken);
     }
 
     /// <inheritdoc/>
-    public override async Task StopAsync(CancellationToken cancellationToken)
+    public Task StopAsync()
     {
-        await base.StopAsync(cancellationToken);
         Note();
+        return Task.CompletedTask;
     }
 
     private void Note()

@@ -6,11 +6,8 @@ namespace OrleansPim.Silo.Security.Approvals;
 
 /// <summary>Tells the other owners that an order waits for one of them: on the status page, in <c>pim status</c>, in the log and by a metric.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed partial class ApprovalWatch : PeriodicWatch
+internal sealed partial class ApprovalWatch : IPeriodicJob
 {
-    /// <summary>Time between two looks.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
-
     private readonly ApprovalStore _approvals;
     private readonly OperatorStore _operators;
     private readonly TimeProvider _time;
@@ -18,7 +15,6 @@ internal sealed partial class ApprovalWatch : PeriodicWatch
     private volatile ApprovalNotice? _notice;
 
     public ApprovalWatch(ApprovalStore approvals, OperatorStore operators, IMeterFactory meters, TimeProvider time, ILogger<ApprovalWatch> logger)
-        : base(Interval, time)
     {
         (_approvals, _operators, _time, _logger) = (approvals, operators, time, logger);
         meters.Create(SiloMeter.Name).CreateObservableGauge(
@@ -31,8 +27,10 @@ internal sealed partial class ApprovalWatch : PeriodicWatch
     /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
     public ApprovalNotice? Notice => _notice;
 
+    public TimeSpan Period => TimeSpan.FromSeconds(15);
+
     /// <inheritdoc/>
-    public override async Task LookAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         var (now, operators) = (_time.GetUtcNow(), await _operators.GetAsync(cancellationToken));
         var waiting = operators.HasOwner(now) ? (await _approvals.ListAsync(cancellationToken)).Where(one => one.ApprovedBy is null).ToList() : [];
@@ -52,9 +50,6 @@ internal sealed partial class ApprovalWatch : PeriodicWatch
     [LoggerMessage(5410, LogLevel.Warning,
         "Admin action {Id} by {By} is waiting for two-person approval until {EndsAt:u}. Another owner can review it with pim approve.")]
     private partial void LogWaits(string id, string by, DateTimeOffset endsAt);
-
-    [LoggerMessage(5411, LogLevel.Debug, "Could not check for pending approvals: {Reason}")]
-    protected override partial void LogUnknown(string reason);
 }
 
 /// <summary>What people should know without asking.</summary>

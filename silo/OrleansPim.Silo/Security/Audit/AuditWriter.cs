@@ -1,12 +1,13 @@
 using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Security.Audit;
 
 /// <summary>Notes every order down before it is done; without a quorum in a file, from which it is taken over later.</summary>
 /// <remarks>Thread-safe. It never keeps anybody from an order: repairs are needed just when too few regions answer.</remarks>
 internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accounts, WaitingOrders waiting, TimeProvider time, ILogger<AuditWriter> logger)
-    : BackgroundService
+    : IPeriodicJob
 {
     /// <summary>How long an order waits for the quorum.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
@@ -19,6 +20,8 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
 
     // When the quorum did not answer; null if it did the last time.
     private volatile Failure? _failure;
+
+    public TimeSpan Period => Interval;
 
     /// <summary>Notes one down.</summary>
     /// <exception cref="OperationCanceledException">Whoever gave it is gone: it is not to be done.</exception>
@@ -82,19 +85,16 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        try
         {
-            try
-            {
-                await TakeOverAsync(stoppingToken);
-            }
-            catch (Exception exception) when (exception is ReplicationException or IOException or UnauthorizedAccessException or System.Text.Json.JsonException)
-            {
-                LogWaiting(exception.Message);
-            }
+            await TakeOverAsync(cancellationToken);
+        }
+        catch (ReplicationException exception)
+        {
+            LogWaiting(exception.Message);
+            throw;
         }
     }
 

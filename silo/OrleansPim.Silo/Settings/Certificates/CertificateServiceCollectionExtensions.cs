@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Settings.Certificates;
 
@@ -12,8 +13,7 @@ internal static class CertificateServiceCollectionExtensions
             services.AddSingleton(node => new LiveCertificate(use, node.GetRequiredService<TimeProvider>(), node.GetRequiredService<ILogger<LiveCertificate>>()));
         }
 
-        services.AddSingleton<CertificateWatch>();
-        services.AddHostedService(node => node.GetRequiredService<CertificateWatch>());
+        services.AddPeriodicJob<CertificateWatch>();
     }
 
     /// <summary>Lets a listener whose address begins with <c>https://</c> use the newest certificate for each connection.</summary>

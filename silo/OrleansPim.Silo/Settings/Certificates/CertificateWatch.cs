@@ -4,17 +4,13 @@ using OrleansPim.Silo.Runtime;
 namespace OrleansPim.Silo.Settings.Certificates;
 
 /// <summary>Looks at the files of all certificates of this process again and again.</summary>
-internal sealed class CertificateWatch : BackgroundService
+internal sealed class CertificateWatch : IPeriodicJob
 {
-    /// <summary>The time between two looks.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
-
     private readonly IReadOnlyList<LiveCertificate> _certificates;
-    private readonly TimeProvider _time;
 
-    public CertificateWatch(IEnumerable<LiveCertificate> certificates, IMeterFactory meters, TimeProvider time)
+    public CertificateWatch(IEnumerable<LiveCertificate> certificates, IMeterFactory meters)
     {
-        (_certificates, _time) = ([.. certificates], time);
+        _certificates = [.. certificates];
         meters.Create(SiloMeter.Name).CreateObservableGauge(
             "pim.certificate.expiring",
             () => _certificates.Select(one => new Measurement<int>(one.Trouble is null ? 0 : 1, new KeyValuePair<string, object?>("certificate", one.Purpose))),
@@ -27,14 +23,13 @@ internal sealed class CertificateWatch : BackgroundService
     /// <summary>What a person should know about them.</summary>
     public IReadOnlyList<string> Troubles => [.. _certificates.Select(one => one.Trouble).OfType<string>()];
 
+    public TimeSpan Period => TimeSpan.FromSeconds(10);
+
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Interval, _time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            foreach (var certificate in _certificates)
-                certificate.Look();
-        }
+        foreach (var certificate in _certificates)
+            certificate.Look();
+        return Task.CompletedTask;
     }
 }

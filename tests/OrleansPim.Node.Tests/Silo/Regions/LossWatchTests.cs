@@ -58,9 +58,9 @@ public sealed class LossWatchTests : IDisposable
     private async Task<StartRefusedException?> WatchAsync(int looks)
     {
         var stop = new NodeStop(_lifetime);
-        using var watch = new LossWatch(_cluster.Regions, stop, _cluster.Time);
+        var watch = new LossWatch(_cluster.Regions, stop, _cluster.Time);
         for (var look = 0; look < looks; look++)
-            await watch.JudgeAsync(TestContext.Current.CancellationToken);
+            await watch.RunAsync(TestContext.Current.CancellationToken);
         return stop.Cause;
     }
 

@@ -30,7 +30,6 @@ public sealed class NodeHistoryTests : IDisposable
 
     public void Dispose()
     {
-        _history.Dispose();
         _meter.Dispose();
         _meters.Dispose();
     }

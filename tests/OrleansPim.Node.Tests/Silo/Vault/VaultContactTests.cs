@@ -19,7 +19,7 @@ public sealed class VaultContactTests(RunningNode node)
     {
         var clock = new TestClock();
         using var contact = new VaultContact(node.Administration, clock, NullLogger<VaultContact>.Instance);
-        await contact.AskAsync(Stop);
+        await contact.RunAsync(Stop);
 
         Assert.True(contact.Report is { CompleteAt: not null, Silence: null, IsWell: true, SecondsOfInterval: 300 }, $"{contact.Report}");
         clock.Advance(TimeSpan.FromMinutes(16));
@@ -31,7 +31,7 @@ public sealed class VaultContactTests(RunningNode node)
     public async Task Silent_vault_is_a_line_with_one_next_step()
     {
         using var contact = new VaultContact(new Uri($"http://127.0.0.1:{FreePort.Take()}"), new TestClock(), NullLogger<VaultContact>.Instance);
-        await contact.AskAsync(Stop);
+        await contact.RunAsync(Stop);
         using var output = new StringWriter();
 
         StatusTable.Print(new Printer(output, TextWriter.Null), new RegionsReport(3, 2, 3, true, true, []) { VaultElsewhere = contact.Report });
@@ -52,7 +52,7 @@ public sealed class VaultContactTests(RunningNode node)
         await using var vault = new ScriptedServer(ScriptedServer.Answer("200 OK", "", $"pim_vault_behind_seconds 1\npim_vault_interval_seconds 300\n{figures}"));
         using var contact = new VaultContact(vault.Address, new TestClock(), NullLogger<VaultContact>.Instance);
 
-        await contact.AskAsync(Stop);
+        await contact.RunAsync(Stop);
 
         Assert.Equal((alert, alert is null), (contact.Report.Alert, contact.Report.IsWell));
     }
@@ -73,14 +73,13 @@ public sealed class VaultContactTests(RunningNode node)
         }
     }
 
-    /// <summary>What escapes from it would end the silo.</summary>
     [Fact]
     public async Task Answer_that_cannot_be_read_is_a_silence()
     {
         await using var vault = new ScriptedServer(ScriptedServer.Answer("200 OK", "Content-Type: text/plain; charset=nonsense\r\n", "pim_vault_behind_seconds 1"));
         using var contact = new VaultContact(vault.Address, new TestClock(), NullLogger<VaultContact>.Instance);
 
-        await contact.AskAsync(Stop);
+        await contact.RunAsync(Stop);
 
         Assert.NotNull(contact.Report.Silence);
     }

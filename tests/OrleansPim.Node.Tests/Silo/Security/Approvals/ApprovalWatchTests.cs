@@ -20,23 +20,23 @@ public sealed class ApprovalWatchTests : IDisposable
     public async Task An_order_that_waits_is_shown_at_another_silo_until_it_is_approved()
     {
         var ((operators, approvals), (otherOperators, otherApprovals)) = (NewSilo(), NewSilo());
-        using var watch = new ApprovalWatch(otherApprovals, otherOperators, _meters, _cluster.Time, NullLogger<ApprovalWatch>.Instance);
+        var watch = new ApprovalWatch(otherApprovals, otherOperators, _meters, _cluster.Time, NullLogger<ApprovalWatch>.Instance);
         await NameAsync(operators, "ann");
-        await _cluster.DriveAsync(watch.LookAsync(CancellationToken.None));
+        await _cluster.DriveAsync(watch.RunAsync(CancellationToken.None));
         Assert.False(watch.Notice!.NeedsTwo);
 
         await NameAsync(operators, "bob");
         var order = new AuditRecord(Guid.CreateVersion7(), default, "ann", OperatorRole.Owner, "take a vote away", "POST /", Why: null, For: []);
         var asked = await _cluster.DriveAsync(approvals.AskAsync(order, whom: null, list: null, CancellationToken.None));
         _cluster.Time.Advance(OperatorStore.Freshness);
-        await _cluster.DriveAsync(watch.LookAsync(CancellationToken.None));
+        await _cluster.DriveAsync(watch.RunAsync(CancellationToken.None));
 
         Assert.True(watch.Notice!.NeedsTwo);
         Assert.Equal(asked, Assert.Single(watch.Notice.Waiting));
         Assert.Equal(1, _meters.Read("pim.orders.unapproved"));
 
         await _cluster.DriveAsync(approvals.ApproveAsync(asked!.Id, "bob", CancellationToken.None));
-        await _cluster.DriveAsync(watch.LookAsync(CancellationToken.None));
+        await _cluster.DriveAsync(watch.RunAsync(CancellationToken.None));
         Assert.Equal(0, _meters.Read("pim.orders.unapproved"));
     }
 

@@ -30,7 +30,7 @@ public sealed class AuditWriterTests : IDisposable
     [Fact]
     public async Task Without_a_quorum_orders_wait_in_a_file_and_are_taken_over_in_their_order()
     {
-        using var notes = NewNotes(Waiting);
+        var notes = NewNotes(Waiting);
         _cluster.Lose(0);
         _cluster.Lose(1);
         await _cluster.DriveAsync(notes.AddAsync(NewOrder("first"), CancellationToken.None));
@@ -51,7 +51,7 @@ public sealed class AuditWriterTests : IDisposable
     [Fact]
     public async Task Nobody_is_kept_from_a_repair_where_no_file_can_be_written_either()
     {
-        using var notes = NewNotes(path: null);
+        var notes = NewNotes(path: null);
         _cluster.Lose(0);
         _cluster.Lose(1);
 
@@ -61,7 +61,7 @@ public sealed class AuditWriterTests : IDisposable
     [Fact]
     public async Task Subscribers_hear_of_what_was_done_to_them_without_the_name()
     {
-        using var notes = NewNotes(path: null);
+        var notes = NewNotes(path: null);
         await _cluster.DriveAsync(notes.AddAsync(NewOrder("revoke the device phone"), CancellationToken.None));
 
         var told = Assert.Single(await _cluster.DriveAsync(_accounts.ReadAsync("eve", CancellationToken.None)));
@@ -73,7 +73,7 @@ public sealed class AuditWriterTests : IDisposable
     [Fact]
     public async Task Subscribers_read_a_reason_that_was_given_for_them()
     {
-        using var notes = NewNotes(path: null);
+        var notes = NewNotes(path: null);
         var order = NewOrder("revoke the device phone") with { Why = "She lost it", IsReasonTold = true, Kind = "revoke-device", Device = "phone" };
         await _cluster.DriveAsync(notes.AddAsync(order, CancellationToken.None));
 
@@ -86,7 +86,7 @@ public sealed class AuditWriterTests : IDisposable
     [Fact]
     public async Task Very_long_orders_leave_room_for_others()
     {
-        using var notes = NewNotes(path: null);
+        var notes = NewNotes(path: null);
         for (var number = 0; number < 5; number++)
             await _cluster.DriveAsync(notes.AddAsync(NewOrder(new string('ü', 50_000)), CancellationToken.None));
 

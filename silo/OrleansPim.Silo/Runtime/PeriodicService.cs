@@ -1,0 +1,89 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using OrleansPim.Replication.Errors;
+
+namespace OrleansPim.Silo.Runtime;
+
+/// <summary>Runs a job on its timer. Any failure is logged and counted, and the job runs again at the next tick.</summary>
+/// <remarks>Runs never overlap. A job that must end the process uses <see cref="NodeStop"/>.</remarks>
+internal sealed partial class PeriodicService<TJob>(TJob job, IMeterFactory meters, TimeProvider time, ILogger<TJob> logger) : BackgroundService
+    where TJob : IPeriodicJob
+{
+    private readonly Counter<long> _failures =
+        meters.Create(SiloMeter.Name).CreateCounter<long>("pim.background.failures", description: "Failed runs of periodic background tasks.");
+
+    private Type? _lastUnexpected;
+
+    /// <inheritdoc/>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        await base.StopAsync(cancellationToken);
+        await TryAsync(_ => job.StopAsync(), CancellationToken.None);
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // A rate does not see the first failure of a counter that starts with it.
+        Count(0, isExpected: false);
+        using var timer = new PeriodicTimer(job.Period, time);
+        if (job.RunsAtStart)
+            await TryAsync(job.RunAsync, stoppingToken);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+            await TryAsync(job.RunAsync, stoppingToken);
+    }
+
+    private async Task TryAsync(Func<CancellationToken, Task> run, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await run(cancellationToken);
+            _lastUnexpected = null;
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+        {
+            var isExpected = job.IsExpected(failure);
+            var isNews = !isExpected && _lastUnexpected != failure.GetType();
+            _lastUnexpected = isExpected ? _lastUnexpected : failure.GetType();
+            LogFailed(logger, isNews ? LogLevel.Error : LogLevel.Debug, typeof(TJob).Name, failure.Message, isNews ? failure : null);
+            Count(1, isExpected);
+        }
+    }
+
+    private void Count(int failures, bool isExpected) =>
+        _failures.Add(failures, new("task", typeof(TJob).Name), new("kind", isExpected ? "expected" : "unexpected"));
+
+    [LoggerMessage(EventId = 5060, Message = "The background task {Task} failed and will run again: {Reason}")]
+    private static partial void LogFailed(ILogger logger, LogLevel level, string task, string reason, Exception? exception);
+}
+
+/// <summary>Work that a <see cref="PeriodicService{TJob}"/> repeats while the node runs.</summary>
+internal interface IPeriodicJob
+{
+    /// <summary>The time between the starts of two runs. A run that takes longer is followed by the next one at once.</summary>
+    TimeSpan Period { get; }
+
+    /// <summary>Whether the first run starts with the node, instead of one period later.</summary>
+    bool RunsAtStart => false;
+
+    /// <summary>Does the work once.</summary>
+    Task RunAsync(CancellationToken cancellationToken);
+
+    /// <summary>Called once when the node stops.</summary>
+    Task StopAsync() => Task.CompletedTask;
+
+    /// <summary>Whether a failure is a symptom of an outage that is reported elsewhere. Other failures are errors, logged once until a run succeeds.</summary>
+    bool IsExpected(Exception failure) => failure is ReplicationException;
+}
+
+/// <summary>Registers periodic jobs.</summary>
+internal static class PeriodicJobExtensions
+{
+    /// <summary>Adds a job as a singleton, unless it is registered already, and the service that runs it.</summary>
+    public static IServiceCollection AddPeriodicJob<TJob>(this IServiceCollection services)
+        where TJob : class, IPeriodicJob
+    {
+        services.TryAddSingleton<TJob>();
+        return services.AddHostedService<PeriodicService<TJob>>();
+    }
+}
