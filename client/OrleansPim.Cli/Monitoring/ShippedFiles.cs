@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Cli.Monitoring;
 
@@ -17,8 +18,7 @@ internal static class ShippedFiles
     public static void WriteJson(string path, object content)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path + ".new", JsonSerializer.Serialize(content, Json));
-        File.Move(path + ".new", path, overwrite: true);
+        AtomicFile.Replace(path, JsonSerializer.SerializeToUtf8Bytes(content, Json));
     }
 
     private static void Extract(string prefix, string folder)

@@ -1,4 +1,6 @@
 using System.Security.Cryptography;
+using System.Text;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Cli.Processes;
 
@@ -14,12 +16,7 @@ internal static class ClusterRecordKey
     public static void EnsureIn(string folder)
     {
         var path = Path.Combine(folder, Name);
-        if (File.Exists(path))
-            return;
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        using var writer = new StreamWriter(path, options);
-        writer.WriteLine(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(Length)));
+        if (!File.Exists(path))
+            AtomicFile.CreateSecretIfAbsent(path, Encoding.ASCII.GetBytes($"{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(Length))}\n"));
     }
 }

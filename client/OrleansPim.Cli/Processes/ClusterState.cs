@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Cli.Processes;
 
@@ -49,9 +50,7 @@ internal sealed class ClusterStateFile(string folder, string name)
     public void Write(ClusterState state)
     {
         Directory.CreateDirectory(System.IO.Path.GetDirectoryName(Path)!);
-        var draft = Path + ".new";
-        File.WriteAllBytes(draft, JsonSerializer.SerializeToUtf8Bytes(state, Json));
-        File.Move(draft, Path, overwrite: true);
+        AtomicFile.Replace(Path, JsonSerializer.SerializeToUtf8Bytes(state, Json));
     }
 
     /// <summary>Removes it.</summary>

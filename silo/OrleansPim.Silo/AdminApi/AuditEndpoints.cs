@@ -24,16 +24,17 @@ internal static class AuditEndpoints
         return TypedResults.Ok(new OrderPage([.. read.Entries.Reverse().Select(Describe)], read.Pages > 0 ? read.Pages : null));
     }
 
-    private static async Task<Ok<TrailReport>> VerifyAsync(string? known, AuditLog trail, HttpContext http, CancellationToken cancellationToken)
+    private static async Task<Ok<TrailReport>> VerifyAsync(
+        string? known, AuditLog trail, AuditLogMemory memory, HttpContext http, CancellationToken cancellationToken)
     {
         var mark = string.IsNullOrEmpty(known) ? null : AuditCheckpoint.Find(known)
             ?? throw new InvalidException(InvalidReason.Limit, "The checkpoint must have the form NUMBER:HASH, as returned by an earlier verification.");
         var findings = await trail.VerifyAsync(mark, cancellationToken);
 
         // A node that is alone has a copy to which nobody can write who can write to the regions.
-        if (http.RequestServices.GetService<VaultKeeper>()?.State.Orders is { } cut)
-            findings = findings with { Problems = [.. findings.Problems, cut] };
-        return TypedResults.Ok(new TrailReport(findings.Problems.Count == 0, findings.Newest.Number, findings.Newest.ToString(), findings.Problems));
+        string?[] others = [http.RequestServices.GetService<VaultKeeper>()?.State.Orders, memory.Problem];
+        List<string> problems = [.. findings.Problems, .. others.OfType<string>()];
+        return TypedResults.Ok(new TrailReport(problems.Count == 0, findings.Newest.Number, findings.Newest.ToString(), problems));
     }
 
     private static OrderFigures Describe(AuditEntry entry) => entry.Read() is { } order

@@ -1,3 +1,5 @@
+using OrleansPim.Stores.Files;
+
 namespace OrleansPim.Silo.Settings;
 
 /// <summary>Names the files that a node keeps in its data folder beside the regions.</summary>
@@ -51,8 +53,9 @@ internal static class NodeFiles
     /// <summary>How full the regions and the vault were in the last week; the vault's process may share its folder with silos.</summary>
     public static string Growth(NodeOptions options) => In(options, options.Role == NodeRole.Vault ? "vault-growth.json" : "growth.json");
 
-    /// <summary>Whether a node keeps such a file in its data folder, beside its regions.</summary>
-    public static bool AreBesideRegions(string path) => Names.Contains(Path.GetFileName(path));
+    /// <summary>Whether a node keeps such a file, or a draft of it, in its data folder, beside its regions.</summary>
+    public static bool AreBesideRegions(string path) =>
+        Path.GetFileName(path) is var file && Names.Any(name => file == name || AtomicFile.IsDraftOf(file, name));
 
     private static string In(NodeOptions options, string name) => Path.Combine(Path.GetFullPath(options.DataPath), name);
 

@@ -3,7 +3,7 @@ using OrleansPim.Replication;
 using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
-using OrleansPim.Silo.Settings.Secrets;
+using OrleansPim.Stores.Files;
 using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Secrets;
 
@@ -69,7 +69,7 @@ internal sealed class RestoreFolder(NodeOptions options)
             var path = Path.Combine(Path.GetFullPath(options.DataPath), Path.GetFileName(name));
             if (!hasServed)
                 File.Delete(path);
-            SecretFile.TryCreate(path, content);
+            AtomicFile.CreateSecretIfAbsent(path, content);
         }
 
         // What was noted down of the regions that are gone would be held against the new ones.
@@ -145,7 +145,7 @@ internal sealed record RestoreNote(int Format, Guid Id, DateTimeOffset StartedAt
     }
 
     /// <summary>Replaces the one that is there, durably.</summary>
-    public void Replace(NodeOptions options) => SecretFile.Replace(NodeFiles.Restore(options), JsonSerializer.SerializeToUtf8Bytes(this, Json));
+    public void Replace(NodeOptions options) => AtomicFile.Replace(NodeFiles.Restore(options), JsonSerializer.SerializeToUtf8Bytes(this, Json), isSecret: true);
 
     /// <summary>Writes it, durably.</summary>
     public void Write(NodeOptions options)

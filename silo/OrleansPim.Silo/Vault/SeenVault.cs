@@ -1,6 +1,6 @@
 using System.Text;
 using OrleansPim.Silo.Settings;
-using OrleansPim.Silo.Settings.Secrets;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Vault;
 
@@ -24,11 +24,7 @@ internal sealed class SeenVault(NodeOptions options)
         if (Had(place))
             return;
         _place = place;
-        if (_path is null)
-            return;
-        var draft = $"{_path}.new";
-        File.Delete(draft);
-        SecretFile.TryCreate(draft, Encoding.UTF8.GetBytes($"{place}\n"));
-        File.Move(draft, _path, overwrite: true);
+        if (_path is not null)
+            AtomicFile.Replace(_path, Encoding.UTF8.GetBytes($"{place}\n"), isSecret: true);
     }
 }

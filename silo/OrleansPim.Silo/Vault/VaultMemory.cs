@@ -2,6 +2,7 @@ using System.Text;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
+using OrleansPim.Stores.Files;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
@@ -57,7 +58,7 @@ internal sealed class VaultMemory(NodeSettings settings, TimeProvider time)
             if (await ServiceSecrets.ReadAsync(vault, cancellationToken) is { } secrets
                 && secrets.Files.TryGetValue(Path.GetFileName(file.Path), out var content) && IsKey(content, key))
             {
-                SecretFile.TryCreate(file.Path, content);
+                AtomicFile.CreateSecretIfAbsent(file.Path, content);
                 return $"{missing} The key was restored from the vault {vault.Place}. Start again with the same command.";
             }
         }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Monitoring.Capacity;
 
@@ -59,10 +60,7 @@ internal sealed partial class GrowthHistory
             return;
         try
         {
-            // Silos on one machine may share the folder.
-            var draft = $"{_path}.{Environment.ProcessId}";
-            File.WriteAllBytes(draft, JsonSerializer.SerializeToUtf8Bytes(_places, JsonSerializerOptions.Web));
-            File.Move(draft, _path, overwrite: true);
+            AtomicFile.Replace(_path, JsonSerializer.SerializeToUtf8Bytes(_places, JsonSerializerOptions.Web));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

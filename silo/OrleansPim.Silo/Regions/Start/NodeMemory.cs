@@ -1,5 +1,6 @@
 using System.Text.Json;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Regions.Start;
 
@@ -48,14 +49,7 @@ internal sealed class NodeMemoryFile(string dataPath)
     public void Write(NodeMemory memory)
     {
         Directory.CreateDirectory(dataPath);
-        var draft = Path + ".new";
-        using (var stream = new FileStream(draft, FileMode.Create, FileAccess.Write, FileShare.None))
-        {
-            JsonSerializer.Serialize(stream, memory, Json);
-            stream.Flush(flushToDisk: true);
-        }
-
-        File.Move(draft, Path, overwrite: true);
+        AtomicFile.Replace(Path, JsonSerializer.SerializeToUtf8Bytes(memory, Json));
     }
 
     private StartRefusedException Unusable(Exception? cause) => new(

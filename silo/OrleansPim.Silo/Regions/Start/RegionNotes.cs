@@ -4,6 +4,7 @@ using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Regions.Start;
 
@@ -19,8 +20,9 @@ internal sealed partial class RegionNotes(
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
-    private readonly RegionNotesFile _file = new(NodeFiles.RegionNotes(options));
+    private readonly string _path = NodeFiles.RegionNotes(options);
     private bool _isCompared;
     private bool _hasFailed;
 
@@ -28,6 +30,10 @@ internal sealed partial class RegionNotes(
     public TimeSpan Period => RetryDelay;
 
     public bool RunsAtStart => true;
+
+    /// <summary>Reads the file; <see langword="null"/> if there is none.</summary>
+    public static DeploymentSighting? ReadFile(string path) =>
+        File.Exists(path) ? JsonSerializer.Deserialize<DeploymentSighting>(File.ReadAllBytes(path), Json) : null;
 
     /// <summary>Compares, where a quorum votes; nobody may be answered before.</summary>
     public async Task CompareAsync(CancellationToken cancellationToken)
@@ -40,7 +46,7 @@ internal sealed partial class RegionNotes(
                 return;
             }
 
-            LogWentBack(_file.Path, noted.Version, now.Version);
+            LogWentBack(_path, noted.Version, now.Version);
             try
             {
                 await recoverer.BeginAsync(RecoveryCause.WentBack, cancellationToken);
@@ -80,11 +86,11 @@ internal sealed partial class RegionNotes(
     {
         try
         {
-            return _file.Read();
+            return ReadFile(_path);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
         {
-            LogUnreadable(_file.Path, exception.Message);
+            LogUnreadable(_path, exception.Message);
             return null;
         }
     }
@@ -95,13 +101,13 @@ internal sealed partial class RegionNotes(
             return;
         try
         {
-            _file.Write(now);
+            AtomicFile.Replace(_path, JsonSerializer.SerializeToUtf8Bytes(now, Json));
             _hasFailed = false;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             if (!_hasFailed)
-                LogNotNoted(_file.Path, exception.Message);
+                LogNotNoted(_path, exception.Message);
             _hasFailed = true;
         }
     }
@@ -120,37 +126,4 @@ internal sealed partial class RegionNotes(
     [LoggerMessage(5043, LogLevel.Warning, "The regions' high-water mark cannot be saved to {Path}; a rollback of all regions may go undetected at the next "
         + "start: {Reason}")]
     private partial void LogNotNoted(string path, string reason);
-}
-
-/// <summary>Keeps a <see cref="DeploymentSighting"/> in the data folder, apart from the regions.</summary>
-/// <param name="path">The file.</param>
-internal sealed class RegionNotesFile(string path)
-{
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
-
-    /// <summary>The file's full path.</summary>
-    public string Path { get; } = path;
-
-    /// <summary>What was noted down.</summary>
-    /// <returns>The note; <see langword="null"/> if there is none.</returns>
-    /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">It must not be read.</exception>
-    /// <exception cref="JsonException">It is damaged.</exception>
-    public DeploymentSighting? Read() => File.Exists(Path) ? JsonSerializer.Deserialize<DeploymentSighting>(File.ReadAllBytes(Path), Json) : null;
-
-    /// <summary>Replaces the note, atomically and durably.</summary>
-    /// <exception cref="IOException">It cannot be written.</exception>
-    /// <exception cref="UnauthorizedAccessException">It must not be written.</exception>
-    public void Write(DeploymentSighting sighting)
-    {
-        // Silos on one machine may share the folder.
-        var draft = $"{Path}.{Environment.ProcessId}";
-        using (var stream = new FileStream(draft, FileMode.Create, FileAccess.Write, FileShare.None))
-        {
-            JsonSerializer.Serialize(stream, sighting, Json);
-            stream.Flush(flushToDisk: true);
-        }
-
-        File.Move(draft, Path, overwrite: true);
-    }
 }

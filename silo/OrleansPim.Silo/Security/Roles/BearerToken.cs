@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Secrets;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Security.Roles;
 
@@ -56,7 +57,7 @@ internal sealed class BearerToken(string token)
         lock (_renewal)
         {
             var renewed = SecretFile.NewSecret();
-            SecretFile.Replace(Path, Encoding.ASCII.GetBytes($"{renewed}\n"));
+            AtomicFile.Replace(Path, Encoding.ASCII.GetBytes($"{renewed}\n"), isSecret: true);
             _hash = Hash(renewed);
         }
 

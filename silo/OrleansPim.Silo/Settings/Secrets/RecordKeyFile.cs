@@ -1,6 +1,7 @@
 using System.Text;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Settings.Secrets;
 
@@ -36,7 +37,7 @@ internal sealed class RecordKeyFile(NodeOptions options)
     {
         if (_unwritten is not { } secret)
             return;
-        SecretFile.TryCreate(Path, Encoding.ASCII.GetBytes($"{secret}\n"));
+        AtomicFile.CreateSecretIfAbsent(Path, Encoding.ASCII.GetBytes($"{secret}\n"));
         if (SecretFile.ReadOrCreate(Path) != secret)
             throw new StartRefusedException(NodeExitCode.Failed, $"Another process created {Path} at the same time. Start again.");
         _unwritten = null;

@@ -1,5 +1,6 @@
 using System.Text;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.Stores.Files;
 using OrleansPim.Vault.Recovery;
 
 namespace OrleansPim.Silo.Settings.Secrets;
@@ -21,5 +22,5 @@ internal static class RecoveryKeyFile
 
     /// <summary>Writes them into the data folder, in place of those that are there.</summary>
     public static void Write(NodeOptions options, IReadOnlyList<RecoveryKey> keys) =>
-        SecretFile.Replace(NodeFiles.RecoveryKeys(options), Encoding.ASCII.GetBytes(string.Concat(keys.Select(key => $"{key.Text}\n"))));
+        AtomicFile.Replace(NodeFiles.RecoveryKeys(options), Encoding.ASCII.GetBytes(string.Concat(keys.Select(key => $"{key.Text}\n"))), isSecret: true);
 }

@@ -21,7 +21,7 @@ public sealed class RegionNotesTests
             {"deployment": "{{deployment}}", "version": 3, "recovery": null, "stores": { "alpha": { "life": "{{incarnation}}", "counter": 7 } } }
             """);
 
-        var noted = new RegionNotesFile(path).Read()!;
+        var noted = RegionNotes.ReadFile(path)!;
 
         Assert.Equal(new StoreSighting(incarnation, 7), noted.Stores["alpha"]);
     }
