@@ -1,4 +1,4 @@
-using System.Threading.RateLimiting;
+using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Gateway.Feeds;
 
@@ -126,18 +126,11 @@ internal sealed class FeedMemory(long capacity, TimeProvider time)
 
 /// <summary>Limits how often one link is read, and how often one person has something fetched at once.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
-internal sealed class FeedLimit : IDisposable
+internal sealed class FeedLimit(TimeProvider time)
 {
     public const int PerMinute = 10;
 
-    private readonly PartitionedRateLimiter<string> _limiter = PartitionedRateLimiter.Create<string, string>(key =>
-        RateLimitPartition.GetFixedWindowLimiter(key, _ => new FixedWindowRateLimiterOptions { PermitLimit = PerMinute, Window = TimeSpan.FromMinutes(1) }));
+    private readonly KeyedCounter<string> _counts = new(TimeSpan.FromMinutes(1), capacity: 65_536, time);
 
-    public bool TryTake(string key)
-    {
-        using var lease = _limiter.AttemptAcquire(key);
-        return lease.IsAcquired;
-    }
-
-    public void Dispose() => _limiter.Dispose();
+    public bool TryTake(string key) => _counts.TryTake(key, PerMinute);
 }

@@ -1,3 +1,5 @@
+using OrleansPim.Gateway.Limits;
+
 namespace OrleansPim.Gateway.Push;
 
 /// <summary>Logs why push messages fail: each reason once an hour for each host. Thread-safe.</summary>
@@ -8,25 +10,13 @@ internal sealed partial class PushFailureLog(ILogger logger, TimeProvider time)
 
     public static readonly TimeSpan Interval = TimeSpan.FromHours(1);
 
-    private readonly Lock _lock = new();
-    private readonly HashSet<(string, string)> _logged = [];
-    private long _since;
+    private readonly KeyedCounter<(string, string)> _logged = new(Interval, 4 * MaximumWarnings, time);
+    private readonly KeyedCounter<bool> _warnings = new(Interval, capacity: 1, time);
 
     public void Report(string host, string reason)
     {
-        lock (_lock)
-        {
-            if (_logged.Count == 0 || time.GetElapsedTime(_since) >= Interval)
-            {
-                _logged.Clear();
-                _since = time.GetTimestamp();
-            }
-
-            if (_logged.Count == MaximumWarnings || !_logged.Add((host, reason)))
-                return;
-        }
-
-        LogFailure(logger, host, reason);
+        if (_logged.CountOf((host, reason)) == 0 && _warnings.TryTake(true, MaximumWarnings) && _logged.TryTake((host, reason), 1))
+            LogFailure(logger, host, reason);
     }
 
     [LoggerMessage(4304, LogLevel.Warning, "A push message to {Host} failed: {Reason}. Devices get the change at their next sync at the latest. "

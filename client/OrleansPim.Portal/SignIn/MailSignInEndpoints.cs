@@ -1,4 +1,3 @@
-using System.Net;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
@@ -35,7 +34,7 @@ internal sealed class MailSignInEndpoints(PimClient client, Sessions sessions, L
         var user = guest.Field("user").Trim().ToLowerInvariant();
         if (user.Length == 0)
             return guest.Show<MailLinkPage>(new MailLinkForm(user, guest.Words["mail-link.empty"]), StatusCodes.Status422UnprocessableEntity);
-        return mailer.TryAccept(guest.Http.Connection.RemoteIpAddress ?? IPAddress.None, user, guest.Words.Language)
+        return mailer.TryAccept(guest.Http.Connection.RemoteIpAddress, user, guest.Words.Language)
             ? new SeeOther($"{Address}?sent=1&lang={guest.Words.Language.Code}#done")
             : guest.Show<MailLinkPage>(new MailLinkForm(user, guest.Words["mail-link.paused"]), StatusCodes.Status429TooManyRequests);
     }

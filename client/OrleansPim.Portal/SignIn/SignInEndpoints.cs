@@ -1,4 +1,3 @@
-using System.Net;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
@@ -30,7 +29,7 @@ internal sealed class SignInEndpoints(PimClient client, SignInGate gate, Session
 
     private async Task<IResult> RecoverAsync(Guest guest)
     {
-        var (user, address) = (guest.Field("user").Trim().ToLowerInvariant(), guest.Http.Connection.RemoteIpAddress ?? IPAddress.None);
+        var (user, address) = (guest.Field("user").Trim().ToLowerInvariant(), guest.Http.Connection.RemoteIpAddress);
         if (!SubscriberId.TryParse(user, out var id))
             return Refuse("recover.wrong", StatusCodes.Status403Forbidden);
         if (!throttle.TryEnter(address, user))

@@ -1,7 +1,7 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Threading.Channels;
 using NodaTime;
+using OrleansPim.Gateway.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Messages;
@@ -20,9 +20,7 @@ internal sealed partial class SignInMailer(PimClient client, LinkMail mail, Page
     private const int MaximumClients = 16_384, Capacity = 1_000, AtOnce = 8;
 
     private readonly Channel<(SubscriberId Id, Language Language)> _requests = Channel.CreateBounded<(SubscriberId, Language)>(Capacity);
-    private readonly Dictionary<IPAddress, int> _counts = [];
-    private readonly Lock _lock = new();
-    private DateTimeOffset _windowEnd;
+    private readonly KeyedCounter<ClientAddress> _counts = new(Window, MaximumClients, supplies.Time);
     private int _pending;
 
     /// <summary>The number of accepted requests that have not been handled yet.</summary>
@@ -30,9 +28,9 @@ internal sealed partial class SignInMailer(PimClient client, LinkMail mail, Page
 
     /// <summary>Accepts a request without looking the account up.</summary>
     /// <returns><see langword="false"/> if the client, or all clients together, have asked too often.</returns>
-    public bool TryAccept(IPAddress address, string user, Language language)
+    public bool TryAccept(IPAddress? address, string user, Language language)
     {
-        if (!TryCount(NetworkOf(address)))
+        if (!_counts.TryTake(new ClientAddress(address), MaximumRequests))
             return false;
         if (!SubscriberId.TryParse(user, out var id))
             return true;
@@ -45,29 +43,6 @@ internal sealed partial class SignInMailer(PimClient client, LinkMail mail, Page
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => Parallel.ForEachAsync(
         _requests.Reader.ReadAllAsync(stoppingToken), new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stoppingToken }, HandleAsync);
-
-    // An IPv6 client can use any address of its /64 network.
-    private static IPAddress NetworkOf(IPAddress address) => address.AddressFamily != AddressFamily.InterNetworkV6 ? address
-        : address.IsIPv4MappedToIPv6 ? address.MapToIPv4()
-        : new IPAddress(address.GetAddressBytes()[..8].Concat(new byte[8]).ToArray());
-
-    private bool TryCount(IPAddress network)
-    {
-        lock (_lock)
-        {
-            if (supplies.Time.GetUtcNow() is var now && now >= _windowEnd)
-            {
-                _counts.Clear();
-                _windowEnd = now + Window;
-            }
-
-            var count = _counts.GetValueOrDefault(network);
-            if (count == MaximumRequests || (count == 0 && _counts.Count == MaximumClients))
-                return false;
-            _counts[network] = count + 1;
-            return true;
-        }
-    }
 
     private async ValueTask HandleAsync((SubscriberId Id, Language Language) request, CancellationToken cancellationToken)
     {

@@ -99,6 +99,8 @@ public sealed class AccountHost : IAsyncLifetime
         public TimeSpan Ahead { get; set; }
 
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Ahead;
+
+        public override long GetTimestamp() => base.GetTimestamp() + (long)(Ahead.TotalSeconds * TimestampFrequency);
     }
 
     private sealed class Proxy : IStartupFilter

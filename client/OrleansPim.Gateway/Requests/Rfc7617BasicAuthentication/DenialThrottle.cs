@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
@@ -8,7 +8,7 @@ namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 /// <remarks>
 /// Thread-safe. It bounds load, since app passwords have 128 random bits. Credentials that were right before pass it, and of others one at a time is
 /// still looked at during a pause: so guessing from behind the same address, such as that of a proxy, slows down the other devices there
-/// and locks out none. Other addresses have counts of their own.
+/// and locks out none. Each <see cref="ClientAddress"/> has its own counts.
 /// </remarks>
 internal sealed class DenialThrottle(IOptions<GatewayOptions> options, TimeProvider time)
 {
@@ -25,58 +25,28 @@ internal sealed class DenialThrottle(IOptions<GatewayOptions> options, TimeProvi
     private const string AllAccounts = "";
 
     private readonly GatewayOptions _options = options.Value;
-    private readonly ConcurrentDictionary<(IPAddress Address, string User), Denied> _counts = new();
+    private readonly KeyedCounter<(ClientAddress, string)> _denials = new(options.Value.DenialWindow, MaximumEntries, time);
+    private readonly KeyedCounter<(ClientAddress, string)> _accountTurns = new(AccountTurn, MaximumEntries / 8, time);
+    private readonly KeyedCounter<ClientAddress> _addressTurns = new(AddressTurn, MaximumEntries / 8, time);
 
     /// <summary>Tells whether an unknown credential may be looked at now: outside of a pause always, during one in turns.</summary>
-    public bool TryEnter(IPAddress address, string user) =>
-        TryTakeTurn((address, user), _options.MaximumDenialsPerAccount, AccountTurn)
-        && TryTakeTurn((address, AllAccounts), _options.MaximumDenialsPerAddress, AddressTurn);
+    public bool TryEnter(IPAddress? address, string user)
+    {
+        var client = new ClientAddress(address);
+        return (!IsPaused(address, user) || _accountTurns.TryTake((client, user), 1))
+            && (_denials.CountOf((client, AllAccounts)) < _options.MaximumDenialsPerAddress || _addressTurns.TryTake(client, 1));
+    }
 
     /// <summary>Whether a pause is for this account; otherwise it is for all that are tried from the address.</summary>
-    public bool IsPaused(IPAddress address, string user) =>
-        _counts.TryGetValue((address, user), out var count) && IsCurrent(count) && count.Denials >= _options.MaximumDenialsPerAccount;
+    public bool IsPaused(IPAddress? address, string user) => _denials.CountOf((new ClientAddress(address), user)) >= _options.MaximumDenialsPerAccount;
 
-    /// <summary>Counts one denial.</summary>
-    public void Add(IPAddress address, string user)
+    /// <summary>Counts one denial. The first one of a window also takes a turn.</summary>
+    public void Add(IPAddress? address, string user)
     {
-        Count(address, user);
-        Count(address, AllAccounts);
+        var client = new ClientAddress(address);
+        if (_denials.Add((client, user)) == 1)
+            _accountTurns.Add((client, user));
+        if (_denials.Add((client, AllAccounts)) == 1)
+            _addressTurns.Add(client);
     }
-
-    private bool TryTakeTurn((IPAddress Address, string User) pair, int maximum, TimeSpan turn)
-    {
-        while (_counts.TryGetValue(pair, out var count) && IsCurrent(count) && count.Denials >= maximum)
-        {
-            if (time.GetElapsedTime(count.LastTurn) < turn)
-                return false;
-            if (_counts.TryUpdate(pair, count with { LastTurn = time.GetTimestamp() }, count))
-                return true;
-        }
-        return true;
-    }
-
-    private void Count(IPAddress address, string user)
-    {
-        if (_counts.Count >= MaximumEntries)
-            MakeRoom();
-        _counts.AddOrUpdate(
-            (address, user),
-            _ => new Denied(1, time.GetTimestamp(), time.GetTimestamp()),
-            (_, count) => IsCurrent(count) ? count with { Denials = count.Denials + 1 } : new Denied(1, time.GetTimestamp(), time.GetTimestamp()));
-    }
-
-    private bool IsCurrent(Denied count) => time.GetElapsedTime(count.Since) < _options.DenialWindow;
-
-    private void MakeRoom()
-    {
-        foreach (var (pair, count) in _counts)
-        {
-            if (!IsCurrent(count))
-                _counts.TryRemove(pair, out _);
-        }
-        if (_counts.Count >= MaximumEntries)
-            _counts.Clear();
-    }
-
-    private readonly record struct Denied(int Denials, long Since, long LastTurn);
 }

@@ -1,3 +1,4 @@
+using OrleansPim.Gateway.Limits;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Runtime;
@@ -15,7 +16,7 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
     /// <summary>How often it is tried to take over what is in the file.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
-    private readonly HourlyNote _routine = new(time);
+    private readonly KeyedCounter<string> _routine = new(TimeSpan.FromHours(1), capacity: 1_000, time);
     private readonly AsyncLock _routineTurn = new();
 
     // When the quorum did not answer; null if it did the last time.
@@ -36,12 +37,12 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
         await _routineTurn.TakeAsync(cancellationToken);
         try
         {
-            if (_routine.IsDue(what))
+            if (_routine.TryTake(what, 1))
                 await AddAsync(order, cancellationToken);
         }
         catch
         {
-            _routine.Forget(what);
+            _routine.Reset(what);
             throw;
         }
         finally

@@ -1,4 +1,6 @@
+using System.Net;
 using Microsoft.Extensions.Options;
+using OrleansPim.Gateway.Limits;
 using OrleansPim.Replication;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Settings;
@@ -9,10 +11,11 @@ namespace OrleansPim.Silo.Security.Audit;
 /// <remarks>Thread-safe. The same attempt is noted down once an hour, so that nobody fills the list.</remarks>
 internal sealed class RefusedAttempts(AuditWriter notes, IIdSource ids, TimeProvider time, IOptions<NodeOptions> node)
 {
-    private readonly HourlyNote _noted = new(time);
+    private readonly KeyedCounter<string> _noted = new(TimeSpan.FromHours(1), capacity: 1_000, time);
+    private readonly KeyedCounter<(ClientAddress, string)> _strangers = new(TimeSpan.FromHours(1), capacity: 1_000, time);
 
-    /// <summary>Whether something was not told within the last hour.</summary>
-    public bool IsNews(string what) => _noted.IsDue(what);
+    /// <summary>Whether this is a client's first invalid token of this kind within an hour.</summary>
+    public bool IsNews(IPAddress? address, string trouble) => _strangers.TryTake((new ClientAddress(address), trouble), 1);
 
     /// <summary>Notes one down.</summary>
     /// <param name="name">Who it was.</param>
@@ -24,7 +27,7 @@ internal sealed class RefusedAttempts(AuditWriter notes, IIdSource ids, TimeProv
     {
         // A vault's process only reads the regions, in which orders are noted down.
         var what = $"was refused {context.Request.Method} {(context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText}: {why}";
-        if (role is not { } known || node.Value.Role == NodeRole.Vault || !_noted.IsDue($"{name} {what}"))
+        if (role is not { } known || node.Value.Role == NodeRole.Vault || !_noted.TryTake($"{name} {what}", 1))
             return;
         var record = new AuditRecord(ids.NextId(), time.GetUtcNow(), name, known, what, AuditRecord.LineOf(context.Request), Why: null, For: []);
         await notes.AddAsync(record, context.RequestAborted);

@@ -99,7 +99,7 @@ internal sealed partial class OperatorGate(
             return;
         if (finding.Former is { } former)
             await attempts.AddAsync(former.Name, former.MayActAs, former.RevokedAt is null ? "the token had ended" : "the token was revoked", context);
-        if (attempts.IsNews($"{context.Connection.RemoteIpAddress} {finding.Trouble}"))
+        if (attempts.IsNews(context.Connection.RemoteIpAddress, finding.Trouble))
             LogStranger(context.Connection.RemoteIpAddress, context.Request.Method, (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText, finding.Trouble);
     }
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
@@ -6,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Orleans.Configuration;
 using Orleans.Connections.Security;
+using OrleansPim.Gateway.Limits;
 
 namespace OrleansPim.Silo.Settings.Certificates;
 
@@ -25,7 +25,7 @@ internal sealed partial class ClusterTls(CertificateWatch certificates, TimeProv
     private const string AnyName = "orleanspim";
 
     private readonly LiveCertificate _certificate = certificates.Find(CertificateUse.Cluster);
-    private readonly ConcurrentDictionary<(IPAddress? Address, string Reason), long> _told = [];
+    private readonly KeyedCounter<(ClientAddress, string)> _told = new(LogInterval, MaximumRemembered, time);
 
     /// <summary>Puts it before a connection that others make.</summary>
     public void Serve(IConnectionBuilder connection)
@@ -95,13 +95,8 @@ internal sealed partial class ClusterTls(CertificateWatch certificates, TimeProv
 
     private void Tell(ConnectionContext context, string reason)
     {
-        var (address, now) = ((context.RemoteEndPoint as IPEndPoint)?.Address, time.GetTimestamp());
-        if (_told.TryGetValue((address, reason), out var last) && time.GetElapsedTime(last, now) < LogInterval)
-            return;
-        if (_told.Count >= MaximumRemembered)
-            _told.Clear();
-        _told[(address, reason)] = now;
-        LogRefused(context.RemoteEndPoint, reason);
+        if (_told.TryTake((new ClientAddress((context.RemoteEndPoint as IPEndPoint)?.Address), reason), 1))
+            LogRefused(context.RemoteEndPoint, reason);
     }
 
     [LoggerMessage(5053, LogLevel.Warning,

@@ -62,6 +62,30 @@ public sealed class DenialThrottleTests
         Assert.True(_throttle.TryEnter(Office, "ann"));
     }
 
+    [Theory]
+    [InlineData("2001:db8::1", "2001:db8::ffff:ffff:ffff:ffff", "2001:db8:0:1::1")]
+    [InlineData("192.0.2.1", "::ffff:192.0.2.1", "::ffff:192.0.2.2")]
+    [InlineData("64:ff9b::192.0.2.1", "192.0.2.1", "64:ff9b::192.0.2.2")]
+    public void All_addresses_of_one_client_pause_together(string guesser, string same, string other)
+    {
+        Deny(IPAddress.Parse(guesser), "ann", 3);
+
+        Assert.False(_throttle.TryEnter(IPAddress.Parse(same), "ann"));
+        Assert.True(_throttle.TryEnter(IPAddress.Parse(other), "ann"));
+    }
+
+    [Fact]
+    public void Flood_of_other_names_ends_no_pause_and_locks_out_no_other_client()
+    {
+        Deny(Office, "ann", 3);
+
+        for (var name = 0; name < 2 * DenialThrottle.MaximumEntries; name++)
+            _throttle.Add(Office, $"user{name}");
+
+        Assert.True(_throttle.IsPaused(Office, "ann"));
+        Assert.True(_throttle.TryEnter(Home, "ann"));
+    }
+
     private void Deny(IPAddress address, string user, int times)
     {
         for (var time = 0; time < times; time++)
