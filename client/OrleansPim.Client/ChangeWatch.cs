@@ -38,7 +38,7 @@ internal static class ChangeWatch
             TimeSpan wait;
             try
             {
-                return await subscriber.SyncAsync(request, cancellationToken).ConfigureAwait(false) ?? throw CollectionListing.NoCollection(request.Collection);
+                return await subscriber.SyncAsync(request, cancellationToken).ConfigureAwait(false) ?? throw Paging.NoCollection(request.Collection);
             }
             catch (UnavailableException refusal)
             {

@@ -108,7 +108,7 @@ public interface ISubscriberClient
     /// <see cref="InvalidReason.CollectionMissing"/>: the collection does not exist. A missing collection is never reported as empty.
     /// </exception>
     IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken) =>
-        CollectionListing.ReadAsync(this, request, cancellationToken);
+        Paging.ReadItemsAsync(this, request, cancellationToken);
 
     /// <inheritdoc cref="SubscriberClient.GetItemAsync"/>
     async Task<Item?> GetItemAsync(CollectionId collection, ItemName name, CancellationToken cancellationToken) =>

@@ -216,7 +216,7 @@ public sealed partial class SubscriberClient : ISubscriberClient
 
     /// <inheritdoc/>
     public IAsyncEnumerable<Item> ListItemsAsync(ListRequest request, CancellationToken cancellationToken) =>
-        CollectionListing.ReadAsync(this, request, cancellationToken);
+        Paging.ReadItemsAsync(this, request, cancellationToken);
 
     /// <summary>Gets one item by name, with its body only if that is inline. <see cref="ReadItemAsync"/> returns a body of any size.</summary>
     /// <returns>The item, or <see langword="null"/> if it does not exist.</returns>

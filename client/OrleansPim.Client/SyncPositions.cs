@@ -56,7 +56,7 @@ internal sealed class SyncPositions(string? key, SubscriberId subscriber, Collec
     /// <summary>Returns the page for the caller. Every result other than a valid page is an exception, so that none can be mistaken for "no changes".</summary>
     public ChangePage ToPage(SyncPage? page) => page?.Token switch
     {
-        null => throw CollectionListing.NoCollection(collection),
+        null => throw Paging.NoCollection(collection),
         SyncTokenState.Valid => new ChangePage(page.Changes, page.Folders ?? [], Write(page), page.HasMore),
         SyncTokenState.TooOld => throw new InvalidException(
             InvalidReason.PositionExpired, "The position has expired. Sync again without a position, and replace the local copy with the result."),

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Cloud;
+using OrleansPim.Stores.Listing;
 
 namespace OrleansPim.Cli.Checking;
 
@@ -172,19 +173,8 @@ internal sealed class StoreCheck(ICloudRegionStore store, TimeProvider time, Act
         await store.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } blob && blob.Version == version && blob.Content.Span.SequenceEqual(content),
         "A read did not return the content and the version of the last accepted write.");
 
-    private async Task<List<BlobInfo>> ListAllAsync(string prefix, int pageSize, CancellationToken cancellationToken)
-    {
-        var lines = new List<BlobInfo>();
-        BlobKey? after = null;
-        do
-        {
-            var page = await store.ListAsync(prefix, after, pageSize, cancellationToken).ConfigureAwait(false);
-            lines.AddRange(page.Blobs);
-            after = page.After;
-        }
-        while (after is not null);
-        return lines;
-    }
+    private ValueTask<List<BlobInfo>> ListAllAsync(string prefix, int pageSize, CancellationToken cancellationToken) =>
+        store.ListAllAsync(prefix, pageSize, cancellationToken).ToListAsync(cancellationToken);
 }
 
 /// <summary>The result of one step.</summary>

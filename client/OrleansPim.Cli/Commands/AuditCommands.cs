@@ -44,19 +44,8 @@ internal static class AuditCommands
     }
 
     private static async Task<IReadOnlyList<OrderFigures>> FindAsync(
-        AdministrationClient client, Func<OrderFigures, bool> isWanted, int limit, CancellationToken cancellationToken)
-    {
-        var found = new List<OrderFigures>();
-        long? page = null;
-        do
-        {
-            var read = await client.Trust.ListOrdersAsync(page, cancellationToken).ConfigureAwait(false);
-            found.AddRange(read.Orders.Where(isWanted));
-            page = read.Earlier;
-        }
-        while (page is not null && found.Count < limit);
-        return [.. found.Take(limit)];
-    }
+        AdministrationClient client, Func<OrderFigures, bool> isWanted, int limit, CancellationToken cancellationToken) =>
+        await client.Trust.ListAllOrdersAsync(cancellationToken).Where(isWanted).Take(limit).ToListAsync(cancellationToken);
 
     private static Command Verify(CommandContext context)
     {

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using OrleansPim.Cli.Output;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
@@ -63,14 +63,21 @@ internal static class GarbageCommand
     private const double DefaultGraceMinutes = 10;
     private const double MaximumGraceMinutes = CollectionReport.MaximumGrace / 60;
 
+    /// <summary>How many subscribers are asked about at a time: the node replays the history of each.</summary>
+    private const int AtOnce = 8;
+
     private static async Task<GarbageCount> CountAsync(AdministrationClient client, CancellationToken cancellationToken)
     {
         var kinds = new SortedDictionary<string, GarbageKind>(StringComparer.Ordinal);
         var subscribers = 0L;
-        await foreach (var page in GarbageRun.AskEverybodyAsync(client, client.FindGarbageAsync, cancellationToken).ConfigureAwait(false))
+        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
+        await foreach (var (ids, _) in Paging.ReadAsync(
+            (string? after) => client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken), page => page.After))
         {
-            subscribers += page.Length;
-            foreach (var kind in page.SelectMany(report => report.Kinds))
+            var reports = new GarbageReport[ids.Count];
+            await Parallel.ForAsync(0, ids.Count, options, async (index, stop) => reports[index] = await client.FindGarbageAsync(ids[index], stop));
+            subscribers += ids.Count;
+            foreach (var kind in reports.SelectMany(report => report.Kinds))
             {
                 var before = kinds.GetValueOrDefault(kind.Kind) ?? kind with { Blobs = 0, Bytes = 0 };
                 kinds[kind.Kind] = before with { Blobs = before.Blobs + kind.Blobs, Bytes = before.Bytes + kind.Bytes };
@@ -104,9 +111,6 @@ internal sealed record GarbageRun(long Subscribers, long Condemned, long Copies,
 {
     private const int MaximumFailures = 20;
 
-    /// <summary>How many subscribers are asked about at a time: the node replays the history of each.</summary>
-    private const int AtOnce = 8;
-
     /// <summary>Whether every subscriber could be looked at, and every region deleted what it was to.</summary>
     public bool IsComplete => Failures.Count == 0;
 
@@ -118,35 +122,17 @@ internal sealed record GarbageRun(long Subscribers, long Condemned, long Copies,
         AdministrationClient client, bool examinesAll, TimeSpan grace, Printer? printer, CancellationToken cancellationToken)
     {
         var run = new GarbageRun(0, 0, 0, 0, 0, []);
-        string? after = null;
-        do
+        await foreach (var page in Paging.ReadAsync(
+            (string? after) => client.CollectGarbagePageAsync(after, GarbagePage.DefaultLimit, examinesAll, grace, cancellationToken), page => page.After))
         {
-            var page = await client.CollectGarbagePageAsync(after, GarbagePage.DefaultLimit, examinesAll, grace, cancellationToken).ConfigureAwait(false);
-            (run, after) = (run.With(page), page.After);
+            run = run.With(page);
             if (page.ResumedAfter is { } resumed)
                 printer?.Line($"Resumed an interrupted run after subscriber {resumed}.");
-            if (after is not null && run.Subscribers % SubscriberList.MaximumLimit == 0)
+            if (page.After is not null && run.Subscribers % SubscriberList.MaximumLimit == 0)
                 printer?.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers: {run.Subscribers:N0}; copies deleted: {run.Copies:N0} ..."));
         }
-        while (after is not null);
-        return run;
-    }
 
-    /// <summary>Asks about each subscriber, a few at a time, and gives the answers page by page.</summary>
-    public static async IAsyncEnumerable<T[]> AskEverybodyAsync<T>(
-        AdministrationClient client, Func<string, CancellationToken, Task<T>> ask, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
-        string? after = null;
-        do
-        {
-            var page = await client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken).ConfigureAwait(false);
-            var answers = new T[page.Subscribers.Count];
-            await Parallel.ForAsync(0, answers.Length, options, async (index, stop) => answers[index] = await ask(page.Subscribers[index], stop).ConfigureAwait(false)).ConfigureAwait(false);
-            yield return answers;
-            after = page.After;
-        }
-        while (after is not null);
+        return run;
     }
 
     public void Print(Printer printer)

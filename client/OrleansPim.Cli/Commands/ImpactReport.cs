@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansPim.Cli.Output;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
@@ -39,18 +40,16 @@ internal sealed record ImpactReport(
     {
         var start = time.GetTimestamp();
         var affected = new List<AffectedSubscriber>();
-        var (count, after) = (0L, (string?)null);
-        RegionsReport regions;
-        do
+        var (count, regions) = (0L, default(RegionsReport));
+        await foreach (var page in Paging.ReadAsync(
+            (string? after) => client.GetImpactAsync(after, ImpactPage.MaximumLimit, cancellationToken), page => page.After))
         {
-            var page = await client.GetImpactAsync(after, ImpactPage.MaximumLimit, cancellationToken).ConfigureAwait(false);
             affected.AddRange(page.Affected);
-            (count, after, regions) = (count + page.Checked, page.After, page.Regions);
-            if (after is not null)
-                printer?.Line(string.Create(
-                    CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; affected: {affected.Count:N0}; up to {after} ..."));
+            (count, regions) = (count + page.Checked, page.Regions);
+            if (page.After is { } last)
+                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; affected: {affected.Count:N0}; up to {last} ..."));
         }
-        while (after is not null);
+
         return new ImpactReport(
             count,
             affected.Count(one => one.State == AffectedSubscriber.Held),

@@ -90,19 +90,11 @@ internal sealed record KnownPasswords(string Name, IReadOnlyList<KnownPassword> 
         && orders.Where(link => link.What.StartsWith(MailsLink, StringComparison.Ordinal) && link.At < made + Nearness && made < link.At + LinkLifetime)
             .Any(link => orders.Any(order => order.What == ChangesProfile && order.By == name && order.At < link.At + Nearness));
 
-    private static async Task<List<OrderFigures>> ReadOrdersAsync(AdministrationClient client, CancellationToken cancellationToken)
-    {
-        var orders = new List<OrderFigures>();
-        long? page = null;
-        do
-        {
-            var read = await client.Trust.ListOrdersAsync(page, cancellationToken).ConfigureAwait(false);
-            orders.AddRange(read.Orders.Where(order => Array.Exists([AddsSubscriber, AddsDevice, ShowsLink, MailsLink, ChangesProfile], words => order.What.StartsWith(words, StringComparison.Ordinal))));
-            page = read.Earlier;
-        }
-        while (page is not null);
-        return orders;
-    }
+    private static ValueTask<List<OrderFigures>> ReadOrdersAsync(AdministrationClient client, CancellationToken cancellationToken) => client.Trust
+        .ListAllOrdersAsync(cancellationToken)
+        .Where(order => Array.Exists(
+            [AddsSubscriber, AddsDevice, ShowsLink, MailsLink, ChangesProfile], words => order.What.StartsWith(words, StringComparison.Ordinal)))
+        .ToListAsync(cancellationToken);
 
     /// <summary>An order that makes a password for one subscriber, or leads to one.</summary>
     internal sealed record Making(string Id, string What, string By, DateTimeOffset At);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using OrleansPim.Cli.Output;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
@@ -50,16 +51,16 @@ internal static class MassDeletionsCommand
 
     private static async Task<MassDeletionList> CollectAsync(AdministrationClient client, string? since, Printer? printer, CancellationToken cancellationToken)
     {
-        var (count, found, after) = (0L, new List<SubscriberMassDeletions>(), (string?)null);
-        do
+        var (count, found) = (0L, new List<SubscriberMassDeletions>());
+        await foreach (var page in Paging.ReadAsync(
+            (string? after) => client.GetMassDeletionsAsync(since, after, SubscriberList.DefaultLimit, cancellationToken), page => page.After))
         {
-            var page = await client.GetMassDeletionsAsync(since, after, SubscriberList.DefaultLimit, cancellationToken).ConfigureAwait(false);
             found.AddRange(page.Subscribers);
-            (count, after) = (count + page.Checked, page.After);
-            if (after is not null)
-                printer?.Hint(string.Create(CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; up to {after} ..."));
+            count += page.Checked;
+            if (page.After is { } last)
+                printer?.Hint(string.Create(CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; up to {last} ..."));
         }
-        while (after is not null);
+
         return new MassDeletionList(count, [.. found.Where(one => one.Detail is null)], [.. found.Where(one => one.Detail is not null)]);
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using OrleansPim.Cli.Output;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
@@ -151,28 +152,17 @@ internal sealed record RecoverRun(
             return run;
         }
 
-        var total = await CountAsync(client, cancellationToken).ConfigureAwait(false);
-        string? after = null;
-        do
+        var total = await Paging
+            .ReadAsync((string? after) => client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken), page => page.After)
+            .Select(page => (long)page.Subscribers.Count).SumAsync(cancellationToken);
+        await foreach (var page in Paging.ReadAsync(
+            (string? after) => client.RecoverAsync(new RecoveryRequest { After = after, Release = releases }, cancellationToken), page => page.After))
         {
-            var page = await client.RecoverAsync(new RecoveryRequest { After = after, Release = releases }, cancellationToken).ConfigureAwait(false);
-            (run, after) = (run.With(page), page.After);
+            run = run.With(page);
             show(run.Checked, Math.Max(total, run.Checked), run.Describe());
         }
-        while (after is not null);
-        return run;
-    }
 
-    private static async Task<long> CountAsync(AdministrationClient client, CancellationToken cancellationToken)
-    {
-        var (count, after) = (0L, default(string));
-        do
-        {
-            var page = await client.ListSubscribersAsync(after, SubscriberList.MaximumLimit, cancellationToken).ConfigureAwait(false);
-            (count, after) = (count + page.Subscribers.Count, page.After);
-        }
-        while (after is not null);
-        return count;
+        return run;
     }
 
     private string Describe() => string.Create(CultureInfo.InvariantCulture, $"{Checked:N0} subscribers, {Served:N0} served");

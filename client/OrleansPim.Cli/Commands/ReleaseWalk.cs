@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using OrleansPim.Cli.Output;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
@@ -16,16 +17,15 @@ internal static class ReleaseWalk
     public static async IAsyncEnumerable<SubscriberReleases> RunAsync(
         AdministrationClient client, string? since, Printer? printer, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var (count, after) = (0L, (string?)null);
-        do
+        var count = 0L;
+        await foreach (var page in Paging.ReadAsync(
+            (string? after) => client.GetReleasesAsync(since, after, SubscriberList.DefaultLimit, cancellationToken), page => page.After))
         {
-            var page = await client.GetReleasesAsync(since, after, SubscriberList.DefaultLimit, cancellationToken).ConfigureAwait(false);
             foreach (var subscriber in page.Subscribers)
                 yield return subscriber;
-            (count, after) = (count + page.Subscribers.Count, page.After);
-            if (after is not null)
-                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; up to {after} ..."));
+            count += page.Subscribers.Count;
+            if (page.After is { } last)
+                printer?.Line(string.Create(CultureInfo.InvariantCulture, $"Subscribers checked: {count:N0}; up to {last} ..."));
         }
-        while (after is not null);
     }
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Gateway.Requests;
@@ -47,21 +46,11 @@ internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
     private static UnavailableException TooMany() => new(
         $"The contacts have more than {MaximumEvents} dates. Exclude an address book from the birthday calendar.");
 
-    private static async IAsyncEnumerable<Item> ListAsync(
-        SubscriberClient subscriber, CollectionInfo book, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var request = new ListRequest { Collection = book.Id, WithBodies = true };
-        do
-        {
-            var page = await subscriber.ListAsync(request, cancellationToken);
-            if (page is null || page.Collection.Sequence < book.Sequence)
-                throw new UnavailableException("An address book was removed while its birthdays were being read.");
-            foreach (var item in page.Items)
-                yield return item;
-            request = request with { After = page.After };
-        }
-        while (request.After is not null);
-    }
+    private static IAsyncEnumerable<Item> ListAsync(SubscriberClient subscriber, CollectionInfo book, CancellationToken cancellationToken) =>
+        subscriber.ListPagesAsync(new ListRequest { Collection = book.Id, WithBodies = true }, cancellationToken).SelectMany(page =>
+            page?.Collection.Sequence >= book.Sequence
+                ? page.Items
+                : throw new UnavailableException("An address book was removed while its birthdays were being read."));
 
     private readonly record struct Card(string Identity, ETag Tag, int? ReminderDays);
 

@@ -97,10 +97,8 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
     private static async Task WriteEventsAsync(
         Stream file, SubscriberClient subscriber, CollectionInfo calendar, PublishedCalendar published, CancellationToken cancellationToken)
     {
-        var request = new ListRequest { Collection = calendar.Id, WithBodies = true };
-        do
+        await foreach (var page in subscriber.ListPagesAsync(new ListRequest { Collection = calendar.Id, WithBodies = true }, cancellationToken))
         {
-            var page = await subscriber.ListAsync(request, cancellationToken);
             if (page is null || page.Collection.Sequence != calendar.Sequence)
                 throw new UnavailableException("The calendar behind a secret URL changed while it was being read.");
             foreach (var item in page.Items)
@@ -108,10 +106,7 @@ internal sealed class LinkEndpoint(PimClient client, FeedMemory memory, FeedLimi
                 var body = await ItemBody.ReadAsync(subscriber, item, cancellationToken);
                 await file.WriteAsync(published.Add(body.ToArray()), cancellationToken);
             }
-
-            request = request with { After = page.After };
         }
-        while (request.After is not null);
     }
 
     // The ledger does not say when something was deleted. So the date is when this gateway first saw the state, and only that very date matches.

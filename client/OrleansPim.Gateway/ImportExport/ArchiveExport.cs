@@ -73,21 +73,12 @@ internal sealed class ArchiveExport(TimeProvider time)
     private static async Task WriteAsync(
         SubscriberClient client, ZipArchive archive, CollectionId collection, Dictionary<string, ManifestEntry> entries, CancellationToken cancellationToken)
     {
-        ItemName? after = null;
-        do
+        await foreach (var item in client.ListExistingAsync(new ListRequest { Collection = collection, WithBodies = true }, cancellationToken))
         {
-            var page = await client.ListAsync(
-                new ListRequest { Collection = collection, After = after, WithBodies = true }, cancellationToken);
-            foreach (var item in page?.Items ?? [])
-            {
-                var path = ArchivePath.Write(item.Info.Collection, item.Info.Name);
-                if (!entries.ContainsKey(path))
-                    entries.Add(path, await WriteAsync(client, archive, path, item, cancellationToken));
-            }
-
-            after = page?.After;
+            var path = ArchivePath.Write(item.Info.Collection, item.Info.Name);
+            if (!entries.ContainsKey(path))
+                entries.Add(path, await WriteAsync(client, archive, path, item, cancellationToken));
         }
-        while (after is not null);
     }
 
     private static async Task<ManifestEntry> WriteAsync(

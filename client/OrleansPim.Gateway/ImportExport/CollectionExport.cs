@@ -49,16 +49,16 @@ internal sealed class CollectionExport(HttpContext http, SubscriberClient subscr
     private async Task WriteAsync()
     {
         var calendar = id.Kind == CollectionKind.Calendar ? new ExportedCalendar() : null;
-        var request = new ListRequest { Collection = id, WithBodies = true };
         long? sequence = null;
-        do
+        await foreach (var page in subscriber.ListPagesAsync(new ListRequest { Collection = id, WithBodies = true }, http.RequestAborted))
         {
+            var isFirst = sequence is null;
+
             // An item that is renamed between two pages could be in neither.
-            var page = await subscriber.ListAsync(request, http.RequestAborted);
             if (page is null || page.Collection.Sequence != (sequence ??= page.Collection.Sequence))
                 throw new UnavailableException("The collection changed during its export.");
             var colour = page.Collection.Properties.GetValueOrDefault(FeedSource.Colour);
-            if (calendar is not null && request.After is null)
+            if (calendar is not null && isFirst)
                 Append(ExportedCalendar.Begin(name, colour is null ? null : DeadPropertyCodec.TextOf(colour).Trim()).Span);
             foreach (var item in page.Items)
             {
@@ -67,10 +67,7 @@ internal sealed class CollectionExport(HttpContext http, SubscriberClient subscr
                 if (_part.WrittenCount >= PartLength)
                     await SendPartAsync(isLast: false);
             }
-
-            request = request with { After = page.After };
         }
-        while (request.After is not null);
 
         if (calendar is not null)
             Append(calendar.Finish().Span);

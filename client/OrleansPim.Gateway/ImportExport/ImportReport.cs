@@ -112,15 +112,8 @@ internal sealed class ImportReport(ImportCall call)
         if (_there.TryGetValue(collection, out var there))
             return there;
         there = new(StringComparer.Ordinal);
-        ItemName? after = null;
-        do
-        {
-            var page = await call.Subscriber.ListAsync(new ListRequest { Collection = collection, After = after }, call.Cancellation);
-            foreach (var item in page?.Items ?? [])
-                there[item.Info.Uid ?? item.Info.Name.Value] = item.Info.Length;
-            after = page?.After;
-        }
-        while (after is not null);
+        await foreach (var item in call.Subscriber.ListExistingAsync(new ListRequest { Collection = collection }, call.Cancellation))
+            there[item.Info.Uid ?? item.Info.Name.Value] = item.Info.Length;
         return _there[collection] = there;
     }
 }

@@ -41,20 +41,13 @@ internal sealed class KnownContacts(ImportCall call)
     private async Task<Book> ReadAsync(CollectionId book)
     {
         var index = new Book([], []);
-        ItemName? after = null;
-        do
+        await foreach (var item in call.Subscriber.ListExistingAsync(new ListRequest { Collection = book, WithBodies = true }, call.Cancellation))
         {
-            var page = await call.Subscriber.ListAsync(new ListRequest { Collection = book, After = after, WithBodies = true }, call.Cancellation);
-            foreach (var item in page?.Items ?? [])
-            {
-                index.Uids.Add(item.Info.Uid ?? string.Empty);
-                foreach (var key in await KeysOfAsync(item))
-                    index.Names.TryAdd(HashOf(key), item.Info.Name);
-            }
-
-            after = page?.After;
+            index.Uids.Add(item.Info.Uid ?? string.Empty);
+            foreach (var key in await KeysOfAsync(item))
+                index.Names.TryAdd(HashOf(key), item.Info.Name);
         }
-        while (after is not null);
+
         return index;
     }
 

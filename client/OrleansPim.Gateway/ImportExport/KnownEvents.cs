@@ -33,20 +33,12 @@ internal sealed class KnownEvents(ImportCall call)
         var collections = await call.Subscriber.GetCollectionsAsync(call.Cancellation);
         foreach (var calendar in collections.Select(collection => collection.Id).Where(id => id.Kind == CollectionKind.Calendar))
         {
-            ItemName? after = null;
-            do
+            await foreach (var item in call.Subscriber.ListExistingAsync(new ListRequest { Collection = calendar }, call.Cancellation))
             {
-                var page = await call.Subscriber.ListAsync(new ListRequest { Collection = calendar, After = after }, call.Cancellation);
-                foreach (var item in page?.Items ?? [])
-                {
-                    if (!names.TryGetValue(item.Info.Uid ?? string.Empty, out var places))
-                        names.Add(item.Info.Uid ?? string.Empty, places = []);
-                    places.Add((calendar, item.Info.Name));
-                }
-
-                after = page?.After;
+                if (!names.TryGetValue(item.Info.Uid ?? string.Empty, out var places))
+                    names.Add(item.Info.Uid ?? string.Empty, places = []);
+                places.Add((calendar, item.Info.Name));
             }
-            while (after is not null);
         }
 
         return names;

@@ -3,6 +3,7 @@ using Azure.Core.Pipeline;
 using Azure.Storage.Blobs.Specialized;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Cloud;
+using OrleansPim.Stores.Listing;
 
 namespace OrleansPim.Stores.Azure;
 
@@ -190,15 +191,8 @@ public sealed class AzureRegionStore : IRegionStore, ICloudRegionStore, IDisposa
 
     async Task ICloudRegionStore.RemoveScratchAsync(string prefix, CancellationToken cancellationToken)
     {
-        BlobKey? after = null;
-        do
-        {
-            var page = await ListAsync(prefix, after, IRegionStore.MaximumPageSize, cancellationToken).ConfigureAwait(false);
-            foreach (var blob in page.Blobs)
-                await TryDeleteAsync(blob.Key, blob.Version, cancellationToken).ConfigureAwait(false);
-            after = page.After;
-        }
-        while (after is not null);
+        await foreach (var blob in this.ListAllAsync(prefix, IRegionStore.MaximumPageSize, cancellationToken).ConfigureAwait(false))
+            await TryDeleteAsync(blob.Key, blob.Version, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads the account's redundancy into <see cref="Account"/>, with one request.</summary>

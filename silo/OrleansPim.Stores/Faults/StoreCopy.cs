@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Stores.Listing;
 
 namespace OrleansPim.Stores.Faults;
 
@@ -77,15 +78,8 @@ internal sealed class StoreCopy(IRegionStore store, RestoredVersions restored)
     private async Task<Dictionary<BlobKey, BlobVersion>> ListVersionsAsync(CancellationToken cancellationToken)
     {
         var versions = new Dictionary<BlobKey, BlobVersion>();
-        BlobKey? after = null;
-        do
-        {
-            var page = await store.ListAsync(string.Empty, after, PageSize, cancellationToken).ConfigureAwait(false);
-            foreach (var blob in page.Blobs)
-                versions[blob.Key] = blob.Version;
-            after = page.After;
-        }
-        while (after is not null);
+        await foreach (var blob in store.ListAllAsync(string.Empty, PageSize, cancellationToken).ConfigureAwait(false))
+            versions[blob.Key] = blob.Version;
 
         // In no listing, and part of the store all the same.
         if (store.KeepsVersions && await store.ReadAsync(IRegionStore.Pulse, cancellationToken).ConfigureAwait(false) is { } pulse)

@@ -39,6 +39,10 @@ public sealed class TrustClient
     public Task<OrderPage> ListOrdersAsync(long? page, CancellationToken cancellationToken) =>
         _calls.SendAsync<OrderPage>(HttpMethod.Get, $"admin/orders{(page is null ? "" : $"?page={page}")}", body: null, cancellationToken);
 
+    /// <summary>Reads the whole audit log on demand, newest first.</summary>
+    internal IAsyncEnumerable<OrderFigures> ListAllOrdersAsync(CancellationToken cancellationToken) =>
+        Paging.ReadAsync((long? page) => ListOrdersAsync(page, cancellationToken), page => page.Earlier).SelectMany(page => page.Orders);
+
     /// <summary>Reads the whole audit log and reports whether it was altered or truncated.</summary>
     /// <param name="known">A <see cref="TrailReport.Mark"/> from an earlier verification, or <see langword="null"/> for none.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Reports;
 using OrleansPim.Drills.Running.Insiders;
@@ -96,18 +97,9 @@ internal sealed class InsiderInjection(
         }
     }
 
-    private async Task<IReadOnlyList<OrderFigures>> ListOrdersAsync(CancellationToken cancellationToken)
-    {
-        var (orders, next) = (new List<OrderFigures>(), (long?)null);
-        do
-        {
-            var page = await target.Silos.AskAsync(silo => silo.Trust.ListOrdersAsync(next, cancellationToken)).ConfigureAwait(false);
-            orders.AddRange(page.Orders);
-            next = page.Earlier;
-        }
-        while (next is not null);
-        return orders;
-    }
+    private ValueTask<List<OrderFigures>> ListOrdersAsync(CancellationToken cancellationToken) => Paging
+        .ReadAsync((long? next) => target.Silos.AskAsync(silo => silo.Trust.ListOrdersAsync(next, cancellationToken)), page => page.Earlier)
+        .SelectMany(page => page.Orders).ToListAsync(cancellationToken);
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

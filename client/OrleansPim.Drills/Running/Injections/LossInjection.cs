@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
@@ -103,13 +104,10 @@ internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<stri
     private async Task ReleaseAsync()
     {
         var begin = time.GetTimestamp();
-        (_left, var after) = (0, default(string));
-        do
-        {
-            var page = await Silo.RecoverAsync(new RecoveryRequest { After = after, Release = true }, CancellationToken.None).ConfigureAwait(false);
-            (_released, _left, after) = (_released + page.Released, _left + page.Checked - page.Served, page.After);
-        }
-        while (after is not null);
+        _left = 0;
+        await foreach (var page in Paging.ReadAsync(
+            (string? after) => Silo.RecoverAsync(new RecoveryRequest { After = after, Release = true }, CancellationToken.None), page => page.After))
+            (_released, _left) = (_released + page.Released, _left + page.Checked - page.Served);
         _releaseSeconds = time.GetElapsedTime(begin).TotalSeconds;
     }
 

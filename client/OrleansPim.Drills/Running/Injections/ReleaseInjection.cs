@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Reports;
 using OrleansPim.Drills.Targets;
@@ -46,15 +47,11 @@ internal sealed class ReleaseInjection(SiloGroup silos, BlobPile pile, TimeProvi
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
         var since = (time.GetUtcNow() - ClockTolerance).ToString("O", CultureInfo.InvariantCulture);
-        var (listed, after) = (new List<string>(), (string?)null);
-        do
-        {
-            var page = await silos.AskAsync(silo => silo.GetReleasesAsync(since, after, SubscriberList.DefaultLimit, cancellationToken)).ConfigureAwait(false);
-            listed.AddRange(page.Subscribers.Where(one => one.Releases.Any(release => release.Release == _release)).Select(one => one.Id));
-            after = page.After;
-        }
-        while (after is not null);
-        _listed = listed;
+        _listed = await Paging.ReadAsync(
+                (string? after) => silos.AskAsync(silo => silo.GetReleasesAsync(since, after, SubscriberList.DefaultLimit, cancellationToken)),
+                page => page.After)
+            .SelectMany(page => page.Subscribers).Where(one => one.Releases.Any(release => release.Release == _release)).Select(one => one.Id)
+            .ToListAsync(cancellationToken);
     }
 
     public async Task HealAsync(Action<string> say)

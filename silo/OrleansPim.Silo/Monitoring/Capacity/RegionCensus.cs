@@ -1,3 +1,4 @@
+using OrleansPim.Client;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Stores;
@@ -48,17 +49,15 @@ internal sealed class RegionCensus(long quota)
     /// <exception cref="TimeoutException">The same, because it hangs.</exception>
     public async Task TakeAsync(IRegionStore store, TimeProvider time, CancellationToken cancellationToken)
     {
-        BlobKey? after = null;
-        do
+        await foreach (var page in Paging.ReadAsync(
+            (BlobKey? after) => store.ListAsync(string.Empty, after, PageLength, cancellationToken).AsTask().WaitAsync(PageLimit, time, cancellationToken),
+            page => page.After))
         {
-            var page = await store.ListAsync(string.Empty, after, PageLength, cancellationToken).AsTask().WaitAsync(PageLimit, time, cancellationToken);
             foreach (var blob in page.Blobs)
                 Add(blob);
-            after = page.After;
-            if (after is not null)
+            if (page.After is not null)
                 await Task.Delay(Rest, time, cancellationToken);
         }
-        while (after is not null);
     }
 
     private void Add(BlobInfo blob)

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Stores;
+using OrleansPim.Stores.Listing;
 
 namespace OrleansPim.Silo.Regions.Start;
 
@@ -36,19 +37,8 @@ internal static class StoreProbe
         }
     }
 
-    private static async Task<bool> HoldsAnyAsync(IRegionStore store, string prefix, CancellationToken cancellationToken)
-    {
-        BlobKey? after = null;
-        do
-        {
-            var page = await store.ListAsync(prefix, after, limit: 1, cancellationToken);
-            if (page.Blobs.Count > 0)
-                return true;
-            after = page.After;
-        }
-        while (after is not null);
-        return false;
-    }
+    private static ValueTask<bool> HoldsAnyAsync(IRegionStore store, string prefix, CancellationToken cancellationToken) =>
+        store.ListAllAsync(prefix, pageSize: 1, cancellationToken).AnyAsync(cancellationToken);
 }
 
 /// <summary>What a start found in the place of one region store.</summary>

@@ -1,3 +1,4 @@
+using OrleansPim.Client;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Replication.Ledger;
@@ -67,16 +68,14 @@ internal sealed class SubscriberIndex(
         var (parts, isWhole) = (new List<ArraySegment<IndexEntry>>(), true);
         try
         {
-            BlobKey? after = null;
-            do
+            await foreach (var (keys, _, pages) in Paging.ReadAsync(
+                (BlobKey? after) => listing.ReadAsync(after, IRegionStore.MaximumPageSize, _stopping), page => page.After))
             {
-                (var keys, after, var pages) = await listing.ReadAsync(after, IRegionStore.MaximumPageSize, _stopping);
                 (var listed, rest) = Compare(keys, pages, rest);
                 isWhole &= await ReadAsync([.. listed.Where(one => one.Entry?.IsCurrent(one.Stamps) != true)]);
                 parts.Add(listed.Select(one => one.Entry!.Value).ToArray());
                 _view = former with { Parts = [.. parts, rest] };
             }
-            while (after is not null);
 
             _view = new IndexView(parts, isWhole ? began : null);
         }

@@ -1,0 +1,45 @@
+using System.Runtime.CompilerServices;
+
+namespace OrleansPim.Client;
+
+/// <summary>Reads paged lists on demand. Only a page without a cursor ends a list: an empty page does not, and a failure is thrown.</summary>
+internal static class Paging
+{
+    /// <summary>Reads all pages of any list.</summary>
+    /// <param name="read">Reads the page at a cursor, which is <see langword="null"/> for the first page.</param>
+    /// <param name="next">Returns the cursor of the next page, or <see langword="null"/> for the last page.</param>
+    public static async IAsyncEnumerable<TPage> ReadAsync<TCursor, TPage>(Func<TCursor?, Task<TPage>> read, Func<TPage, TCursor?> next)
+    {
+        TCursor? cursor = default;
+        do
+        {
+            var page = await read(cursor).ConfigureAwait(false);
+            yield return page;
+            cursor = next(page);
+        }
+        while (cursor is not null);
+    }
+
+    /// <summary>Reads the pages of a collection. The last one is <see langword="null"/> if the collection does not exist, or no longer does.</summary>
+    public static IAsyncEnumerable<ItemPage?> ListPagesAsync(this ISubscriberClient subscriber, ListRequest request, CancellationToken cancellationToken) =>
+        ReadAsync((ItemName? after) => subscriber.ListAsync(request with { After = after ?? request.After }, cancellationToken), page => page?.After);
+
+    /// <summary>Reads the items of a collection. A collection that does not exist, or no longer does, has no further items.</summary>
+    public static IAsyncEnumerable<Item> ListExistingAsync(this ISubscriberClient subscriber, ListRequest request, CancellationToken cancellationToken) =>
+        subscriber.ListPagesAsync(request, cancellationToken).SelectMany(page => page?.Items ?? []);
+
+    /// <inheritdoc cref="ISubscriberClient.ListItemsAsync"/>
+    public static async IAsyncEnumerable<Item> ReadItemsAsync(
+        ISubscriberClient subscriber, ListRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var page in subscriber.ListPagesAsync(request, cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var item in page?.Items ?? throw NoCollection(request.Collection))
+                yield return item;
+        }
+    }
+
+    /// <summary>Says that there is nothing to list, which is not the same as an empty list.</summary>
+    public static InvalidException NoCollection(CollectionId collection) =>
+        new(InvalidReason.CollectionMissing, $"The collection {collection.ToPath()} does not exist.");
+}
