@@ -13,4 +13,7 @@ public sealed class RegionUnavailableException(RegionFailure reason, string mess
     /// <summary>Gets the retry delay that the store requested, or <see langword="null"/> if it specified none.</summary>
     /// <remarks>Zero means that the store may be overloaded, and leaves the length of the pause to the caller.</remarks>
     public TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>Gets whether this machine's clock is the likely cause. By default it is the value of the failure that this one wraps.</summary>
+    public bool IsClockSkew { get; init; } = innerException is RegionUnavailableException { IsClockSkew: true };
 }

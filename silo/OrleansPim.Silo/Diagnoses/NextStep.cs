@@ -1,6 +1,5 @@
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Stores.Cloud;
 
 namespace OrleansPim.Silo.Diagnoses;
 
@@ -37,7 +36,7 @@ internal static class NextStep
                 $"Free up disk space for region {name}'s {place}, but do not delete anything in it; the region then catches up automatically.",
             DiagnosisKind.ReadOnly =>
                 $"Make region {name}'s {place} writable again; if the disk became read-only on its own, it is failing and must be replaced.",
-            DiagnosisKind.Denied when region.Trouble is { } trouble && ClockSkew.IsBlamedBy(trouble.Message) =>
+            DiagnosisKind.Denied when region.Trouble is { IsClockSkew: true } =>
                 $"Synchronize this machine's clock; region {name}'s {place} denies requests with a wrong time, even with a valid credential.",
             DiagnosisKind.Denied when place.IsBucket =>
                 $"Fix the reported error of region {name}'s {place}; if the probe refused it, restart the silos afterwards, one at a time.",

@@ -54,7 +54,7 @@ internal static class AzureFailure
     public static RegionUnavailableException From(Exception failure, DateTimeOffset now) => failure switch
     {
         RequestFailedException { Status: 0 } unsent => Unreachable(unsent.InnerException),
-        RequestFailedException refused => Refused(refused, now),
+        RequestFailedException refused => Refused(refused, FindSkew(refused, now)),
         OperationCanceledException => new(RegionFailure.TimedOut, "The account did not respond within the network timeout."),
         AuthenticationFailedException => new(RegionFailure.Denied, "No Entra ID token could be obtained for the account.", failure),
         HttpRequestException or SocketException or IOException => Unreachable(failure),
@@ -70,20 +70,19 @@ internal static class AzureFailure
     private static RegionUnavailableException Unreachable(Exception? cause) =>
         new(RegionFailure.Unreachable, "The account cannot be reached.", cause);
 
-    private static RegionUnavailableException Refused(RequestFailedException failure, DateTimeOffset now) =>
-        new(ReasonOf(failure), $"The account returned {failure.Status}{Named(failure.ErrorCode)}.{DescribeSkew(failure, now)}")
+    private static RegionUnavailableException Refused(RequestFailedException failure, string? skew) =>
+        new(ReasonOf(failure), $"The account returned {failure.Status}{Named(failure.ErrorCode)}. {skew}".TrimEnd())
         {
             RetryAfter = PauseOf(failure.GetRawResponse()),
+            IsClockSkew = skew is not null,
         };
 
-    private static string DescribeSkew(RequestFailedException failure, DateTimeOffset now)
-    {
-        if (failure.Status != 403 || failure.GetRawResponse() is not { } answer || !answer.Headers.TryGetValue("Date", out var text)
-            || !DateTimeOffset.TryParseExact(text, "R", CultureInfo.InvariantCulture, DateTimeStyles.None, out var theirs)
-            || (now - theirs).Duration() < AzureLimits.ClockSkew)
-            return "";
-        return $" {ClockSkew.Describe(now - theirs, "account")}";
-    }
+    private static string? FindSkew(RequestFailedException failure, DateTimeOffset now) =>
+        failure.Status == 403 && failure.GetRawResponse() is { } answer && answer.Headers.TryGetValue("Date", out var text)
+        && DateTimeOffset.TryParseExact(text, "R", CultureInfo.InvariantCulture, DateTimeStyles.None, out var theirs)
+        && (now - theirs).Duration() >= AzureLimits.ClockSkew
+            ? ClockSkew.Describe(now - theirs, "account")
+            : null;
 
     // An overloaded partition returns 500 as well as 503, so both ask for a pause (Microsoft, "Scalability and performance targets for Blob storage").
     private static TimeSpan? PauseOf(Response? answer) =>

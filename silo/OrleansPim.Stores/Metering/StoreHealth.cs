@@ -26,6 +26,6 @@ public sealed class StoreHealth(TimeProvider time)
     }
 
     /// <summary>An operation failed.</summary>
-    internal void Fail(RegionUnavailableException failure) =>
-        Volatile.Write(ref _troubles[(int)failure.Reason], new StoreTrouble(failure.Reason, failure.Message, time.GetTimestamp()));
+    internal void Fail(RegionUnavailableException failure) => Volatile.Write(
+        ref _troubles[(int)failure.Reason], new StoreTrouble(failure.Reason, failure.Message, time.GetTimestamp()) { IsClockSkew = failure.IsClockSkew });
 }

@@ -53,10 +53,11 @@ internal static class S3Failure
     private static RegionUnavailableException Refused(S3RefusalException refusal, string permission, string? owner, S3Findings findings)
     {
         var (reason, cause) = CauseOf(refusal, permission, owner);
-        if (refusal.Code == "RequestTimeTooSkewed" || (refusal.Status == 403 && findings.IsClockWrong))
+        var isSkew = refusal.Code == "RequestTimeTooSkewed" || (refusal.Status == 403 && findings.IsClockWrong);
+        if (isSkew)
             cause = $"{cause} {ClockSkew.Describe(findings.ClockAhead, "server")}".TrimStart();
         var response = $"{refusal.Status} {refusal.Code}".TrimEnd();
-        return new RegionUnavailableException(reason, $"The server returned {response}. {cause}".TrimEnd(), refusal) { RetryAfter = refusal.RetryAfter };
+        return new(reason, $"The server returned {response}. {cause}".TrimEnd(), refusal) { RetryAfter = refusal.RetryAfter, IsClockSkew = isSkew };
     }
 
     private static (RegionFailure Reason, string Cause) CauseOf(S3RefusalException refusal, string permission, string? owner) => refusal switch

@@ -1,6 +1,5 @@
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Azure;
-using OrleansPim.Stores.Cloud;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
 
@@ -74,10 +73,10 @@ public sealed class AzureAnswerTests
         var options = new AzureRegionStoreOptions { ConnectionString = server.ConnectionString, Container = "region" };
         using var store = new AzureRegionStore(options, AzureTransport.New(), new TestClock());
 
-        var message = (await FailureOfAsync(async () => await store.ReadAsync(Key, Stop))).Message;
+        var failure = await FailureOfAsync(async () => await store.ReadAsync(Key, Stop));
 
-        Assert.Equal(skew is not null, ClockSkew.IsBlamedBy(message));
-        Assert.Contains(skew ?? "The account returned", message, StringComparison.Ordinal);
+        Assert.Equal(skew is not null, failure.IsClockSkew);
+        Assert.Contains(skew ?? "The account returned", failure.Message, StringComparison.Ordinal);
     }
 
     [Theory]

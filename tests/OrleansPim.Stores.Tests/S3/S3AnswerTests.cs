@@ -1,6 +1,6 @@
 using System.Globalization;
 using OrleansPim.Replication.Stores;
-using OrleansPim.Stores.Cloud;
+using OrleansPim.Stores.Metering;
 using OrleansPim.Stores.S3;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Stores.Azure;
@@ -145,7 +145,12 @@ public sealed class S3AnswerTests : IDisposable
         var failure = await FailureOfAsync(() => WriteAsync(bucket));
 
         Assert.Contains(difference, failure.Message, StringComparison.Ordinal);
-        Assert.True(ClockSkew.IsBlamedBy(failure.Message));
+        Assert.True(failure.IsClockSkew);
+
+        // The probe and shared reads wrap a failure before the diagnosis sees it.
+        var health = new StoreHealth(_time);
+        health.Fail(new RegionUnavailableException(failure.Reason, "The probe stopped.", failure));
+        Assert.True(Assert.Single(health.Troubles).IsClockSkew);
     }
 
     [Fact]

@@ -6,7 +6,6 @@ using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Azure;
-using OrleansPim.Stores.Cloud;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault.Stores;
@@ -138,7 +137,7 @@ internal sealed class AzureVaultStore : IPrunableVault, IDisposable
         RegionFailure.Missing => "Create it, preferably with an immutability policy, or restore it if it was deleted.",
         RegionFailure.Denied when _container.State.EndsAt is { } end && end <= _time.GetUtcNow() =>
             $"Its SAS token expired at {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC: replace it. {_container.State.Failure}",
-        RegionFailure.Denied when !ClockSkew.IsBlamedBy(failure.Message) => "Check the credential in Pim:Vault:Azure and its permissions.",
+        RegionFailure.Denied when !failure.IsClockSkew => "Check the credential in Pim:Vault:Azure and its permissions.",
         _ => string.Empty,
     };
 }

@@ -5,9 +5,9 @@ using Amazon.S3.Model;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Settings;
-using OrleansPim.Stores.Cloud;
 using OrleansPim.Stores.S3;
 using OrleansPim.Vault.Storage;
+
 using S3Bucket = OrleansPim.Stores.S3.S3Bucket;
 
 namespace OrleansPim.Silo.Vault.Stores;
@@ -241,7 +241,7 @@ internal sealed class S3VaultStore : IPrunableVault, IDisposable
     private static string AdviceFor(RegionUnavailableException failure) => failure.Reason switch
     {
         RegionFailure.Missing => " Create it with Object Lock enabled.",
-        RegionFailure.Denied when !ClockSkew.IsBlamedBy(failure.Message) => " Check the settings and the credential in Pim:Vault:S3.",
+        RegionFailure.Denied when !failure.IsClockSkew => " Check the settings and the credential in Pim:Vault:S3.",
         _ => string.Empty,
     };
 }

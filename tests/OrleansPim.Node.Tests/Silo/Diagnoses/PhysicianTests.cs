@@ -98,7 +98,7 @@ public sealed class PhysicianTests
     [Fact]
     public void Denial_with_a_wrong_clock_sends_the_operator_to_the_clock()
     {
-        var trouble = new StoreTrouble(RegionFailure.Denied, "The account returned 403. Correct the clock before you replace any credential.", 1);
+        var trouble = new StoreTrouble(RegionFailure.Denied, "The account returned 403.", 1) { IsClockSkew = true };
 
         var step = Physician.Judge([Alpha, Beta with { Trouble = trouble }, Gamma], quorum: 2, Now)[1].Step;
 
