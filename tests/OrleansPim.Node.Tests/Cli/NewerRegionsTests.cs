@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Silo;

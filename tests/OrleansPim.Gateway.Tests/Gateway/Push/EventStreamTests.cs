@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway.JsonApi;
 using OrleansPim.TestKit;
