@@ -48,10 +48,10 @@ internal static class AtomicFile
                 stream.Flush(flushToDisk: true);
             }
 
+            // The folders above a new file may be new as well, and a secret must outlive the data that it protects.
+            var syncsAll = isSecret || !File.Exists(path);
             rename(draft);
-
-            // The folders above may be new as well.
-            for (var folder = Path.GetDirectoryName(Path.GetFullPath(path)); folder is not null; folder = Path.GetDirectoryName(folder))
+            for (var folder = Path.GetDirectoryName(Path.GetFullPath(path)); folder is not null; folder = syncsAll ? Path.GetDirectoryName(folder) : null)
                 DurableFolder.Synchronize(folder);
         }
         catch (RegionUnavailableException exception)
