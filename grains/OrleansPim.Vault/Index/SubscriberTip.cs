@@ -54,7 +54,7 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     public static SubscriberTip Load(SavedTip saved) => new(new LedgerId(saved.Subscriber))
     {
         Tip = saved.Tip,
-        Farthest = saved.Farthest,
+        Farthest = saved.Farthest ?? FindFarthest(saved),
         ForkTip = saved.ForkTip,
         Acceptance = saved.Acceptance,
         IsEnded = saved.IsEnded,
@@ -119,6 +119,10 @@ internal sealed class SubscriberTip(LedgerId subscriber)
         if (IsEnded || piece.Kind == PieceKind.Accepted || Farthest?.Sequence <= Tip.Sequence)
             Farthest = null;
     }
+
+    // A checkpoint of version 0.3.0 has only the entries behind a gap.
+    private static EntryChain? FindFarthest(SavedTip saved) =>
+        saved.IsEnded ? null : saved.Detached?.Where(run => run.End.Sequence > saved.Tip.Sequence).MaxBy(run => run.End.Sequence)?.End;
 
     // After a pruning, all entries precede the state that they continue. Merging them keeps the memory independent of their number.
     private void Add(DetachedRun run, HashSet<(LedgerId, long)> cuts)

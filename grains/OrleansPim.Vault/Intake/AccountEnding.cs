@@ -19,11 +19,14 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyR
     private static readonly TimeSpan ClockMargin = TimeSpan.FromDays(1);
 
     /// <summary>Ends those that nobody can bring back any more; one that cannot be read now waits.</summary>
+    /// <param name="onlyRepeated">Whether only accounts with data after their end are checked. Checking the others replays their ledgers.</param>
+    /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="VaultUnavailableException">The vault cannot be written.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(bool onlyRepeated, CancellationToken cancellationToken)
     {
         var gone = regions.Time.GetUtcNow() - AccountRemoval.Grace - ClockMargin;
-        foreach (var history in tips.Subscribers.Values.Where(history => history.IsEnded ? history.IsRepeated : history.DeletedAt <= gone).ToList())
+        var written = sink.Written;
+        foreach (var history in tips.Subscribers.Values.Where(tip => tip.IsEnded ? tip.IsRepeated : !onlyRepeated && tip.DeletedAt <= gone).ToList())
         {
             if (!await IsGoneAsync(history, gone, cancellationToken))
                 continue;
@@ -32,7 +35,10 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyR
         }
 
         await sink.FlushAsync(cancellationToken);
-        keys.Forget(tips.EndedKeys);
+
+        // It hashes the keys of all subscribers.
+        if (!onlyRepeated || sink.Written > written)
+            keys.Forget(tips.EndedKeys);
     }
 
     // The vault may have missed that the account came back.

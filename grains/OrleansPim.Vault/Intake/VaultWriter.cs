@@ -137,7 +137,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         await sink.FlushAsync(cancellationToken);
         var needsRenewal = await _keys.NeedsRenewalAsync(startedAt, cancellationToken);
         if (needsRenewal || Index.Tips.Subscribers.Values.Any(tip => tip.IsRepeated))
-            await new AccountEnding(regions, Index.Tips, _keys, sink).RunAsync(cancellationToken);
+            await new AccountEnding(regions, Index.Tips, _keys, sink).RunAsync(onlyRepeated: !needsRenewal, cancellationToken);
         if (needsRenewal)
             await _keys.RenewAsync(startedAt, cancellationToken);
 
@@ -163,8 +163,10 @@ internal sealed class VaultWriter : IAsyncDisposable
         await _round.GoOnAsync(Index, Pace, cancellationToken);
 
         // A pack that is back may contradict what was backed up without it.
-        _readable.UnionWith(await _round.RetryAsync(Index.Damaged, cancellationToken));
-        var isOutdated = !_excluded.IsSupersetOf(NamesOf(_round)) || _lacksPacks || _readable.Count > 0;
+        var (intact, hasMore) = await _round.RetryAsync(Index.Damaged.Where(damage => !_readable.Contains(damage.Pack)), Pace, cancellationToken);
+        _readable.UnionWith(intact);
+        _excluded.ExceptWith(intact);
+        var isOutdated = !_excluded.IsSupersetOf(NamesOf(_round)) || _lacksPacks || (_readable.Count > 0 && !hasMore);
         if (isOutdated)
             await RenewAsync(cancellationToken);
         await _round.SaveAsync(Index, _keys.Seals, Pace, cancellationToken);

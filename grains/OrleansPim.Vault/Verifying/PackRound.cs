@@ -27,6 +27,9 @@ internal sealed class PackRound
     private readonly TimeProvider _time;
     private readonly PackReader _reader;
     private readonly List<DamagedPackException> _damaged = [];
+
+    // The unreadable packs that a retry found damaged or missing. Like all such packs, they are read again only after a restart.
+    private readonly HashSet<string> _lost = new(StringComparer.Ordinal);
     private VerificationNote _note;
     private VerificationNote? _saved;
     private bool _hasStepped;
@@ -126,30 +129,37 @@ internal sealed class PackRound
         return true;
     }
 
-    /// <summary>Reads unreadable packs again, until one still fails. Each call begins with another one.</summary>
-    /// <returns>The names of those that are intact now.</returns>
+    /// <summary>Reads unreadable packs again, until one still fails or the time of a step is over. Each call begins with another one.</summary>
+    /// <returns>The names of those that are intact now, and whether others were left for lack of time.</returns>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task<IReadOnlySet<string>> RetryAsync(IEnumerable<DamagedPackException> known, CancellationToken cancellationToken)
+    public async Task<(IReadOnlySet<string> Intact, bool HasMore)> RetryAsync(
+        IEnumerable<DamagedPackException> known, VerificationPace pace, CancellationToken cancellationToken)
     {
-        var (unreadable, intact) = (known.Where(damage => damage.IsUnreadable).ToList(), new HashSet<string>(StringComparer.Ordinal));
+        var unreadable = known.Where(damage => damage.IsUnreadable && !_lost.Contains(damage.Pack)).ToList();
+        var (intact, startedAt, hasMore) = (new HashSet<string>(StringComparer.Ordinal), _time.GetTimestamp(), false);
         var first = unreadable.Count == 0 ? 0 : _retries++ % unreadable.Count;
         try
         {
             foreach (var damage in unreadable.Skip(first).Concat(unreadable.Take(first)))
             {
+                hasMore = pace.Pause.IsCancellationRequested || (intact.Count > 0 && _time.GetElapsedTime(startedAt) >= pace.RunInterval * StepShare);
+                if (hasMore)
+                    break;
                 if (!PackName.TryParse(damage.Pack, out var name))
                     continue;
                 await _reader.VerifyAsync(new Pack(name, damage.Length, PackFooter.Omitted), cancellationToken);
                 intact.Add(damage.Pack);
             }
         }
-        catch (DamagedPackException)
+        catch (DamagedPackException exception)
         {
             // It stays among the known ones.
+            if (!exception.IsUnreadable)
+                _lost.Add(exception.Pack);
         }
 
         _damaged.RemoveAll(damage => intact.Contains(damage.Pack));
-        return intact;
+        return (intact, hasMore);
     }
 
     /// <summary>Reads one pack out of turn, and adds it to <see cref="Damaged"/> if it is.</summary>

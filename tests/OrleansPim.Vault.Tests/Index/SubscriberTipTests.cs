@@ -51,6 +51,18 @@ public sealed class SubscriberTipTests
         Assert.Empty(tips.Of(Ann).Detached);
     }
 
+    /// <summary>Version 0.3.0 stores the entries behind a gap, but not the highest one separately.</summary>
+    [Fact]
+    public void An_older_checkpoint_still_tells_the_highest_entry_behind_a_gap()
+    {
+        var tips = new VaultTips();
+        tips.Add(PackFooter.Omitted with { Pieces = [NewPiece(PieceKind.Entries, 1, 2, 0), NewPiece(PieceKind.Entries, 5, 6, 0)] });
+
+        var loaded = SubscriberTip.Load(tips.Of(Ann).Save() with { Farthest = null });
+
+        Assert.Equal(new EntryChain(6, HashOf(6, 0)), loaded.Farthest);
+    }
+
     private static VaultTips Fold(List<PackPiece> pieces, ref int repeated)
     {
         for (var tips = new VaultTips(); ; tips = new VaultTips(tips), repeated++)

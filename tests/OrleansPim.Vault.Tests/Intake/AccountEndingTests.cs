@@ -1,8 +1,13 @@
+using System.Collections.Concurrent;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.Subscribers;
+using OrleansPim.Tests.Replication.Repair;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
@@ -134,6 +139,28 @@ public sealed class AccountEndingTests : IDisposable
         var history = (await _vault.ReadIndexAsync()).Subscribers["ann"];
         Assert.Contains(key, history.EndedKeys);
         Assert.Empty(history.Others);
+    });
+
+    /// <summary>Eve has data after her end, and no ledger, as after a full restore. Ann was once deleted, so the weekly check replays her ledger.</summary>
+    [Fact]
+    public Task An_account_that_cannot_be_ended_again_does_not_make_each_backup_check_the_others() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await _removal.ReturnAsync(Stop);
+        await PassAsync(days: 42);
+        var pack = new PackWriter(_vault.Store, VaultSample.Deployment, (await _vault.ReadIndexAsync()).Newest, await _vault.OpenKeysAsync());
+        var (entries, cluster, reads) = (VaultSample.NewEntries("eve", 2), _ann.World.Cluster, new ConcurrentQueue<BlobKey>());
+        pack.End(new LedgerId("eve"), entries[^1].Chain, key: null);
+        pack.Add(new LedgerId("eve"), PieceKind.Entries, entries);
+        await pack.WriteAsync(Time.GetUtcNow(), Stop);
+        var regions = cluster.NewProcess(cluster.NewSeals(), index => new HookedRegionStore(cluster.Stores[index]) { AfterRead = reads.Enqueue });
+        await using var writer = await VaultWriter.OpenAsync(new SubscriberWorld(cluster, regions).Ledger.Settings, _vault.Store, VaultSample.Deployment, Stop);
+        await writer.RunAsync(new Dictionary<string, byte[]>(), Stop);
+        reads.Clear();
+
+        await writer.RunAsync(new Dictionary<string, byte[]>(), Stop);
+
+        Assert.DoesNotContain(new BlobKey($"{LedgerKeys.HeadPrefix}ann"), reads);
     });
 
     private async Task<(Pack Pack, PackPiece Piece)> LiveAndDeleteAsync()

@@ -55,6 +55,22 @@ public sealed class RestoreGapTests : IDisposable
         await _aged.AssertRestoredAsync(regions);
     });
 
+    /// <summary>The bases contain pack 1, but not pack 3.</summary>
+    [Theory, InlineData(1, true), InlineData(1, false), InlineData(3, true), InlineData(3, false)]
+    public Task A_subscriber_that_was_restored_with_a_gap_is_no_fork(int lost, bool hasBases) => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        File.Delete(_aged.FilesIn(PackName.Folder)[lost]);
+        if (!hasBases)
+            Directory.Delete(Path.Combine(_aged.Vault.Root, BaseCatalog.Folder), recursive: true);
+        var restored = await new RestoredRegions(_aged.Vault.Store).RunAsync();
+        await restored.ChangeAsync("later");
+
+        Assert.Empty(await restored.KeepAsync());
+
+        Assert.Equal(await restored.ReadContentsAsync(), await (await new RestoredRegions(_aged.Vault.Store).RunAsync()).ReadContentsAsync());
+    });
+
     [Fact]
     public Task A_throttled_read_interrupts_a_restore_and_loses_nothing() => GrainScheduler.RunAsync(async () =>
     {
