@@ -93,7 +93,7 @@ internal sealed class SubscriberTip(LedgerId subscriber)
             Keys = [.. Keys, key];
         switch (piece)
         {
-            case { Kind: PieceKind.Content }:
+            case { Kind: PieceKind.Content, LastHash: null }:
                 (_content ??= []).Add(piece.Sha256);
                 break;
             case { Kind: PieceKind.Fork }:

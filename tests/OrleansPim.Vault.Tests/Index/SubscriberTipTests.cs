@@ -112,8 +112,14 @@ public sealed class SubscriberTipTests
         return pieces;
     }
 
-    private static PackPiece NewPiece(PieceKind kind, int first, int last, int branch) =>
-        new(Ann.Value, kind, HashOf(last, 0), 0, 0) { First = first, Last = last, PreviousHash = HashOf(first - 1, branch), LastHash = HashOf(last, branch) };
+    // Half of the content pieces are chunks, and the others are former states.
+    private static PackPiece NewPiece(PieceKind kind, int first, int last, int branch) => new(Ann.Value, kind, HashOf(last, 0), 0, 0)
+    {
+        First = first,
+        Last = last,
+        PreviousHash = HashOf(first - 1, branch),
+        LastHash = kind == PieceKind.Content && last % 2 == 0 ? null : HashOf(last, branch),
+    };
 
     private static BlobHash HashOf(int sequence, int branch) =>
         sequence == 0 ? Entry.Origin(Ann) : new((ulong)sequence, sequence > 8 ? (ulong)branch : 0, 0, 0);
