@@ -13,6 +13,9 @@ internal sealed record RestoreState(PhaseState Current, PhaseState History, long
     /// <summary>Before anything is done.</summary>
     public static RestoreState Empty { get; } = new(new PhaseState([], 0, null), new PhaseState([], 0, null), 0, 0);
 
+    /// <summary>A pack without which a range was restored. A process that resumes the restore may never read that pack.</summary>
+    public string? SkippedPack { get; init; }
+
     public PhaseState Of(RestorePhase phase) => phase == RestorePhase.Current ? Current : History;
 
     /// <summary>Whether both phases are done for all subscribers.</summary>

@@ -130,7 +130,9 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
         _unsaved = all;
         if (!isLast && time.GetElapsedTime(_savedAt) < SaveInterval)
             return;
-        (_state, _unsaved, _savedAt) = (await board.ChangeAsync(state => state.Add(phase, all), cancellationToken), null, time.GetTimestamp());
+        _state = await board.ChangeAsync(
+            state => state.Add(phase, all) with { SkippedPack = state.SkippedPack ?? vault.Findings.FirstDamaged }, cancellationToken);
+        (_unsaved, _savedAt) = (null, time.GetTimestamp());
     }
 
     // A subscriber that is restored here is done again in its turn, which finds the head and only reports.

@@ -52,6 +52,11 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
         return new VaultAudit((newest?.Name ?? findings.Newest)?.Time, gaps, unsealed);
     }
 
+    /// <summary>Adds the gap that only another process of the restore has seen.</summary>
+    public VaultAudit With(RestoreState state) => state.SkippedPack is { } pack && !Gaps.Any(gap => gap.Contains(pack, StringComparison.Ordinal))
+        ? this with { Gaps = [.. Gaps, $"Pack {pack} could not be used by an earlier process of this restore."] }
+        : this;
+
     private static async Task<bool> ClaimsMoreAsync(VaultReader vault, PackFooter claims, IdRange scope, CancellationToken cancellationToken)
     {
         foreach (var piece in claims.Pieces.Where(piece => piece.Kind is PieceKind.Entries or PieceKind.State && scope.Contains(IdRange.PositionOf(piece.Subscriber))))

@@ -85,7 +85,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             var trust = await regions.RetryAsync(() => new TrustWriteBack(vault, documents, time).RunAsync(secrets, cancellationToken), cancellationToken);
             var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard);
             var state = await WriteBackAsync(reader, board, attempt, shard, note, report, cancellationToken);
-            var audit = await AuditAsync(reader, shard, attempt, report, cancellationToken);
+            var audit = (await AuditAsync(reader, shard, attempt, report, cancellationToken)).With(state);
             var access = _access.Finish();
             if (state.IsComplete())
             {

@@ -40,10 +40,10 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
 
         // A ledger that was put back while its packs were unreadable left two histories that look like one with a gap. The operator decides.
         var packs = await PackReplay.OpenAsync(world.Vault);
-        foreach (var account in accounts.Where(account => !world.HarmsPacks && Forked.Contains(account.Id.Value)).ToList())
+        foreach (var account in accounts.Where(one => !world.HarmsPacks && one.WasReplaced && Forked.Contains(one.Id.Value)).ToList())
         {
             if ((await packs.ReplayAsync(account.Ledger)).Lost.Count > 0)
-                await _backup.AcceptAsync();
+                await _backup.AcceptAsync([account.Id.Value]);
         }
     }
 
@@ -104,7 +104,7 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
         {
             _erasure.Observe(backup.Writer!);
             if (backup.Writer!.Forked.Count > 0 && _random.Chance(0.4))
-                await backup.AcceptAsync();
+                await backup.AcceptAsync([.. backup.Writer.Forked]);
             if (_random.Chance(0.1))
                 faults.BlockPack();
             if (_random.Chance(0.5))

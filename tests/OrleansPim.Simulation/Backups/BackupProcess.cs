@@ -43,12 +43,12 @@ internal sealed class BackupProcess(BackupWorld world, int slot)
 
     public Task MergeAsync() => Process.TryAsync(() => Merger.RunAsync(CancellationToken.None));
 
-    /// <summary>Accepts the forks that the last backup found.</summary>
-    public Task AcceptAsync() => Process.TryAsync(async () =>
+    /// <summary>Accepts forks that the last backup found.</summary>
+    public Task AcceptAsync(IReadOnlyList<string> forked) => Process.TryAsync(async () =>
     {
-        foreach (var id in Writer!.Forked.ToList())
+        foreach (var id in forked)
         {
-            await Writer.AcceptAsync(new LedgerId(id), "an old copy was put back", CancellationToken.None);
+            await Writer!.AcceptAsync(new LedgerId(id), "an old copy was put back", CancellationToken.None);
             world.Reach("a fork is accepted");
         }
     });

@@ -2,6 +2,7 @@ using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Simulation.Checks;
+using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
 
@@ -21,7 +22,10 @@ internal sealed class PruningCheck(BackupWorld world, IReadOnlyList<Account> acc
 
         var unpruned = world.Vault.CopyPacks();
         pruner.Created.ForEach(name => unpruned.Remove(name));
-        foreach (var (name, content) in pruner.Deleted)
+
+        // An earlier pruning has given up the packs that it replaced. They do not make up for damage to their replacement.
+        var givenUp = world.HarmsPacks ? await FindReplacedEarlierAsync(pruner) : [];
+        foreach (var (name, content) in pruner.Deleted.Where(file => !givenUp.Contains(file.Key)))
             unpruned.Put(name, content);
         var (before, after) = (await PackReplay.OpenAsync(unpruned), await PackReplay.OpenAsync(world.Vault));
         foreach (var id in accounts.Select(account => account.Ledger))
@@ -33,6 +37,13 @@ internal sealed class PruningCheck(BackupWorld world, IReadOnlyList<Account> acc
         }
 
         world.Reach(pruner.Deleted.Keys.Any(name => name.StartsWith(PackName.Folder, StringComparison.Ordinal)) ? "packs pruned" : "no pack pruned");
+    }
+
+    private async Task<HashSet<string>> FindReplacedEarlierAsync(RemoteVault pruner)
+    {
+        var earlier = world.Archive.CopyPacks();
+        pruner.Created.ForEach(name => earlier.Remove(name));
+        return [.. (await VaultIndex.ReadAsync(earlier, CancellationToken.None)).Replaced.Select(pack => $"{PackName.Folder}/{pack}")];
     }
 
     private async Task CompareAsync(LedgerId id, PackReplay before, PackReplay after)
@@ -50,9 +61,10 @@ internal sealed class PruningCheck(BackupWorld world, IReadOnlyList<Account> acc
     }
 
     // Returns whether the moment could be restored before.
-    private static async Task<bool> CompareAsync(LedgerId id, PackReplay before, PackReplay after, DateTimeOffset? time)
+    private async Task<bool> CompareAsync(LedgerId id, PackReplay before, PackReplay after, DateTimeOffset? time)
     {
-        if (await FindAsync(before, id, time) is not { } was)
+        // A damaged pack may hide the end of a deleted account from the replay, while the pruning erases its key.
+        if (await FindAsync(before, id, time) is not { } was || (world.HarmsPacks && was.Stored.Deletion is not null))
             return false;
         var (state, moment) = (await FindAsync(after, id, time), time is null ? "its newest state" : $"its state of {time:u}");
 

@@ -34,8 +34,9 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
             return;
         }
 
-        if (world.HarmsPacks && ledger is not null && account.UndamagedChain is { } undamaged && await ContainsAsync(subscriber, ledger, undamaged))
+        if (world.HarmsPacks && ledger is not null && account.Undamaged is { } undamaged && await ContainsAsync(subscriber, ledger, undamaged.Chain))
         {
+            await CheckStateAsync(subscriber, ledger, undamaged.Chain, undamaged.State);
             world.Reach("a cache has what damaged packs lack");
             return;
         }
@@ -46,7 +47,7 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
             return;
         if (ledger is null)
             throw new Violation("restore", $"{_id} is unknown after the restore.");
-        await CheckStateAsync(subscriber, ledger, account.State);
+        await CheckStateAsync(subscriber, ledger, account.Chain, account.State);
         if (!IsReported)
             await CheckHistoryAsync(subscriber, ledger);
         if (account.Complaints is [var complaint, ..] && !IsReported)
@@ -72,9 +73,9 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
             ? new EntryChain(first.Sequence, BlobHash.Of(first.LastHash)) == entry
             : await subscriber.Blobs.ContainsAsync(ledger.Head, entry, CancellationToken.None);
 
-    private async Task CheckStateAsync(SubscriberLedger subscriber, Ledger<SubscriberState> ledger, SubscriberState state)
+    private async Task CheckStateAsync(SubscriberLedger subscriber, Ledger<SubscriberState> ledger, EntryChain chain, SubscriberState state)
     {
-        if (!await ContainsAsync(subscriber, ledger, account.Chain))
+        if (!await ContainsAsync(subscriber, ledger, chain))
             throw new Violation("restore", $"The restored ledger of {_id} ends at {ledger.Head.Sequence}, and lacks the backup's entry {state.Sequence}.");
         if (PackReplay.DigestOf(await ledger.ReplayAsync(state.Sequence, CancellationToken.None)) != PackReplay.DigestOf(state))
             throw new Violation("restore", $"{_id} is restored to another state than the backup has at entry {state.Sequence}.");

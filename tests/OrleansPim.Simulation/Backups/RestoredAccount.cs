@@ -21,8 +21,8 @@ internal sealed record RestoredAccount(Account Account, EntryChain Chain, Subscr
     /// <summary>The entry after which the restored history has to begin at the latest.</summary>
     public long Beginning { get; init; }
 
-    /// <summary>Where the history ends with all packs that were ever written, if damaged packs have changed that. A run or base may remember it.</summary>
-    public EntryChain? UndamagedChain { get; init; }
+    /// <summary>The replay of all packs that were ever written, if damaged packs have changed the result. A run or base may remember it.</summary>
+    public HistoryReplay? Undamaged { get; init; }
 
     /// <summary>The replay of the packs.</summary>
     public required HistoryReplay Replay { get; init; }

@@ -42,7 +42,7 @@ internal sealed class ShardedRestore(BackupWorld world, IReadOnlyList<RestoredAc
         await Task.WhenAll(others);
         var auditor = world.Start("audit");
         await using var reader = await VaultReader.OpenAsync(auditor.Vault, auditor.Scratch, IdRange.All, CancellationToken.None);
-        Gaps = (await VaultAudit.RunAsync(auditor.Vault, reader, IdRange.All, _attempt.StartedAt, CancellationToken.None)).Gaps;
+        Gaps = (await VaultAudit.RunAsync(auditor.Vault, reader, IdRange.All, _attempt.StartedAt, CancellationToken.None)).With(_board.State).Gaps;
     }
 
     private async Task RunShardAsync(IdRange shard, bool mayFail)

@@ -6,6 +6,7 @@ using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Runs;
 using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Restoring;
@@ -53,6 +54,21 @@ public sealed class RestoreGapTests : IDisposable
         regions = new RestoredRegions(store);
         await regions.RunAsync();
         await _aged.AssertRestoredAsync(regions);
+    });
+
+    [Fact]
+    public Task A_pack_that_only_an_earlier_process_could_not_read_is_still_named() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var newest = Path.GetFileName(_aged.FilesIn(PackName.Folder)[^1]);
+        var store = new WatchedVault(_aged.Vault.Store) { IsUnreadable = name => name.EndsWith(newest, StringComparison.Ordinal) };
+        var regions = new RestoredRegions(store);
+        await regions.RunAsync(IdRange.Shard(0, 2));
+
+        store.IsUnreadable = _ => false;
+        await regions.RunAsync();
+
+        Assert.Contains(newest, Assert.Single(regions.Audit!.Gaps), StringComparison.Ordinal);
     });
 
     /// <summary>The bases contain pack 1, but not pack 3.</summary>

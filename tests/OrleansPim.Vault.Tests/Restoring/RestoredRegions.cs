@@ -58,6 +58,6 @@ internal sealed class RestoredRegions(IVaultStore vault)
         var writeBack = new DeploymentWriteBack(settings, reader, Attempt, new RestoreListener(Lacks.Add));
         await Cluster.DriveAsync(Serve(stop));
         await Cluster.DriveAsync(new ShardRestore(reader, writeBack, Board, shard, settings.Time).RunAsync(Served, stop));
-        Audit = await VaultAudit.RunAsync(vault, reader, shard, DateTimeOffset.MaxValue, stop);
+        Audit = (await VaultAudit.RunAsync(vault, reader, shard, DateTimeOffset.MaxValue, stop)).With(Board.State);
     }
 }
