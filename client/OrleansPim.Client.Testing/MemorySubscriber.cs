@@ -2,6 +2,7 @@ using Orleans.Concurrency;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.History;
 using OrleansPim.Contracts.Push;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 

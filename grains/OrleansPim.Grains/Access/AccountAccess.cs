@@ -1,6 +1,6 @@
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 
 namespace OrleansPim.Grains.Access;
 

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;

@@ -1,6 +1,6 @@
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Grains.Subscribers;
 
 namespace OrleansPim.Grains.Access;
 

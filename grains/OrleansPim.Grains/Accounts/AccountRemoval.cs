@@ -1,6 +1,6 @@
 using OrleansPim.Grains.History;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Verification;
 
 namespace OrleansPim.Grains.Accounts;

@@ -1,5 +1,5 @@
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Accounts;

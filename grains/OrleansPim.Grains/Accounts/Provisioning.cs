@@ -1,6 +1,7 @@
 using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Ledger;
 

@@ -1,8 +1,8 @@
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Grains.Subscribers;
 
 namespace OrleansPim.Grains.Feeds;
 

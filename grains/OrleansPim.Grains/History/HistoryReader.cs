@@ -1,7 +1,7 @@
 using OrleansPim.Contracts.History;
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.History;

@@ -1,8 +1,10 @@
 using System.Globalization;
 using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Holds;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Salvage;

@@ -1,4 +1,5 @@
 using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Replication.Regions;

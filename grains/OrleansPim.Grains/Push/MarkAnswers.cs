@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Push;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Sync;
 
 namespace OrleansPim.Grains.Push;

@@ -1,5 +1,6 @@
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Items;
-using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Sync;

@@ -1,4 +1,5 @@
-using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.Holds;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 

@@ -34,7 +34,7 @@ internal sealed partial class SubscriberGrain
         if (!StoredPush.Links(state).Contains(hint.Address))
             return false;
         _marks?.Note(hint);
-        _changes.Hints?.Give(state, hint, _ledger.Settings.Time.GetUtcNow());
+        _hints?.Give(state, hint, _ledger.Settings.Time.GetUtcNow());
         return true;
     }
 

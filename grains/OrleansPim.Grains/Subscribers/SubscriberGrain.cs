@@ -8,6 +8,7 @@ using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Push;
@@ -47,6 +48,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
     private readonly LastUse _lastUse;
     private readonly SyncAnswers _syncs;
     private readonly ChangeWait _wait;
+    private readonly PushHints? _hints;
 
     /// <summary>Opens nothing yet: the ledger is read when the first call needs it.</summary>
     public SubscriberGrain(
@@ -54,7 +56,8 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         : this(SubscriberId.Parse(context.GrainId.Key.ToString()!), settings, instruments, witness, silos, capacity)
     {
         _wait = new ChangeWait(_ledger, context.ActivationServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
-        _changes.Hints = context.ActivationServices.GetService<IPushOutlet>() is { } outlet ? new PushHints(_ledger.Id, outlet) : null;
+        _hints = context.ActivationServices.GetService<IPushOutlet>() is { } outlet ? new PushHints(_ledger.Id, outlet) : null;
+        _changes.OnCommitted = _hints is null ? null : _hints.Give;
     }
 
     /// <summary>The same without Orleans around it, for the simulation.</summary>

@@ -1,4 +1,4 @@
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Ledger;
 
 namespace OrleansPim.Grains.Sync;
 

@@ -1,4 +1,6 @@
-using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.Holds;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;

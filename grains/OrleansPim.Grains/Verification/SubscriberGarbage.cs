@@ -1,5 +1,5 @@
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Garbage;

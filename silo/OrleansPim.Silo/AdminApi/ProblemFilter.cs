@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Net.Http.Headers;
 using OrleansPim.Contracts.Errors;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Monitoring.Health;
 

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;

@@ -1,9 +1,9 @@
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Sharing;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
-using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Registers;

@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;

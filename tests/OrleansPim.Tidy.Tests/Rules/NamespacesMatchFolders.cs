@@ -12,6 +12,9 @@ internal sealed class NamespacesMatchFolders : ISourceRule
     private static readonly Dictionary<string, string> Moved = new()
     {
         ["client/OrleansPim.Gateway/Requests/GatewayOptions.cs"] = "client/OrleansPim.Gateway/",
+        ["grains/OrleansPim.Grains/Capacity/PimGrainsOptions.cs"] = "grains/OrleansPim.Grains/Hosting/",
+        ["grains/OrleansPim.Grains/Holds/ILedgerWitness.cs"] = "grains/OrleansPim.Grains/Subscribers/",
+        ["grains/OrleansPim.Grains/Holds/LedgerSighting.cs"] = "grains/OrleansPim.Grains/Subscribers/",
         ["grains/OrleansPim.Replication/Blobs/LedgerOptions.cs"] = "grains/OrleansPim.Replication/Ledger/",
         ["grains/OrleansPim.Replication/Regions/Quorum.cs"] = "grains/OrleansPim.Replication/Register/",
         ["grains/OrleansPim.Replication/Regions/ReplicationFigures.cs"] = "grains/OrleansPim.Replication/Figures/",

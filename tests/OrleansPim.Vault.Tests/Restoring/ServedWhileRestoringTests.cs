@@ -1,5 +1,6 @@
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Loss;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;

@@ -1,5 +1,5 @@
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Silo.Security.Roles;
 

@@ -7,6 +7,7 @@ using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;

@@ -6,6 +6,7 @@ using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Hosting;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;

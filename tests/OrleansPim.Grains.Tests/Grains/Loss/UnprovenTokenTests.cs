@@ -1,4 +1,4 @@
-using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;

@@ -1,6 +1,6 @@
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
-using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;

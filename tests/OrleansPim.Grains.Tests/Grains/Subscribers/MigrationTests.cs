@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Hosting;
-using OrleansPim.Grains.Subscribers;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;

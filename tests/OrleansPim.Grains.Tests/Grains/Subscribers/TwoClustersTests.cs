@@ -4,6 +4,7 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;

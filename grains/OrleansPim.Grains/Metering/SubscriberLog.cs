@@ -1,8 +1,7 @@
 using Microsoft.Extensions.Logging;
-using OrleansPim.Grains.Metering;
 using OrleansPim.Replication.Ledger;
 
-namespace OrleansPim.Grains.Subscribers;
+namespace OrleansPim.Grains.Metering;
 
 /// <summary>What a subscriber's grain reports. Event ids 3000 to 3019. Never contents, passwords or, above Debug, who it is.</summary>
 internal static partial class SubscriberLog

@@ -5,7 +5,7 @@ using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 
-namespace OrleansPim.Grains.Loss;
+namespace OrleansPim.Grains.Holds;
 
 /// <summary>Decides whether a subscriber is on hold: the ledger that was read must not be behind any earlier sighting of it.</summary>
 /// <remarks>Reads nothing itself. Not thread-safe: all calls on the grain's scheduler.</remarks>

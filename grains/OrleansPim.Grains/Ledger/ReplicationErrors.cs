@@ -1,7 +1,7 @@
 using OrleansPim.Grains.Metering;
 using OrleansPim.Replication.Errors;
 
-namespace OrleansPim.Grains.Subscribers;
+namespace OrleansPim.Grains.Ledger;
 
 /// <summary>Turns failures of the replication into what a caller of the grain does next: the one place that does.</summary>
 internal static class ReplicationErrors

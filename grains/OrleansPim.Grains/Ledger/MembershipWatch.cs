@@ -1,4 +1,4 @@
-namespace OrleansPim.Grains.Subscribers;
+namespace OrleansPim.Grains.Ledger;
 
 /// <summary>Knows whether other silos came or went a moment ago: until all have heard of it, two of them may serve one subscriber.</summary>
 /// <param name="time">The clock.</param>

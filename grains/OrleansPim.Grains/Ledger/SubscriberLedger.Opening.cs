@@ -1,13 +1,15 @@
 using OrleansPim.Grains.Capacity;
-using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.Holds;
+using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Regions;
 
-namespace OrleansPim.Grains.Subscribers;
+namespace OrleansPim.Grains.Ledger;
 
 // One opening of the ledger: admission, loading, and the check that what was loaded may be served.
 internal sealed partial class SubscriberLedger

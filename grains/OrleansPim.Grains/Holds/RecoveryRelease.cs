@@ -1,8 +1,9 @@
+using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Regions;
 
-namespace OrleansPim.Grains.State;
+namespace OrleansPim.Grains.Holds;
 
 /// <summary>Who is served while the whole deployment recovers. Pure.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Numerics;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 
-namespace OrleansPim.Grains.Loss;
+namespace OrleansPim.Grains.Holds;
 
 /// <summary>Judges a sync token whose signature does not fit. Pure.</summary>
 /// <remarks>

@@ -1,11 +1,12 @@
 using OrleansPim.Grains.Capacity;
-using OrleansPim.Grains.Loss;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 
-namespace OrleansPim.Grains.Subscribers;
+namespace OrleansPim.Grains.Ledger;
 
 /// <summary>One subscriber's ledger for as long as the activation lives: opened when needed, reopened when superseded.</summary>
 /// <remarks>

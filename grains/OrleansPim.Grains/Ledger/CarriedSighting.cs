@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using OrleansPim.Grains.Subscribers;
 
-namespace OrleansPim.Grains.Subscribers;
+namespace OrleansPim.Grains.Ledger;
 
 /// <summary>What a migrating activation tells its successor: how far it saw the ledger, and nothing else.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 
-namespace OrleansPim.Grains.Subscribers;
+namespace OrleansPim.Grains.Ledger;
 
 /// <summary>Reads a subscriber's summary with one quorum read of the head, for as long as the ledger is not open.</summary>
 /// <remarks>

@@ -1,12 +1,11 @@
 using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Metering;
-using OrleansPim.Grains.Push;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 
-namespace OrleansPim.Grains.Subscribers;
+namespace OrleansPim.Grains.Ledger;
 
 /// <summary>Carries a decision into the ledger.</summary>
 internal sealed class SubscriberChanges(SubscriberLedger subscriber)
@@ -20,8 +19,8 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 
     private bool _existenceIsActive;
 
-    /// <summary>Hears of each commit; <see langword="null"/> where nobody sends push messages.</summary>
-    public PushHints? Hints { get; set; }
+    /// <summary>Called after each commit; <see langword="null"/> if the silo sends no push messages.</summary>
+    public CommitObserver? OnCommitted { get; set; }
 
     /// <summary>Decides a request and commits what it comes to.</summary>
     /// <param name="requestId">The caller's name for it.</param>
@@ -153,7 +152,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             var entry = await ledger.AppendAsync(draft, cancellationToken);
             subscriber.Instruments.Committed(CommitOutcome.Committed, time.GetElapsedTime(start));
             subscriber.Note(ledger.Committed, entry.Sequence);
-            Hints?.Give(before, ledger.Committed, requestId, device, now);
+            OnCommitted?.Invoke(before, ledger.Committed, requestId, device, now);
             if (ledger.Committed.Deletions.Marked.Any(window => window.MarkedSequence == entry.Sequence))
             {
                 subscriber.Instruments.MassDeletion();
@@ -196,3 +195,11 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         _existenceIsActive = true;
     }
 }
+
+/// <summary>Receives a committed entry, on the grain's scheduler.</summary>
+/// <param name="before">The state that the entry was decided against.</param>
+/// <param name="after">The committed state, which may include later entries.</param>
+/// <param name="requestId">The entry's request.</param>
+/// <param name="author">The entry's device.</param>
+/// <param name="time">The entry's time.</param>
+internal delegate void CommitObserver(SubscriberState before, SubscriberState after, RequestId requestId, DeviceId author, DateTimeOffset time);
