@@ -50,7 +50,7 @@ internal static class DeviceDecider
     public static IEnumerable<Mutation> Found(Guid epoch, ClusterRecovery? recovery, SubscriberProfile? profile = null)
     {
         var subscriber = new StoredSubscriber { Epoch = ByteString.CopyFrom(epoch.ToByteArray(bigEndian: true)), Profile = profile.ToStored() };
-        RecoveryRelease.Note(subscriber, recovery);
+        RecoveryRelease.Record(subscriber, recovery);
         return CollectionDecider.CreateDefaults().Prepend(AccountRecord.Replace(subscriber));
     }
 

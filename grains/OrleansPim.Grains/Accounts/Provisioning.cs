@@ -7,22 +7,22 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Accounts;
 
-/// <summary>Makes a subscriber: first that a creation has begun, then the ledger, then that the subscriber exists for ever.</summary>
+/// <summary>Creates a subscriber in three steps: the existence record as Provisioning, the ledger's first entry, and the existence record as Active.</summary>
 /// <remarks>
-/// A creation may break off anywhere; whoever provisions next finishes it. Nothing is acknowledged before the last step, so what
-/// breaks off earlier was never promised to anybody. Not thread-safe: all calls on the grain's scheduler.
+/// Rule L3 relies on this order. A creation may be interrupted after any step, and the next attempt finishes it. Nothing is acknowledged before the last
+/// step. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChanges changes)
 {
-    private readonly AsyncLock _turn = new();
+    private readonly AsyncLock _lock = new();
 
-    /// <summary>Provisions the subscriber, or tells that there is one.</summary>
-    /// <exception cref="Replication.Errors.ReplicationException">Its kind says whether anything was done.</exception>
+    /// <summary>Provisions the subscriber, or reports that it exists.</summary>
+    /// <exception cref="Replication.Errors.ReplicationException">The type of the exception says whether anything may have been committed.</exception>
     public async Task<ProvisionResult> RunAsync(ProvisionRequest request, CancellationToken cancellationToken)
     {
         if (request.LinkLifetime is { } lifetime)
             LinkDecider.Check(lifetime);
-        await _turn.TakeAsync(cancellationToken);
+        await _lock.TakeAsync(cancellationToken);
         try
         {
             if (await MayBeNewAsync(request, cancellationToken))
@@ -36,14 +36,14 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
-    // Those of a list are nearly all new, so they are not looked for first. That is as if somebody had looked long ago and slept since, which every
-    // creation has to be safe against. Only a look judges what is known apart from the regions.
+    // The subscribers of a bulk run are nearly all new, so their first read is skipped. That equals a read followed by a long pause, which every creation
+    // must tolerate anyway. The read is not skipped if there is a mark, a hold or a recovery, because only an opening checks these.
     private async ValueTask<bool> MayBeNewAsync(ProvisionRequest request, CancellationToken cancellationToken) =>
-        (request.Run is not null && subscriber.IsUnheardOf) || await subscriber.TryOpenAsync(cancellationToken) is null;
+        (request.Run is not null && subscriber.IsUnknownLocally) || await subscriber.TryOpenAsync(cancellationToken) is null;
 
     private async Task<ProvisionResult> CreateAsync(ProvisionRequest request, LedgerExistence.Creation creation, CancellationToken cancellationToken)
     {
@@ -52,7 +52,7 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         ProvisionResult result;
         try
         {
-            // Another attempt was faster, and may have broken off: every entry but the first stands for a subscriber who is known to exist.
+            // Another attempt wrote the first entry and may have stopped there. See the invariant at SubscriberChanges.EnsureExistenceAsync.
             if (!isFirst)
                 await creation.CompleteAsync(StoredProfiles.NoteOf(ledger.Committed), cancellationToken);
             result = await changes.RunAsync(ledger, request.RequestId, request.Device, Decide(request), cancellationToken);
@@ -63,12 +63,12 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
             throw;
         }
 
-        // Only now: a ledger without its first entry must not be taken for an empty subscriber.
-        await subscriber.AdoptAsync(ledger);
+        // Adopted only after the commit: a ledger without its first entry must not be served as an empty subscriber.
+        await subscriber.Loader.AdoptAsync(ledger);
         if (isFirst)
             await creation.CompleteAsync(StoredProfiles.NoteOf(ledger.Committed), cancellationToken);
 
-        // A list is told of once, as an order.
+        // A bulk run is logged once, as an admin action.
         if (request.Run is null)
             SubscriberLog.Provisioned(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id);
         return result;

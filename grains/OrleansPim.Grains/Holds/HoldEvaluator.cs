@@ -7,98 +7,102 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Holds;
 
-/// <summary>Decides whether a subscriber is on hold: the ledger that was read must not be behind any earlier sighting of it.</summary>
-/// <remarks>Reads nothing itself. Not thread-safe: all calls on the grain's scheduler.</remarks>
+/// <summary>Checks a subscriber's state against high-water marks (rule L2), and owns the resulting hold.</summary>
+/// <remarks>The hold exists only in this activation's memory. Reads no region. Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class HoldEvaluator(SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness)
 {
     private readonly LedgerId _ledgerId = new(id.Value);
 
-    // The recovery under which the open ledger was found fit to be served.
-    private Guid? _servedIn;
+    // The last recovery during which a state passed Check.
+    private Guid? _checkedRecovery;
 
-    /// <summary>Why the subscriber is held; <see langword="null"/> if it is not.</summary>
+    /// <summary>The hold; <see langword="null"/> if the subscriber is not on hold.</summary>
     public Hold? Hold { get; private set; }
 
-    /// <summary>Whether a recovery has begun since a ledger was last let pass.</summary>
-    public bool IsRecoveryNew => settings.Regions.Recovery is { } recovery && recovery.Id != _servedIn;
+    /// <summary>Whether a recovery is in progress during which no state has passed <see cref="Check"/> yet.</summary>
+    public bool IsRecoveryNew => settings.Regions.Recovery is { } recovery && recovery.Id != _checkedRecovery;
 
-    /// <summary>Why a state that was just read cannot be served; <see langword="null"/> if it can.</summary>
-    /// <param name="state">What a quorum has.</param>
-    /// <param name="recalled">What was seen before it was read.</param>
-    public HoldFinding? Examine(SubscriberState state, List<LedgerSighting> recalled)
+    /// <summary>Returns why a state must not be served, or <see langword="null"/> if it may be. Neither places nor lifts the hold.</summary>
+    /// <remarks>
+    /// A state fails in three cases: (1) it fails one of <paramref name="marks"/>; (2) it fails the mark of the current hold, which may have come from a
+    /// device; (3) a recovery is in progress, and <see cref="RecoveryRelease"/> does not release the subscriber.
+    /// </remarks>
+    /// <param name="state">The result of a quorum read.</param>
+    /// <param name="marks">The marks from before that read.</param>
+    public HoldCause? Check(SubscriberState state, List<LedgerSighting> marks)
     {
-        foreach (var sighting in recalled)
+        foreach (var mark in marks)
         {
-            if (Judge(state, sighting, HeldReason.RolledBack) is { } reason)
-                return new HoldFinding(reason, sighting);
+            if (Compare(state, mark, HeldReason.RolledBack) is { } reason)
+                return new HoldCause(reason, mark);
         }
 
-        if (Hold is { } hold && Judge(state, new LedgerSighting(hold.Epoch ?? state.Epoch, hold.Witnessed), hold.BehindReason) is { } still)
-            return new HoldFinding(still, null);
+        if (Hold is { } hold && Compare(state, new LedgerSighting(hold.Epoch ?? state.Epoch, hold.Witnessed), hold.BehindReason) is { } remaining)
+            return new HoldCause(remaining, null);
         if (settings.Regions.Recovery is not { } recovery)
             return null;
-        if (!RecoveryRelease.IsServed(state, recovery, witness.Recall(id)))
-            return new HoldFinding(HeldReason.Recovering, null);
-        _servedIn = recovery.Id;
+        if (!RecoveryRelease.IsReleased(state, recovery, witness.Recall(id)))
+            return new HoldCause(HeldReason.Recovering, null);
+        _checkedRecovery = recovery.Id;
         return null;
     }
 
-    /// <summary>Holds the subscriber if a device has seen more than a linearizable read found.</summary>
-    /// <exception cref="UnavailableException">It has.</exception>
-    public void Compare(SubscriberState state, LedgerSighting seen, DeviceId? device)
+    /// <summary>Places a hold if the result of a linearizable read fails a device's mark.</summary>
+    /// <exception cref="UnavailableException">The subscriber is now on hold.</exception>
+    public void CheckDeviceMark(SubscriberState state, LedgerSighting mark, DeviceId? device)
     {
-        if (Judge(state, seen, HeldReason.TokenAhead) is { } reason)
-            throw HoldOn(reason, state.Sequence, seen, device);
+        if (Compare(state, mark, HeldReason.TokenAhead) is { } reason)
+            throw Place(reason, state.Sequence, mark, device);
     }
 
-    /// <summary>A device asks while the subscriber is held for the recovery of everybody: what it has seen tells whether anything is missing.</summary>
-    public void Hear(LedgerSighting seen, DeviceId? device)
+    /// <summary>Adds a device's mark to the hold of a recovery, if the mark is above every known sequence. It shows the operator what is missing.</summary>
+    public void RecordDeviceMark(LedgerSighting mark, DeviceId? device)
     {
-        if (Hold is { Reason: HeldReason.Recovering } hold && seen.Sequence > Math.Max(hold.Sequence ?? 0, hold.Witnessed))
-            HoldOn(HeldReason.Recovering, hold.Sequence, seen, device, hold.Detail);
+        if (Hold is { Reason: HeldReason.Recovering } hold && mark.Sequence > Math.Max(hold.Sequence ?? 0, hold.Witnessed))
+            Place(HeldReason.Recovering, hold.Sequence, mark, device, hold.Detail);
     }
 
-    /// <summary>Puts a subscriber without a head on hold. During a full restore, that subscriber has lost nothing, and is restored next.</summary>
-    /// <param name="recalled">What was seen before the head was read.</param>
+    /// <summary>Places a hold on a subscriber without a head. During a full restore the head is not lost, and the subscriber is restored next.</summary>
+    /// <param name="marks">The marks from before the head was read.</param>
     /// <param name="recovery">The recovery that was in progress before the head was read.</param>
-    public UnavailableException HoldMissing(List<LedgerSighting> recalled, ClusterRecovery? recovery)
+    /// <returns>The exception for the caller to throw.</returns>
+    public UnavailableException PlaceForMissingHead(List<LedgerSighting> marks, ClusterRecovery? recovery)
     {
-        var seen = recalled.Select(sighting => (LedgerSighting?)sighting).FirstOrDefault();
+        var mark = marks.Select(one => (LedgerSighting?)one).FirstOrDefault();
         if (recovery is not { IsFromVault: true })
-            return HoldOn(HeldReason.Lost, seen: seen);
+            return Place(HeldReason.Lost, mark: mark);
         settings.Regions.Waiting.Add(id.Value);
-        return HoldOn(HeldReason.Recovering, seen: seen, detail: "Not yet restored from the vault.");
+        return Place(HeldReason.Recovering, mark: mark, detail: "Not yet restored from the vault.");
     }
 
-    /// <summary>Holds the subscriber, or adds to what is known of the hold.</summary>
-    /// <returns>What callers are told.</returns>
-    public UnavailableException HoldOn(
-        HeldReason reason, long? sequence = null, LedgerSighting? seen = null, DeviceId? device = null, string detail = "")
+    /// <summary>Places a hold, or updates the current one. An update keeps the start time, the devices, the first epoch and the highest sequence.</summary>
+    /// <returns>The exception for the caller to throw.</returns>
+    public UnavailableException Place(HeldReason reason, long? sequence = null, LedgerSighting? mark = null, DeviceId? device = null, string detail = "")
     {
         if (Hold is null)
         {
             instruments.Held(reason);
 
-            // A recovery is told of once, not a million times.
+            // A recovery puts all subscribers on hold, and is logged once elsewhere.
             if (reason != HeldReason.Recovering)
-                SubscriberLog.Held(settings.Logger, _ledgerId, reason, seen?.Sequence ?? 0);
+                SubscriberLog.Held(settings.Logger, _ledgerId, reason, mark?.Sequence ?? 0);
         }
 
         var devices = Hold?.Devices ?? [];
         Hold = new Hold(reason, Hold?.Since ?? settings.Time.GetUtcNow(), settings.Time.GetTimestamp())
         {
-            Witnessed = Math.Max(seen?.Sequence ?? 0, Hold?.Witnessed ?? 0),
-            Epoch = Hold?.Epoch ?? seen?.Epoch,
+            Witnessed = Math.Max(mark?.Sequence ?? 0, Hold?.Witnessed ?? 0),
+            Epoch = Hold?.Epoch ?? mark?.Epoch,
             Sequence = sequence,
-            Devices = device is { } who ? devices.Add(who.Value) : devices,
+            Devices = device is { } reporter ? devices.Add(reporter.Value) : devices,
             Detail = detail,
         };
         return Hold.ToException(_ledgerId);
     }
 
-    /// <summary>Ends the hold.</summary>
+    /// <summary>Lifts the hold.</summary>
     /// <returns>Whether there was one.</returns>
-    public bool Release()
+    public bool Lift()
     {
         if (Hold is null)
             return false;
@@ -107,57 +111,63 @@ internal sealed class HoldEvaluator(SubscriberId id, LedgerSettings settings, Gr
         return true;
     }
 
-    private static HeldReason? Judge(SubscriberState state, LedgerSighting seen, HeldReason behind)
+    // Returns why the state fails the mark, or null if it passes:
+    // 1. The ledger has no entry, and so no epoch. It fails any mark above 0.
+    // 2. The epochs differ, so the sequences are not comparable. The state passes only if it lists the mark's epoch as abandoned.
+    // 3. The epochs are equal. The state fails if it is behind the mark.
+    private static HeldReason? Compare(SubscriberState state, LedgerSighting mark, HeldReason ifBehind)
     {
-        // Without an entry there is no epoch either.
         if (state.Sequence == 0)
-            return seen.Sequence > 0 ? behind : null;
-        if (state.Epoch != seen.Epoch)
-            return FormerEpochs.IsGivenUp(state, seen.Epoch) ? null : HeldReason.OtherEpoch;
-        return state.Sequence < seen.Sequence ? behind : null;
+            return mark.Sequence > 0 ? ifBehind : null;
+        if (state.Epoch != mark.Epoch)
+            return FormerEpochs.IsAbandoned(state, mark.Epoch) ? null : HeldReason.OtherEpoch;
+        return state.Sequence < mark.Sequence ? ifBehind : null;
     }
 }
 
-/// <summary>Why a state is not served, and what was seen that proves it, if anything.</summary>
-internal readonly record struct HoldFinding(HeldReason Reason, LedgerSighting? Seen);
+/// <summary>Why a state must not be served.</summary>
+/// <param name="Reason">The reason for the hold.</param>
+/// <param name="Mark">The mark that the state failed; <see langword="null"/> if there is no new one.</param>
+internal readonly record struct HoldCause(HeldReason Reason, LedgerSighting? Mark);
 
-/// <summary>A subscriber whose state cannot be trusted: 503, never empty.</summary>
-/// <param name="Reason">Why.</param>
-/// <param name="Since">Since when.</param>
-/// <param name="CheckedAt">When it was last found to be so, as <see cref="TimeProvider.GetTimestamp"/> counts.</param>
+/// <summary>The condition of a subscriber whose state cannot be trusted. Requests get 503, never an empty result.</summary>
+/// <param name="Reason">The most recent reason.</param>
+/// <param name="Since">When the hold was placed.</param>
+/// <param name="CheckedAt">The timestamp at which the hold was placed or last updated.</param>
 internal sealed record Hold(HeldReason Reason, DateTimeOffset Since, long CheckedAt)
 {
-    /// <summary>How long a hold is believed before the stores are asked again.</summary>
+    /// <summary>How long a hold refuses requests before the next request reads the regions again.</summary>
     public static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long after its last call an activation that holds its subscriber stays, so that what it knows can be told to an operator.</summary>
-    public static readonly TimeSpan Memory = TimeSpan.FromDays(1);
+    /// <summary>How long an activation with a proven hold stays after its last call, so that an operator can still get the evidence.</summary>
+    public static readonly TimeSpan KeepAlive = TimeSpan.FromDays(1);
 
-    /// <summary>The sequence that somebody has seen; 0 if nobody told.</summary>
+    /// <summary>The highest sequence of the marks that were added to the hold; 0 if there is none.</summary>
     public long Witnessed { get; init; }
 
-    /// <summary>The epoch of the ledger that somebody has seen; <see langword="null"/> if nobody told.</summary>
+    /// <summary>The epoch of the first such mark; <see langword="null"/> if there is none.</summary>
     public Guid? Epoch { get; init; }
 
     /// <summary>The newest entry that could be read; <see langword="null"/> if none could.</summary>
     public long? Sequence { get; init; }
 
-    /// <summary>Who brought the proof.</summary>
+    /// <summary>The devices whose marks were added to the hold.</summary>
     public ImmutableSortedSet<string> Devices { get; init; } = [];
 
-    /// <summary>What could not be read.</summary>
+    /// <summary>A description of the data that could not be read.</summary>
     public string Detail { get; init; } = string.Empty;
 
-    /// <summary>Why it is held on if what was witnessed is still missing.</summary>
+    /// <summary>The reason with which the hold continues if the ledger is still behind <see cref="Witnessed"/>.</summary>
     public HeldReason BehindReason => Reason == HeldReason.Recovering ? HeldReason.TokenAhead : Reason;
 
-    /// <summary>Whether something is known of this very subscriber, and not only that the whole deployment recovers.</summary>
+    /// <summary>Whether there is evidence about this subscriber, beyond a recovery of the whole deployment.</summary>
     public bool IsProven => Reason != HeldReason.Recovering || Witnessed > 0;
 
-    public UnavailableException ToException(
-        LedgerId id) => new($"Subscriber {id} is on hold ({Reason}): its state exists but cannot be trusted at the moment.");
+    /// <summary>Creates the error with which requests are refused.</summary>
+    public UnavailableException ToException(LedgerId id) =>
+        new($"Subscriber {id} is on hold ({Reason}): its state exists but cannot be trusted at the moment.");
 
-    /// <summary>As operators see it.</summary>
+    /// <summary>Converts the hold to the form that operators see.</summary>
     public SubscriberHold ToContract() => new()
     {
         Reason = Reason,

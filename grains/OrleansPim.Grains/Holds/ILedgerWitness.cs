@@ -21,17 +21,17 @@ public interface ILedgerWitness
     /// <param name="common">The newest sequence number of that epoch that the ledger still has.</param>
     void NoteAhead(SubscriberId subscriber, DeviceId? device, long seen, long common)
     {
-        // Whoever does not keep it has the log.
+        // Optional: the grain also logs the event.
     }
 }
 
-/// <summary>Remembers nothing: for a silo without a disk of its own.</summary>
+/// <summary>Records no marks. Used by a silo without a disk of its own.</summary>
 internal sealed class NoWitness : ILedgerWitness
 {
     public LedgerSighting? Recall(SubscriberId subscriber) => null;
 
     public void Note(SubscriberId subscriber, LedgerSighting sighting)
     {
-        // Phones' sync tokens are the only witnesses then.
+        // Only the devices' sync tokens and the activation's own marks remain.
     }
 }

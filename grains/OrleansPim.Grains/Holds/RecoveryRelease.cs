@@ -5,29 +5,31 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Holds;
 
-/// <summary>Who is served while the whole deployment recovers. Pure.</summary>
+/// <summary>Decides which subscribers are served during a recovery of the whole deployment. Pure.</summary>
 /// <remarks>
-/// A sync token that agrees with the ledger proves nothing: another device may have changed more since. What a node noted down itself does, if it is not
-/// the node's own memory that is in doubt.
+/// A subscriber is released in three cases:
+/// (1) the ledger has no entry, so nothing was acknowledged;
+/// (2) the ledger names this recovery, because it was provisioned, restored or released by an operator during the recovery;
+/// (3) the node's own mark equals the ledger's position. A declared recovery excludes this case, because the node's marks are then in doubt too.
+/// A matching sync token releases no subscriber: another device may have committed later changes.
 /// </remarks>
 internal static class RecoveryRelease
 {
-    /// <summary>Whether somebody has released the subscriber, or it is proven that the ledger lacks nothing.</summary>
-    /// <param name="state">The ledger.</param>
-    /// <param name="recovery">The recovery that is under way.</param>
-    /// <param name="witnessed">The furthest that this node has noted down apart from the regions; <see langword="null"/> if nothing.</param>
-    public static bool IsServed(SubscriberState state, ClusterRecovery recovery, LedgerSighting? witnessed)
+    /// <summary>Whether the subscriber may be served.</summary>
+    /// <param name="state">The ledger's state.</param>
+    /// <param name="recovery">The recovery that is in progress.</param>
+    /// <param name="nodeMark">The mark in the node's <see cref="ILedgerWitness"/>; <see langword="null"/> if there is none.</param>
+    public static bool IsReleased(SubscriberState state, ClusterRecovery recovery, LedgerSighting? nodeMark)
     {
-        // A ledger without an entry was never promised to anybody.
         if (state.Sequence == 0 || state.Stored.Recovery == FormerEpochs.ToBytes(recovery.Id))
             return true;
-        return recovery.Cause != RecoveryCause.Declared && witnessed == new LedgerSighting(state.Epoch, state.Sequence);
+        return recovery.Cause != RecoveryCause.Declared && nodeMark == new LedgerSighting(state.Epoch, state.Sequence);
     }
 
-    /// <summary>Has the ledger say that the subscriber is served.</summary>
-    /// <param name="subscriber">What the ledger is to say.</param>
-    /// <param name="recovery">The recovery that is under way; <see langword="null"/> if none is.</param>
-    public static void Note(StoredSubscriber subscriber, ClusterRecovery? recovery)
+    /// <summary>Writes the recovery's id into an account record, which releases the subscriber once it is committed (case 2).</summary>
+    /// <param name="subscriber">The account record to change.</param>
+    /// <param name="recovery">The recovery that is in progress; <see langword="null"/> if there is none.</param>
+    public static void Record(StoredSubscriber subscriber, ClusterRecovery? recovery)
     {
         if (recovery is not null)
             subscriber.Recovery = FormerEpochs.ToBytes(recovery.Id);

@@ -4,57 +4,67 @@ using OrleansPim.Grains.Subscribers;
 
 namespace OrleansPim.Grains.Holds;
 
-/// <summary>Judges a sync token whose signature does not fit. Pure.</summary>
+/// <summary>Decides how to answer a sync token whose signature cannot be verified. Pure.</summary>
 /// <remarks>
-/// After a total loss the key of the tokens is new as well, and a phone that is refused lists everything, finds nothing, and deletes the last copy. All that is
-/// left to go by is the epoch of the ledger that the token names. Only an authenticated device can show one, so whoever forges it holds nobody else.
-/// An epoch that was never here is a reason to hold while there is next to nothing here. Whoever has come with more (an import from the service
-/// that the phone was on before) is served, and the phone keeps what it has in either case.
+/// <para>
+/// After a total loss the signing key is new too, so a valid old token looks forged. Refusing it is dangerous: the phone would list the empty collection and
+/// delete the last copy. The only evidence is the mark that the token claims. A forged mark can put only the forger's own account on hold, because the
+/// request is authenticated. The cases, by the mark's epoch:
+/// </para>
+/// <list type="number">
+/// <item>The current epoch: hold if the mark is ahead of the ledger, and otherwise refuse.</item>
+/// <item>An abandoned epoch: send all items if the mark is beyond the last common entry, and otherwise refuse.</item>
+/// <item>Nearly the current epoch: the token is garbled, so refuse.</item>
+/// <item>
+/// An unknown epoch: hold if the account is nearly empty, because it may have been provisioned again after a loss. Otherwise send all items: the token
+/// probably comes from a previous service, whose items were imported.
+/// </item>
+/// </list>
 /// </remarks>
 internal static class UnprovenToken
 {
-    /// <summary>With so many items nobody is new here.</summary>
+    /// <summary>An account with this many items is never nearly empty.</summary>
     public const int SettledItems = 100;
 
-    /// <summary>Nor with one item for so many changes that the device has seen.</summary>
+    /// <summary>Nor is an account with at least one item, and one for every this many entries that the mark claims.</summary>
     public const int ChangesPerItem = 10;
 
-    // Two random epochs differ in 61 bits on average, and never in so few; a character that was garbled changes six at most.
+    // Two random epochs differ in 61 bits on average, and practically never in so few. One garbled character changes at most six.
     private const int GarbledBits = 24;
 
-    /// <summary>Judges it.</summary>
-    /// <param name="state">The subscriber.</param>
-    /// <param name="seen">What the token claims.</param>
-    public static TokenVerdict Judge(SubscriberState state, LedgerSighting seen)
+    /// <summary>Returns the verdict on a token.</summary>
+    /// <param name="state">The subscriber's state.</param>
+    /// <param name="mark">The position that the token claims.</param>
+    public static TokenVerdict Evaluate(SubscriberState state, LedgerSighting mark)
     {
-        if (seen.Epoch == state.Epoch)
-            return seen.Sequence > state.Sequence ? TokenVerdict.Hold : TokenVerdict.Refuse;
-        if (FormerEpochs.LastCommon(state, seen.Epoch) is { } common)
-            return seen.Sequence > common ? TokenVerdict.Begin : TokenVerdict.Refuse;
-        if (IsGarbled(state.Epoch, seen.Epoch))
+        if (mark.Epoch == state.Epoch)
+            return mark.Sequence > state.Sequence ? TokenVerdict.Hold : TokenVerdict.Refuse;
+        if (FormerEpochs.LastCommon(state, mark.Epoch) is { } common)
+            return mark.Sequence > common ? TokenVerdict.SendAll : TokenVerdict.Refuse;
+        if (IsGarbled(state.Epoch, mark.Epoch))
             return TokenVerdict.Refuse;
-        return IsNewHere(state, seen) ? TokenVerdict.Hold : TokenVerdict.Begin;
+        return MayHaveLostEverything(state, mark) ? TokenVerdict.Hold : TokenVerdict.SendAll;
     }
 
-    // The first entry makes the collections, so a token that has seen no other has seen no item.
-    private static bool IsNewHere(SubscriberState state, LedgerSighting seen) =>
-        seen.Sequence > 1
-        && state.ItemCount < Math.Clamp(seen.Sequence / ChangesPerItem, 1, SettledItems)
-        && !FormerEpochs.HasStrange(state);
+    // The first entry only creates the collections, so a mark of 1 proves no item. Once an unrelated epoch was abandoned, further ones cause no hold.
+    private static bool MayHaveLostEverything(SubscriberState state, LedgerSighting mark) =>
+        mark.Sequence > 1
+        && state.ItemCount < Math.Clamp(mark.Sequence / ChangesPerItem, 1, SettledItems)
+        && !FormerEpochs.HasUnrelated(state);
 
     private static bool IsGarbled(Guid epoch, Guid other) =>
         epoch.ToByteArray().Zip(other.ToByteArray(), static (left, right) => BitOperations.PopCount((uint)(left ^ right))).Sum() <= GarbledBits;
 }
 
-/// <summary>What to do with a sync token that nobody can prove.</summary>
+/// <summary>The answer to a sync token that cannot be verified.</summary>
 internal enum TokenVerdict
 {
-    /// <summary>Only the key is another, or the token was garbled: the device has seen nothing that is not here, and starts again.</summary>
+    /// <summary>The token shows nothing that the ledger lacks. The device may safely start a full sync.</summary>
     Refuse,
 
-    /// <summary>The device may have what is not here: it is told everything there is, and to remove nothing.</summary>
-    Begin,
+    /// <summary>The device may have items that the ledger lacks. It gets all current items and no removals.</summary>
+    SendAll,
 
-    /// <summary>The subscriber was somebody before: nobody is told anything until an operator decides.</summary>
+    /// <summary>The ledger may have lost data. All requests get 503 until an operator decides.</summary>
     Hold,
 }

@@ -3,23 +3,24 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.Items;
 
-/// <summary>Decides a <see cref="ChangeRequest"/>: all of it, or nothing. Pure.</summary>
+/// <summary>Decides a <see cref="ChangeRequest"/>: either all of its changes are applied, or none. Pure.</summary>
 internal static class ChangeDecider
 {
-    /// <summary>Decides against a state.</summary>
-    /// <param name="state">The state, with everything that waits for a commit.</param>
+    /// <summary>Returns the entry or the refusal for a request. A repeated request gets its first result (rule L4).</summary>
+    /// <param name="state">The state, including the entries that wait for a commit.</param>
     /// <param name="request">Checked by <see cref="ChangeRules"/>.</param>
-    /// <param name="time">Labels the entry.</param>
-    /// <param name="mayStore">Whether the device may have anything stored now, or only deleted.</param>
-    /// <param name="bar">Why whoever asks may change nothing now; <see langword="null"/> if they may.</param>
+    /// <param name="time">The time of the entry.</param>
+    /// <param name="mayStore">Whether the device has write allowance left. Without it, only deletions are allowed.</param>
+    /// <param name="denial">Why the author may change nothing; <see langword="null"/> if the author is authorized.</param>
     /// <exception cref="InvalidException">The request id was used for something else, or the entry would be too long.</exception>
-    public static Decision<ChangeResult> Decide(SubscriberState state, ChangeRequest request, DateTimeOffset time, bool mayStore = true, RefusalReason? bar = null)
+    public static Decision<ChangeResult> Decide(
+        SubscriberState state, ChangeRequest request, DateTimeOffset time, bool mayStore = true, RefusalReason? denial = null)
     {
         if (state.Requests.Find(request.RequestId) is { } done)
             return Decision<ChangeResult>.Nothing(Repeat(request, done.Sequence, done.Result));
 
-        if (bar is { } barred)
-            return Refuse(request, new StoredRefusal { Reason = (int)barred });
+        if (denial is { } denied)
+            return Refuse(request, new StoredRefusal { Reason = (int)denied });
         var stamp = new EntryStamp(state.Sequence + 1, time.ToUnixTimeMilliseconds());
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Change }, Batch = ToStored(request.Batch) };
         for (var index = 0; index < request.Changes.Count; index++)
@@ -32,7 +33,7 @@ internal static class ChangeDecider
             content.Mutations.AddRange(step.Mutations);
             content.Result.Outcomes.Add(step.Outcome);
 
-            // The next change of the request is decided against what this one does.
+            // The request's next change is decided against the result of this one.
             if (index + 1 < request.Changes.Count)
                 state = After(state, step, stamp);
         }
@@ -45,7 +46,8 @@ internal static class ChangeDecider
         ? Answer(RequestAgreement.ExpectRefused(request, result).Refusal)
         : Answer(sequence, RequestAgreement.Expect(request, RequestKinds.Expect(result, RequestKind.Change)));
 
-    // An earlier attempt that reaches its silo later would be decided anew, perhaps against what somebody has made meanwhile: it has to find this.
+    // The refusal of a retry is committed. An earlier attempt may still be in flight, and could succeed against a later state although the client was
+    // told "refused". With the entry, that attempt finds the request id and is refused too.
     private static Decision<ChangeResult> Refuse(ChangeRequest request, StoredRefusal refusal) => request.IsRepeated
         ? Decision<ChangeResult>.Commit(
             new EntryContent { Result = new RequestResult { Kind = RequestKind.RefusedChange, Refusal = refusal, Targets = RequestTargets.Of(request.Changes) } },
@@ -55,7 +57,7 @@ internal static class ChangeDecider
     private static SubscriberState After(SubscriberState state, Step step, EntryStamp stamp) =>
         step.Mutations.Aggregate(state, (current, mutation) => EntryTransition.Apply(current, mutation, stamp));
 
-    // Of what is possible otherwise.
+    // Called only for a change that is otherwise valid.
     private static ReachedLimit? FindLimit(SubscriberState state, ChangeRequest request, Change change, Step step, EntryStamp stamp, bool mayStore)
     {
         if (!mayStore && change is not (DeleteItem or DeleteCollection))
@@ -80,7 +82,7 @@ internal static class ChangeDecider
     private static bool MayAddProperties(Change change) =>
         change is PutItemProperties or PutCollectionProperties or CreateCollection or MoveItem { Copy: true } or TransferCollection { Copy: true };
 
-    /// <summary>Whether a change adds properties beyond what a subscriber may have; one that takes some away never does.</summary>
+    /// <summary>Whether a change takes the properties above their limit. A change that shrinks them never does.</summary>
     private static bool IsOverfull(SubscriberState state, Step step, EntryStamp stamp) =>
         After(state, step, stamp).PropertyBytes is > SubscriberLimits.PropertyBytes and var bytes && bytes > state.PropertyBytes;
 
@@ -119,14 +121,14 @@ internal static class ChangeDecider
     };
 }
 
-/// <summary>Whether a request that carries a known id can be the one that was done under it. Pure.</summary>
+/// <summary>Checks that a request with a remembered id matches the request that first used the id. Pure.</summary>
 /// <remarks>
-/// Whoever uses an id twice, for two intentions, would be told of the second that it is stored, and it is nowhere. What is remembered
-/// of a request are its outcomes, so bodies and their order are compared, and the sum of what it was about (<see cref="RequestTargets"/>).
+/// Without this check, a client that reuses an id would get a success for a change that was never stored. The state keeps only a request's outcomes, so
+/// the check compares the bodies, their order, and a checksum of the targets (<see cref="RequestTargets"/>).
 /// </remarks>
 internal static class RequestAgreement
 {
-    /// <summary>The remembered result, if it can be that of the request.</summary>
+    /// <summary>Returns the remembered result if it matches the request.</summary>
     /// <exception cref="InvalidException">The id was used for other changes.</exception>
     public static RequestResult Expect(ChangeRequest request, RequestResult result)
     {
@@ -138,7 +140,7 @@ internal static class RequestAgreement
         return result;
     }
 
-    /// <summary>The remembered refusal, if it can be that of the request.</summary>
+    /// <summary>Returns the remembered refusal if it matches the request.</summary>
     /// <exception cref="InvalidException">The id was used for other changes.</exception>
     public static RequestResult ExpectRefused(ChangeRequest request, RequestResult result) => result.Targets == RequestTargets.Of(request.Changes)
         ? result
@@ -155,11 +157,11 @@ internal static class RequestAgreement
     };
 }
 
-/// <summary>Whether a change would store more than the subscriber may. Pure.</summary>
+/// <summary>Checks a change against the subscriber's quota. Pure.</summary>
 internal static class StorageQuota
 {
-    /// <summary>Tells so of a change that is otherwise possible; one that makes nothing longer never exceeds it.</summary>
-    /// <param name="state">What is stored.</param>
+    /// <summary>Whether an otherwise valid change exceeds the quota. A change that adds no bytes never does.</summary>
+    /// <param name="state">The subscriber's state.</param>
     /// <param name="change">The change.</param>
     /// <param name="quota">In bytes; <see langword="null"/> for no limit.</param>
     public static bool IsExceeded(SubscriberState state, Change change, long? quota)

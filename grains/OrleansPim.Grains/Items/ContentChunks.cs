@@ -3,20 +3,27 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Items;
 
-/// <summary>The chunks of one subscriber's content.</summary>
-/// <remarks>Stored without a frame: their name is the SHA-256 of exactly what the caller gave, and nobody interprets them.</remarks>
+/// <summary>Writes and reads the chunks of one subscriber's content, and checks them before an entry references them.</summary>
+/// <remarks>
+/// <para>A chunk is stored without a frame, and its name is the SHA-256 of exactly the caller's bytes.</para>
+/// <para>
+/// Invariant: every chunk in <c>_stored</c> was seen on a quorum after the head had counted <c>_storedAt</c> condemnations. The garbage collector
+/// deletes only condemned blobs, so the set saves a check only for a caller that has read the same count. The ledger refuses that caller's entry if the
+/// count has changed since (<see cref="EntryDraft.CondemnationsSeen"/>), and rewrites a chunk that was already condemned.
+/// </para>
+/// </remarks>
 internal sealed class ContentChunks(LedgerBlobs blobs)
 {
-    /// <summary>How many chunks are remembered to be on a quorum, so that naming them costs no question: twice those of the longest content.</summary>
+    /// <summary>The most chunks that are remembered as checked: twice those of the longest content.</summary>
     public const int MaximumRemembered = 2 * (int)(ContentReference.MaximumLength / ContentReference.ChunkLength);
 
     private readonly HashSet<BlobHash> _stored = [];
     private long _storedAt;
 
-    /// <summary>Whether a request names content.</summary>
+    /// <summary>Whether a request references content.</summary>
     public static bool IsNamedBy(ChangeRequest request) => request.Changes.Any(change => change is PutItem { Content: not null });
 
-    /// <summary>Bytes of the content that a request names.</summary>
+    /// <summary>The length of the content that a request references, in bytes.</summary>
     public static long LengthIn(ChangeRequest request)
     {
         long length = 0;
@@ -27,7 +34,7 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
 
     /// <summary>Puts a chunk on a quorum of regions.</summary>
     /// <param name="chunk">1 byte to <see cref="ContentReference.ChunkLength"/>.</param>
-    /// <param name="condemnationsSeen">How often blobs of the ledger were condemned before this call.</param>
+    /// <param name="condemnationsSeen">The head's count of condemnations, read before this call.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public async Task<ChunkId> WriteAsync(byte[] chunk, long condemnationsSeen, CancellationToken cancellationToken)
     {
@@ -46,15 +53,15 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
         return await blobs.Blobs.TryReadAsync(blobs.Keys.Content(hash), hash, cancellationToken) is { } content ? content.ToArray() : null;
     }
 
-    /// <summary>Makes sure that everything a request names is on a quorum before the request is decided.</summary>
+    /// <summary>Ensures that all chunks of a request are on a quorum. Call it before the request is decided.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="condemnationsSeen">How often blobs of the ledger were condemned before this call.</param>
+    /// <param name="condemnationsSeen">The head's count of condemnations, read before this call.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <exception cref="InvalidException">A chunk was never stored, or was deleted as garbage.</exception>
     public Task EnsureAsync(ChangeRequest request, long condemnationsSeen, CancellationToken cancellationToken) => EnsureAsync(
         request.Changes.OfType<PutItem>().SelectMany(put => put.Content?.Chunks ?? []).Select(Parse), condemnationsSeen, cancellationToken);
 
-    /// <summary>Makes sure that chunks are on a quorum.</summary>
+    /// <summary>Ensures that chunks are on a quorum.</summary>
     /// <inheritdoc cref="EnsureAsync(ChangeRequest, long, CancellationToken)"/>
     public async Task EnsureAsync(IEnumerable<BlobHash> chunks, long condemnationsSeen, CancellationToken cancellationToken)
     {
@@ -74,13 +81,12 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
         ? hash
         : throw new InvalidException(InvalidReason.Content, "A chunk hash must be 64 lower-case hexadecimal digits.");
 
-    // What was seen before blobs were condemned proves nothing after it.
     private void Remember(BlobHash hash, long condemnationsSeen)
     {
         if (condemnationsSeen < _storedAt)
             return;
 
-        // Forgetting costs one question to the stores.
+        // Clearing is always safe: it only causes another check.
         if (condemnationsSeen > _storedAt || _stored.Count >= MaximumRemembered)
             _stored.Clear();
         _storedAt = condemnationsSeen;

@@ -1,44 +1,50 @@
 using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Reads a subscriber's summary with one quorum read of the head, for as long as the ledger is not open.</summary>
+/// <summary>Reads a subscriber's summary with one quorum read of the head, while the ledger is not in memory.</summary>
 /// <remarks>
-/// A summary is as fresh as any other read, and passes the same check for rollback. In every doubtful case the answer is "no summary": the
-/// caller then opens the ledger, which decides whether the subscriber is unknown or on hold. Not thread-safe: all calls on the grain's scheduler.
+/// A summary follows the same rules as a ledger: L1 for freshness and L2 for rollback. This class never reports a subscriber as unknown and never places a
+/// hold. In any doubt it returns no summary (rule S1), and the caller opens the ledger. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch silos)
 {
     private Task? _reading;
     private Summary? _newest;
 
-    // Counts the reads that were started. A result is kept only if its number is still the newest.
-    private long _started;
+    // Numbers the reads. A read keeps its result only if this number has not changed since the read started.
+    private long _lastNumber;
 
-    /// <summary>The blobs of the head that was read last, which an opening can load while it reads the head again.</summary>
-    public LedgerHead? Earlier { get; private set; }
+    /// <summary>The head that was read last, without its tail. An opening loads its blobs while it reads the current head.</summary>
+    public LedgerHead? LastHead { get; private set; }
 
-    /// <summary>The state of the summary.</summary>
-    /// <returns><see langword="null"/> if the ledger has to answer.</returns>
-    /// <exception cref="QuorumUnavailableException">The head cannot be read now.</exception>
+    // A hold or a recovery needs the checks of an opening. A full restore is the exception, because each head that it writes is already released.
+    private bool MayAnswer =>
+        subscriber.Loader.Current is null && subscriber.Hold is null && subscriber.Settings.Regions.Recovery is null or { IsFromVault: true };
+
+    /// <summary>Returns the state that the summary describes.</summary>
+    /// <returns><see langword="null"/> if the caller must open the ledger.</returns>
+    /// <exception cref="QuorumUnavailableException">The head cannot be read.</exception>
     /// <exception cref="UnavailableException">The silo is overloaded.</exception>
     public async ValueTask<SummaryRead?> TryReadAsync(ReadConsistency consistency, CancellationToken cancellationToken)
     {
-        var startedBefore = _started;
-        while (subscriber.MayUseSummary)
+        var startedBefore = _lastNumber;
+        while (MayAnswer)
         {
+            // Rule L1 holds in two cases: (1) the read of the head started after this call; (2) the call is bounded, and that read is recent enough.
             if (_newest is { } newest && (newest.Number > startedBefore || IsFresh(newest, consistency)))
-                return newest.State is null ? null : new SummaryRead(newest.State, Earlier);
+                return newest.State is null ? null : new SummaryRead(newest.State, LastHead);
 
-            // A newer summary could be ahead of the ledger that is being loaded, and later reads would go back.
-            if (subscriber.IsOpening)
+            // A new summary could be ahead of the ledger that is being loaded. A later read from that ledger would then go back in time.
+            if (subscriber.Loader.IsOpening)
                 break;
             if (_reading is not { IsCompleted: false })
             {
-                _reading = ReadAsync(++_started);
+                _reading = ReadAsync(++_lastNumber);
                 subscriber.Blobs.Blobs.Background.Add(_reading);
             }
 
@@ -48,13 +54,13 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         return null;
     }
 
-    /// <summary>An opening begins. The summary that was read before it goes on answering while it is fresh.</summary>
-    public void IgnoreReadInProgress() => _started++;
+    /// <summary>Discards the result of a running read, because an opening begins. The previous summary still answers while it is fresh.</summary>
+    public void IgnoreReadInProgress() => _lastNumber++;
 
-    /// <summary>Drops the summary: the ledger is open, and may change.</summary>
-    public void Forget()
+    /// <summary>Drops the summary, because an opening or an adopted ledger has superseded it.</summary>
+    public void Clear()
     {
-        (_newest, Earlier) = (null, null);
+        (_newest, LastHead) = (null, null);
         IgnoreReadInProgress();
     }
 
@@ -68,14 +74,22 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         if (admission is not null)
             await admission.BeforeHeadAsync();
 
-        // Both before the read: what is committed meanwhile is newer than the result, and proves nothing against it.
-        var (recalled, readAt) = (subscriber.Recall(), subscriber.Settings.Time.GetTimestamp());
+        // Both are taken before the read, because its result may miss a commit that happens meanwhile.
+        var (marks, readAt) = (subscriber.Marks.Read(), subscriber.Settings.Time.GetTimestamp());
         var head = await TryReadHeadAsync();
-        if (number != _started)
+        if (number != _lastNumber)
             return;
         var state = head is null ? null : StateSummary.Read(head);
-        _newest = new Summary(state is not null && subscriber.TryAccept(state, recalled) ? state : null, number, readAt);
-        Earlier = head?.WithoutTail();
+        _newest = new Summary(state is not null && TryAccept(state, marks) ? state : null, number, readAt);
+        LastHead = head?.WithoutTail();
+    }
+
+    private bool TryAccept(SubscriberState summary, List<LedgerSighting> marks)
+    {
+        if (!MayAnswer || subscriber.Holds.Check(summary, marks) is not null)
+            return false;
+        subscriber.Marks.RecordSummary(summary);
+        return true;
     }
 
     private async Task<LedgerHead?> TryReadHeadAsync()
@@ -88,19 +102,19 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         }
         catch (CorruptReplicasException)
         {
-            // The opening meets the same damage, logs it and puts the subscriber on hold.
+            // The opening finds the same damage, logs it and puts the subscriber on hold.
             return null;
         }
     }
 
     /// <summary>The result of one read of the head.</summary>
     /// <param name="State">A state without items; <see langword="null"/> if the head has no summary that may be served.</param>
-    /// <param name="Number">Which read it was.</param>
+    /// <param name="Number">The number of the read.</param>
     /// <param name="ReadAt">The timestamp at which the read began.</param>
     private sealed record Summary(SubscriberState? State, long Number, long ReadAt);
 }
 
 /// <summary>A state that may lack its items.</summary>
-/// <param name="State">Ask it only for what a summary holds.</param>
+/// <param name="State">The state. Use only the parts that a summary contains.</param>
 /// <param name="Blobs">A head with the segments and snapshots of that state; <see langword="null"/> if there are none.</param>
 internal readonly record struct SummaryRead(SubscriberState State, LedgerHead? Blobs);

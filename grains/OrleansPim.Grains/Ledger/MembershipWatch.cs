@@ -1,24 +1,24 @@
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Knows whether other silos came or went a moment ago: until all have heard of it, two of them may serve one subscriber.</summary>
+/// <summary>Tracks whether another silo joined or left recently. Until all silos know of the change, two of them may serve one subscriber.</summary>
 /// <param name="time">The clock.</param>
 /// <remarks>
-/// Writes need none of this, the register fences them. An answer from memory, which may be seconds old, would show: one phone reads what
-/// another has changed already. So while the cluster settles, memory is confirmed by a quorum before it answers. Thread-safe.
+/// Writes do not depend on this class, because the register fences them (rule B5). But a bounded read from one silo's memory could miss a change that the
+/// other silo has just acknowledged. So while the membership settles, a quorum confirms every read. Thread-safe.
 /// </remarks>
 internal sealed class MembershipWatch(TimeProvider time)
 {
-    /// <summary>How long after a change of another silo's status the cluster settles: twice the default time in which each silo looks at the membership itself.</summary>
+    /// <summary>How long the membership settles after a change: twice the default interval at which each silo reads the membership table.</summary>
     public static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(10);
 
     private const long Never = long.MinValue;
 
-    // Looked at by every read, so without a lock.
+    // Every read checks this field, so it has no lock.
     private long _changedAt = Never;
 
-    /// <summary>Whether two silos may serve one subscriber without knowing of each other.</summary>
+    /// <summary>Whether another silo's status changed within <see cref="SettlingTime"/>.</summary>
     public bool IsSettling => Volatile.Read(ref _changedAt) is var changedAt and not Never && time.GetElapsedTime(changedAt) < SettlingTime;
 
-    /// <summary>Another silo came, went, or is about to.</summary>
+    /// <summary>Records that another silo's status has changed.</summary>
     public void Notice() => Volatile.Write(ref _changedAt, time.GetTimestamp());
 }

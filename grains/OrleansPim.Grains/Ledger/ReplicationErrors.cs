@@ -3,10 +3,10 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Turns failures of the replication into what a caller of the grain does next: the one place that does.</summary>
+/// <summary>Maps each replication failure to the error that callers of the grain see, and to its outcome in the metrics.</summary>
 internal static class ReplicationErrors
 {
-    /// <summary>The exception for the wire. The cause stays in the silo's own log: its type need not exist at the caller's.</summary>
+    /// <summary>Returns the exception for the caller. It has no inner exception, because the caller may not have that type.</summary>
     public static PimException ToPim(ReplicationException exception) => exception switch
     {
         QuorumUnavailableException => new UnavailableException(exception.Message),

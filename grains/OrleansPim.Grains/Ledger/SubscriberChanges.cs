@@ -7,14 +7,14 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Carries a decision into the ledger.</summary>
+/// <summary>Decides a request against the ledger and commits the resulting entry (rules L4 and L5).</summary>
+/// <remarks>Not thread-safe: all calls and continuations on the grain's scheduler.</remarks>
 internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 {
-    /// <summary>How often a request is decided anew because another activation was faster, with nothing done.</summary>
+    /// <summary>The most times that one call decides a request. It decides again only after it was fenced, which commits nothing.</summary>
     public const int MaximumDecisions = 3;
 
-    /// <summary>How old a request may be when it is decided: 30 s, as long as Orleans waits for an answer.</summary>
-    /// <remarks>A silo that slept for longer finds requests for which nobody waits any more, and which may have been done elsewhere and forgotten since.</remarks>
+    /// <summary>The longest time between a request's arrival and its decision: 30 s, as long as Orleans waits for a response.</summary>
     public static readonly TimeSpan MaximumAge = TimeSpan.FromSeconds(30);
 
     private bool _existenceIsActive;
@@ -22,44 +22,48 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
     /// <summary>Called after each commit; <see langword="null"/> if the silo sends no push messages.</summary>
     public CommitObserver? OnCommitted { get; set; }
 
-    /// <summary>Decides a request and commits what it comes to.</summary>
-    /// <param name="requestId">The caller's name for it.</param>
-    /// <param name="device">Who asks.</param>
-    /// <param name="decide">Pure: from the state and the time to the decision. The state may lack the bodies of items.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
+    /// <summary>Decides a request that references no content, and commits its entry if it has one.</summary>
+    /// <param name="requestId">The idempotency key.</param>
+    /// <param name="device">The author of the entry.</param>
+    /// <param name="decide">A pure function of the state and the time. The state may lack the bodies of items.</param>
+    /// <param name="cancellationToken">Stops the wait, not the commit.</param>
+    /// <exception cref="ReplicationException">The type of the exception says whether the entry may have been committed.</exception>
     public Task<TResult> RunAsync<TResult>(
         RequestId requestId, DeviceId device, Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide, CancellationToken cancellationToken) =>
         RunAsync(requestId, device, decide, subscriber.Settings.Time.GetTimestamp(), null, cancellationToken);
 
-    /// <summary>Decides a request that names content, and commits what it comes to.</summary>
-    /// <param name="requestId">The caller's name for it.</param>
-    /// <param name="device">Who asks.</param>
-    /// <param name="decide">Pure: from the state and the time to the decision.</param>
-    /// <param name="came">When the request came, before anything was awaited for it.</param>
-    /// <param name="condemnationsSeen">How often blobs had been condemned when the content was looked for; see <see cref="EntryDraft.CondemnationsSeen"/>.</param>
-    /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
+    /// <summary>Decides a request that may reference content, and commits its entry if it has one.</summary>
+    /// <remarks>
+    /// Rule L4: the decider recognises a repeated request by its id, but the state keeps only the last <see cref="RequestId.Remembered"/> ids. While this
+    /// call is delayed, the client may retry on another activation, and later requests may push the id out. So the call fails in two cases:
+    /// (1) it is older than <see cref="MaximumAge"/>, for example after a pause of the silo;
+    /// (2) the ledger has grown by <see cref="RequestId.Remembered"/> entries since the call's first decision.
+    /// </remarks>
+    /// <param name="requestId">The idempotency key.</param>
+    /// <param name="device">The author of the entry.</param>
+    /// <param name="decide">A pure function of the state and the time. The state may lack the bodies of items.</param>
+    /// <param name="arrivedAt">The timestamp of the request's arrival, taken before the first await.</param>
+    /// <param name="condemnationsSeen">The count of condemnations before the content was checked; see <see cref="EntryDraft.CondemnationsSeen"/>.</param>
+    /// <param name="cancellationToken">Stops the wait, not the commit.</param>
+    /// <exception cref="ReplicationException">The type of the exception says whether the entry may have been committed.</exception>
     public async Task<TResult> RunAsync<TResult>(
         RequestId requestId,
         DeviceId device,
         Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide,
-        long came,
+        long arrivedAt,
         long? condemnationsSeen,
         CancellationToken cancellationToken)
     {
-        long? known = null;
+        long? firstSequence = null;
         for (var attempt = 1; ; attempt++)
         {
-            var ledger = await OpenAsync(came, cancellationToken);
-
-            // What was done elsewhere is found by its id, unless too much was written since.
-            known ??= ledger.Committed.Sequence;
-            if (subscriber.Settings.Time.GetElapsedTime(came) > MaximumAge || ledger.Committed.Sequence - known >= RequestId.Remembered)
+            var ledger = await OpenAsync(arrivedAt, cancellationToken);
+            firstSequence ??= ledger.Committed.Sequence;
+            if (subscriber.Settings.Time.GetElapsedTime(arrivedAt) > MaximumAge || ledger.Committed.Sequence - firstSequence >= RequestId.Remembered)
                 throw new FencedException("The request is too old: another activation may have executed it, and its id may no longer be remembered.");
             try
             {
-                return await CommitAsync(ledger, came, requestId, device, decide, condemnationsSeen, cancellationToken);
+                return await CommitAsync(ledger, arrivedAt, requestId, device, decide, condemnationsSeen, cancellationToken);
             }
             catch (FencedException)
             {
@@ -70,7 +74,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         }
     }
 
-    /// <summary>Decides a request against an open ledger and commits what it comes to.</summary>
+    /// <summary>Decides a request once against a ledger that the caller has opened, and commits its entry if it has one.</summary>
     /// <inheritdoc cref="RunAsync{TResult}(RequestId, DeviceId, Func{SubscriberState, DateTimeOffset, Decision{TResult}}, CancellationToken)"/>
     public Task<TResult> RunAsync<TResult>(
         Ledger<SubscriberState> ledger,
@@ -80,7 +84,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         CancellationToken cancellationToken) =>
         CommitAsync(ledger, subscriber.Settings.Time.GetTimestamp(), requestId, device, decide, null, cancellationToken);
 
-    /// <summary>Commits a change that no device waits for. It is loaded last under overload, and a failure is only logged: the caller tries again later.</summary>
+    /// <summary>Commits a change that no device waits for, at the lowest admission priority. A failure is ignored: the caller tries again later.</summary>
     public void RunInBackground<TResult>(DeviceId device, Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide)
     {
         subscriber.Blobs.Blobs.Background.Add(CommitLaterAsync());
@@ -94,19 +98,16 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             }
             catch (Exception exception) when (exception is ReplicationException or PimException)
             {
-                // Logged or counted where it failed.
+                // Logged or counted where it was thrown.
             }
         }
     }
 
-    /// <summary>The open ledger, for a change.</summary>
-    /// <remarks>
-    /// A change that finds no ledger to go into has failed like one that no quorum took: after its first failure a ledger is opened anew, so
-    /// without this an outage would be counted once for each subscriber, and the share of changes that fail would look small.
-    /// </remarks>
-    /// <param name="came">When the request came, before anything was awaited for it.</param>
+    /// <summary>Opens the ledger for a change, and counts a failed opening as a failed commit.</summary>
+    /// <remarks>During an outage most changes fail here, because a failed commit can drop the ledger. Uncounted, they would hide the failure rate.</remarks>
+    /// <param name="arrivedAt">The timestamp of the request's arrival.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    public async Task<Ledger<SubscriberState>> OpenAsync(long came, CancellationToken cancellationToken)
+    public async Task<Ledger<SubscriberState>> OpenAsync(long arrivedAt, CancellationToken cancellationToken)
     {
         try
         {
@@ -117,14 +118,18 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         catch (Exception exception) when (exception is ReplicationException or UnavailableException)
         {
             var outcome = exception is ReplicationException failure ? ReplicationErrors.ToOutcome(failure) : CommitOutcome.Unavailable;
-            subscriber.Instruments.Committed(outcome, subscriber.Settings.Time.GetElapsedTime(came));
+            subscriber.Instruments.Committed(outcome, subscriber.Settings.Time.GetElapsedTime(arrivedAt));
             throw;
         }
     }
 
+    // Proof of rule L5. The decision is made against ledger.Decided, which may be stale and may include uncommitted entries. It is returned in three cases:
+    // 1. It has an entry, and a quorum has stored that entry. The entry is chained to all earlier ones, and a stale head would have been fenced (rule B5).
+    // 2. It has no entry, and the committed state contains the request id. The request is a repeat, and its result is final.
+    // 3. It has no entry, and ConfirmAsync has shown that the state is committed and was current at some time after the request arrived.
     private async Task<TResult> CommitAsync<TResult>(
         Ledger<SubscriberState> ledger,
-        long came,
+        long arrivedAt,
         RequestId requestId,
         DeviceId device,
         Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide,
@@ -137,21 +142,24 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         var decision = decide(before, now);
         if (decision.Content is not { } content)
         {
-            // What was decided on may not be committed yet, or not be the newest any more.
             if (ledger.Committed.Requests.Find(requestId) is null)
-                await ConfirmAsync(ledger, came, cancellationToken);
+                await ConfirmAsync(ledger, arrivedAt, cancellationToken);
             return decision.Answer(0);
         }
 
-        if (decision.NamesContent && condemnationsSeen is null)
+        if (decision.ReferencesContent && condemnationsSeen is null)
             throw new InvalidOperationException("An entry may only refer to content that was just checked: older content may have been garbage-collected.");
         var start = time.GetTimestamp();
         try
         {
-            var draft = new EntryDraft(now, device.Value, requestId.Value, content) { CondemnationsSeen = condemnationsSeen, SenderRelease = decision.SenderRelease };
+            var draft = new EntryDraft(now, device.Value, requestId.Value, content)
+            {
+                CondemnationsSeen = condemnationsSeen,
+                SenderRelease = decision.SenderRelease,
+            };
             var entry = await ledger.AppendAsync(draft, cancellationToken);
             subscriber.Instruments.Committed(CommitOutcome.Committed, time.GetElapsedTime(start));
-            subscriber.Note(ledger.Committed, entry.Sequence);
+            subscriber.Marks.Record(ledger.Committed, entry.Sequence);
             OnCommitted?.Invoke(before, ledger.Committed, requestId, device, now);
             if (ledger.Committed.Deletions.Marked.Any(window => window.MarkedSequence == entry.Sequence))
             {
@@ -166,26 +174,23 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             var outcome = ReplicationErrors.ToOutcome(exception);
             subscriber.Instruments.Committed(outcome, time.GetElapsedTime(start));
             if (exception is FencedException)
-                subscriber.LeadWhenReopened();
+                subscriber.Loader.LeadNextOpening();
             SubscriberLog.CommitFailed(subscriber.Settings.Logger, subscriber.Blobs.Keys.Id, outcome, exception);
             throw;
         }
     }
 
-    // A ledger that was read after the request had come is as new as its answer has to be; where another cluster writes all the time, every
-    // further look would find something newer, and no answer would ever be given.
-    private async Task ConfirmAsync(Ledger<SubscriberState> ledger, long came, CancellationToken cancellationToken)
+    // Cases 2 and 3 of SubscriberLedger.TryOpenFreshAsync, with the same order of clock readings. Case 2 also requires that no entry is pending.
+    private async Task ConfirmAsync(Ledger<SubscriberState> ledger, long arrivedAt, CancellationToken cancellationToken)
     {
         var isCommitted = !ledger.IsDropped && ReferenceEquals(ledger.Decided, ledger.Committed);
-
-        // The age is taken last: a process that sleeps in between takes nothing for younger than it is.
-        if (isCommitted && subscriber.Settings.Time.GetElapsedTime(came) > ledger.Age)
+        if (isCommitted && subscriber.Settings.Time.GetElapsedTime(arrivedAt) > ledger.Age)
             return;
         await ledger.ConfirmAsync(cancellationToken);
     }
 
-    // Every entry but the first stands for this: the subscriber is known to exist for ever. Otherwise a creation that broke off
-    // between head and existence would let a later loss of the head look like a subscriber who never was.
+    // Invariant, for rule L3: Sequence > 1 implies that the existence record is Active. A provisioning may stop after its first entry. If later entries
+    // were committed without this step, a loss of the head would make the subscriber look unknown.
     private async Task EnsureExistenceAsync(Ledger<SubscriberState> ledger, CancellationToken cancellationToken)
     {
         if (_existenceIsActive || ledger.Committed.Sequence > 1)

@@ -12,57 +12,68 @@ using OrleansPim.Replication.Recovery;
 
 namespace OrleansPim.Grains.Loss;
 
-/// <summary>Ends the hold of a subscriber of whom something is lost for good, when an operator says so.</summary>
-/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
+/// <summary>Lifts a hold on an operator's command, and continues the ledger from the remaining data.</summary>
+/// <remarks>
+/// <para>There are two cases:</para>
+/// <list type="number">
+/// <item>The ledger is intact, but fails a mark or is on hold for a recovery. It continues from its newest entry.</item>
+/// <item>The ledger itself is damaged or lost. It is first <em>salvaged</em>: its state is rebuilt from the remaining blobs.</item>
+/// </list>
+/// <para>
+/// Both cases take the same three steps. (1) A new version of the configuration is chosen, so a region that returns later cannot outrank the ledger
+/// (rule B6). (2) One entry starts a new epoch, so no sequence that a device has seen is reused. That entry is refused if the ledger has changed since it
+/// was examined. (3) Only after the commit is the hold lifted. Not thread-safe: all calls on the grain's scheduler.
+/// </para>
+/// </remarks>
 internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChanges changes)
 {
     private LedgerId LedgerId => new(subscriber.Id.Value);
 
-    /// <summary>Goes on from what is left.</summary>
-    /// <param name="salvages">Whether also where the ledger itself is damaged or lost.</param>
+    /// <summary>Accepts the loss and lifts the hold.</summary>
+    /// <param name="salvages">Whether case 2 is allowed.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The hold that has ended.</returns>
-    /// <exception cref="InvalidException">The subscriber is not held, or nothing is left to go on from.</exception>
-    /// <exception cref="ConflictException">Somebody wrote meanwhile; nothing was done.</exception>
-    /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
+    /// <returns>The hold that was lifted.</returns>
+    /// <exception cref="InvalidException">The subscriber is not on hold, or no usable data remains.</exception>
+    /// <exception cref="ConflictException">The ledger changed meanwhile; no entry was committed.</exception>
+    /// <exception cref="ReplicationException">The type of the exception says whether the entry may have been committed.</exception>
     public Task<SubscriberHold> RunAsync(bool salvages, CancellationToken cancellationToken) => RunAsync(salvages, history: null, cancellationToken);
 
-    /// <summary>The same from the history that a person has chosen, where the regions hold several; <see langword="null"/> if nobody had to.</summary>
+    /// <summary>Accepts the loss and continues from the named history, or from the default one if the name is <see langword="null"/>.</summary>
     /// <inheritdoc cref="RunAsync(bool, CancellationToken)"/>
     public async Task<SubscriberHold> RunAsync(bool salvages, string? history, CancellationToken cancellationToken)
     {
-        // What the regions cannot tell may be whether there is such a subscriber.
+        // The existence record may be undecided too (rule V2e), and an opening without a head needs it.
         if (salvages)
             await subscriber.Existence.DecideAsync(cancellationToken);
-        var hold = await FindAsync(cancellationToken);
-        if (IsSalvaged(hold) && !salvages)
+        var hold = await GetHoldAsync(cancellationToken);
+        if (NeedsSalvage(hold) && !salvages)
             throw new InvalidException(
                 InvalidReason.NotHeld,
                 "Data is missing from the regions themselves and may still be recoverable. To give it up, run pim subscriber accept-loss.");
         if (history is null)
-            await EnsureClearAsync(hold, cancellationToken);
+            await EnsureUnambiguousAsync(hold, cancellationToken);
 
-        // A recovery has done so for everybody.
+        // A recovery has already chosen the version for all subscribers.
         if (hold.Reason != HeldReason.Recovering)
             await VersionAfterLoss.ChooseAsync(subscriber.Settings, cancellationToken);
-        return IsSalvaged(hold) ? await SalvageAsync(hold, history, cancellationToken) : await ContinueAsync(hold, cancellationToken);
+        return NeedsSalvage(hold) ? await SalvageAsync(hold, history, cancellationToken) : await ContinueAsync(hold, cancellationToken);
     }
 
-    /// <summary>The hold that <see cref="RunAsync(bool, CancellationToken)"/> would end, with what would be given up.</summary>
-    /// <exception cref="InvalidException">The subscriber is not held, or nothing is left to go on from.</exception>
+    /// <summary>Returns the hold that <see cref="RunAsync(bool, CancellationToken)"/> would lift, and describes the data that would be abandoned.</summary>
+    /// <exception cref="InvalidException">The subscriber is not on hold, or no usable data remains.</exception>
     public async Task<SubscriberHold> PreviewAsync(CancellationToken cancellationToken)
     {
-        var hold = await FindAsync(cancellationToken);
-        if (!IsSalvaged(hold))
+        var hold = await GetHoldAsync(cancellationToken);
+        if (!NeedsSalvage(hold))
             return hold.ToContract();
-        await EnsureClearAsync(hold, cancellationToken);
-        return Describe(hold, await UnderstandAsync(
-            () => LedgerSalvage.FindAsync(subscriber.Settings, LedgerId, NewNewborn(), cancellationToken)) ?? throw NothingLeft());
+        await EnsureUnambiguousAsync(hold, cancellationToken);
+        return Describe(hold, await RefuseIfCorruptAsync(
+            () => LedgerSalvage.FindAsync(subscriber.Settings, LedgerId, CreateInitialState(), cancellationToken)) ?? throw NoDataLeft());
     }
 
-    private static InvalidException NothingLeft() => new(InvalidReason.NotHeld, "No data is left to recover from.");
+    private static InvalidException NoDataLeft() => new(InvalidReason.NotHeld, "No data is left to recover from.");
 
-    private async Task<Hold> FindAsync(CancellationToken cancellationToken)
+    private async Task<Hold> GetHoldAsync(CancellationToken cancellationToken)
     {
         if (!(await subscriber.ExamineAsync(cancellationToken)).Exists)
             throw new InvalidException(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
@@ -74,27 +85,26 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
                 InvalidReason.NotHeld,
                 "The subscriber is being restored from the vault. Wait, or resume an interrupted restore with `pim vault restore --all`.");
 
-        // A ledger without an entry has no epoch that could be left.
-        return IsSalvaged(hold) || hold.Sequence > 0 ? hold : throw NothingLeft();
+        // A ledger without an entry has no epoch to abandon.
+        return NeedsSalvage(hold) || hold.Sequence > 0 ? hold : throw NoDataLeft();
     }
 
-    // What the regions lack themselves, and not only what somebody has seen and they have not.
-    private static bool IsSalvaged(Hold hold) => hold.Reason is HeldReason.Corrupt or HeldReason.Lost;
+    private static bool NeedsSalvage(Hold hold) => hold.Reason is HeldReason.Corrupt or HeldReason.Lost;
 
-    // Without a head nothing says which history is the true one. What a quorum holds alike can be believed, unless another leads further: that may be the work of
-    // somebody who may write one region, or all that is left of what was acknowledged last.
-    private async Task EnsureClearAsync(Hold hold, CancellationToken cancellationToken)
+    // Without a head, nothing identifies the true history. The default is the longest one, but only if a quorum stores it. A longer history in a minority
+    // is either forged by an attacker with write access to one region, or the last copy of acknowledged entries. The operator must then choose.
+    private async Task EnsureUnambiguousAsync(Hold hold, CancellationToken cancellationToken)
     {
-        if (!IsSalvaged(hold))
+        if (!NeedsSalvage(hold))
             return;
-        var left = await UnderstandAsync(() => LedgerSalvage.ListAsync<SubscriberState>(subscriber.Settings, LedgerId, cancellationToken));
-        if (left is not ([] or [{ History.IsShared: true }, ..]))
-            throw new InvalidException(InvalidReason.NotHeld, LeftChoices.Describe(subscriber.Id, left));
+        var remaining = await RefuseIfCorruptAsync(() => LedgerSalvage.ListAsync<SubscriberState>(subscriber.Settings, LedgerId, cancellationToken));
+        if (remaining is not ([] or [{ History.IsShared: true }, ..]))
+            throw new InvalidException(InvalidReason.NotHeld, HistoryChoices.Describe(subscriber.Id, remaining));
     }
 
     private async Task<SubscriberHold> ContinueAsync(Hold hold, CancellationToken cancellationToken)
     {
-        var ledger = await Ledger<SubscriberState>.OpenAsync(subscriber.Settings, LedgerId, cancellationToken) ?? throw NothingLeft();
+        var ledger = await Ledger<SubscriberState>.OpenAsync(subscriber.Settings, LedgerId, cancellationToken) ?? throw NoDataLeft();
         await CommitAsync(ledger, hold.Sequence, hold.Epoch, lastCommon: null, cancellationToken);
         if (hold.IsProven)
             SubscriberLog.LossAccepted(subscriber.Settings.Logger, LedgerId, hold.Sequence ?? 0, hold.Witnessed);
@@ -103,22 +113,23 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
 
     private async Task<SubscriberHold> SalvageAsync(Hold hold, string? history, CancellationToken cancellationToken)
     {
-        var (ledger, left) = await UnderstandAsync(
-            () => LedgerSalvage.OpenAsync(subscriber.Settings, LedgerId, NewNewborn(), history, cancellationToken)) ?? throw NothingLeft();
-        var accepted = Describe(hold, left);
-        await CommitAsync(ledger, left.State.Sequence, hold.Epoch, left.LastCommon, cancellationToken);
-        SubscriberLog.LossAccepted(subscriber.Settings.Logger, LedgerId, left.LastCommon, left.State.Sequence);
+        var (ledger, remaining) = await RefuseIfCorruptAsync(
+            () => LedgerSalvage.OpenAsync(subscriber.Settings, LedgerId, CreateInitialState(), history, cancellationToken)) ?? throw NoDataLeft();
+        var accepted = Describe(hold, remaining);
+        await CommitAsync(ledger, remaining.State.Sequence, hold.Epoch, remaining.LastCommon, cancellationToken);
+        SubscriberLog.LossAccepted(subscriber.Settings.Logger, LedgerId, remaining.LastCommon, remaining.State.Sequence);
         return accepted;
     }
 
-    private async Task CommitAsync(Ledger<SubscriberState> ledger, long? left, Guid? witnessed, long? lastCommon, CancellationToken cancellationToken)
+    private async Task CommitAsync(
+        Ledger<SubscriberState> ledger, long? expectedSequence, Guid? markEpoch, long? lastCommon, CancellationToken cancellationToken)
     {
         var ids = subscriber.Settings.Ids;
         try
         {
             await changes.RunAsync(
                 ledger, new RequestId(ids.NextId()), DeviceId.Administration,
-                (state, time) => LossDecider.Decide(state, left, witnessed, ids.NextId(), subscriber.Settings.Regions.Recovery, time, lastCommon),
+                (state, time) => LossDecider.Decide(state, expectedSequence, markEpoch, ids.NextId(), subscriber.Settings.Regions.Recovery, time, lastCommon),
                 cancellationToken);
         }
         catch
@@ -127,11 +138,11 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
             throw;
         }
 
-        await subscriber.ResumeAsync(ledger);
+        await subscriber.Loader.AdoptAfterLossAsync(ledger);
     }
 
-    // What a newer release wrote is not lost, and what contradicts itself proves nothing.
-    private static async Task<T> UnderstandAsync<T>(Func<Task<T>> read)
+    // Refuses to salvage from data that a newer version wrote, which is not lost, or from data that contradicts itself.
+    private static async Task<T> RefuseIfCorruptAsync<T>(Func<Task<T>> read)
     {
         try
         {
@@ -143,42 +154,43 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
-    private SubscriberHold Describe(Hold hold, SalvagedState<SubscriberState> left)
+    private SubscriberHold Describe(Hold hold, SalvagedState<SubscriberState> remaining)
     {
-        if (left.Missing == 0)
+        if (remaining.Missing == 0)
             throw new InvalidException(InvalidReason.NotHeld, "All data is readable again, so there is no loss to accept.");
-        var lost = left switch
+        var lost = remaining switch
         {
-            { IsHeadLost: true } => $"Lost in every region: the head, all entries after {left.LastCommon}, and the ability to restore earlier states.",
-            { IsHeadUndecided: true, Lost: [] } => $"The regions cannot determine whether any entry followed {left.LastCommon}, the newest remaining one.",
-            _ => $"Lost in every region: entries {string.Join(", ", left.Lost)}.",
+            { IsHeadLost: true } => $"Lost in every region: the head, all entries after {remaining.LastCommon}, and the ability to restore earlier states.",
+            { IsHeadUndecided: true, Lost: [] } => $"The regions cannot determine whether any entry followed {remaining.LastCommon}, the newest remaining one.",
+            _ => $"Lost in every region: entries {string.Join(", ", remaining.Lost)}.",
         };
-        var skipped = left.Skipped > 0 ? $" Later entries skipped because they depend on lost ones: {left.Skipped}." : string.Empty;
-        var locked = left.State.Devices.IsEmpty ? $" All app passwords are lost: pim device add {subscriber.Id} LABEL" : string.Empty;
-        return hold.ToContract() with { Sequence = left.LastCommon, Missing = left.Missing, Detail = lost + skipped + locked };
+        var skipped = remaining.Skipped > 0 ? $" Later entries skipped because they depend on lost ones: {remaining.Skipped}." : string.Empty;
+        var locked = remaining.State.Devices.IsEmpty ? $" All app passwords are lost: pim device add {subscriber.Id} LABEL" : string.Empty;
+        return hold.ToContract() with { Sequence = remaining.LastCommon, Missing = remaining.Missing, Detail = lost + skipped + locked };
     }
 
-    // For who lost even the first entry: the collections that everybody has, so that what came later finds its place.
-    private SubscriberState NewNewborn()
+    // The starting state if even the first entry is lost. It has the default collections, so that later entries can be applied.
+    private SubscriberState CreateInitialState()
     {
         var ids = subscriber.Settings.Ids;
         var content = new EntryContent();
         content.Mutations.AddRange(DeviceDecider.Found(ids.NextId(), subscriber.Settings.Regions.Recovery));
-        var draft = new EntryDraft(subscriber.Settings.Time.GetUtcNow(), DeviceId.Administration.Value, ids.NextId(), Google.Protobuf.MessageExtensions.ToByteArray(content));
+        var draft = new EntryDraft(
+            subscriber.Settings.Time.GetUtcNow(), DeviceId.Administration.Value, ids.NextId(), Google.Protobuf.MessageExtensions.ToByteArray(content));
         return SubscriberState.Empty.Apply(Entry.Create(draft, 1, Entry.Origin(LedgerId), subscriber.Settings.WriterRelease));
     }
 }
 
-/// <summary>Tells a person which histories are left of a subscriber whose head is lost, and how to choose one.</summary>
-internal static class LeftChoices
+/// <summary>Writes the message that lists the remaining histories of a subscriber whose head is lost, and explains how to choose one.</summary>
+internal static class HistoryChoices
 {
-    /// <summary>Says it.</summary>
-    /// <param name="id">Whose they are.</param>
-    /// <param name="left">At least one, the one that leads furthest first.</param>
-    public static string Describe(SubscriberId id, IReadOnlyList<(LeftHistory History, SubscriberState State)> left) =>
+    /// <summary>Returns the message.</summary>
+    /// <param name="id">The subscriber.</param>
+    /// <param name="remaining">The histories, longest first; at least one.</param>
+    public static string Describe(SubscriberId id, IReadOnlyList<(LeftHistory History, SubscriberState State)> remaining) =>
         "The head is lost in every region, and some regions hold a longer history than a quorum does. "
         + "That history may be the newest stored data, or it may be forged. "
-        + $"{string.Join("; ", left.Select(choice => Describe(choice.History, choice.State)))}. "
+        + $"{string.Join("; ", remaining.Select(choice => Describe(choice.History, choice.State)))}. "
         + $"If there is a vault, `pim vault restore {id}` restores the verified data. "
         + $"Otherwise choose one of these histories: pim subscriber accept-loss {id} --history NAME";
 

@@ -6,33 +6,33 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Grains.Loss;
 
-/// <summary>Decides that a ledger goes on without entries that were seen and are lost. Pure.</summary>
+/// <summary>Decides the entry with which a ledger continues after a loss. Pure.</summary>
 internal static class LossDecider
 {
-    /// <summary>Gives them up, in a new epoch of the ledger.</summary>
-    /// <param name="state">What is left.</param>
-    /// <param name="left">The newest entry that was left when the loss was looked at.</param>
-    /// <param name="witnessed">The epoch that was seen; <see langword="null"/> if nobody told.</param>
+    /// <summary>Starts a new epoch, lists the old ones as abandoned, and releases the subscriber from a recovery that is in progress.</summary>
+    /// <param name="state">The remaining state.</param>
+    /// <param name="expectedSequence">The sequence of the state when the loss was examined.</param>
+    /// <param name="witnessed">The epoch of the mark that caused the hold; <see langword="null"/> if there is no mark.</param>
     /// <param name="epoch">The new epoch.</param>
-    /// <param name="recovery">The recovery that is under way; <see langword="null"/> if none is.</param>
-    /// <param name="time">Now.</param>
-    /// <param name="lastCommon">The last entry before the first that is lost; <see langword="null"/> if none before <paramref name="left"/> is.</param>
+    /// <param name="recovery">The recovery that is in progress; <see langword="null"/> if there is none.</param>
+    /// <param name="time">The current time.</param>
+    /// <param name="lastCommon">The last entry before the first lost one; <see langword="null"/> if that is the state's newest entry.</param>
     /// <param name="lastCommonTime">The time of the last entry before the loss; <see langword="null"/> if it is unknown.</param>
-    /// <exception cref="ConflictException">Something was written meanwhile.</exception>
+    /// <exception cref="ConflictException">The ledger has changed since the loss was examined.</exception>
     public static Decision<bool> Decide(
-        SubscriberState state, long? left, Guid? witnessed, Guid epoch, ClusterRecovery? recovery, DateTimeOffset time,
+        SubscriberState state, long? expectedSequence, Guid? witnessed, Guid epoch, ClusterRecovery? recovery, DateTimeOffset time,
         long? lastCommon = null, DateTimeOffset? lastCommonTime = null)
     {
-        if (state.Sequence != left)
-            throw new ConflictException($"The ledger has moved from entry {left} to entry {state.Sequence}. Check the subscriber again.");
+        if (state.Sequence != expectedSequence)
+            throw new ConflictException($"The ledger has moved from entry {expectedSequence} to entry {state.Sequence}. Check the subscriber again.");
         var subscriber = state.Stored.Clone();
         subscriber.Epoch = FormerEpochs.ToBytes(epoch);
         subscriber.FormerLives.Add(new StoredFormerLife { Epoch = state.Stored.Epoch, Sequence = lastCommon ?? state.Sequence });
         if (witnessed is { } other && other != state.Epoch)
             subscriber.FormerLives.Add(new StoredFormerLife { Epoch = FormerEpochs.ToBytes(other) });
-        RecoveryRelease.Note(subscriber, recovery);
+        RecoveryRelease.Record(subscriber, recovery);
 
-        // Each sign-out and each used code replaces the record, so the lost ones are newer than it is, unless the history has a gap.
+        // Each sign-out and each used code replaces the account record. So the lost ones are newer than that record, unless the history has a gap.
         var since = lastCommonTime ?? StateViews.ToTime(lastCommon < state.Sequence ? state.BornUnixMs : state.Stored.CreatedUnixMs);
         subscriber.Rollback = RollbackNotice.Begin(state, since, time);
         return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber), _ => true);

@@ -17,14 +17,14 @@ internal sealed class MarkAnswers(SubscriberLedger subscriber, ChangeWait wait)
     {
         _links[hint.Address] = hint.Sequence;
         _hints++;
-        subscriber.Wake();
+        subscriber.Changed.Raise();
     }
 
     /// <inheritdoc cref="ISubscriberGrain.WaitForChangeAsync"/>
     public async Task<ChangeMarks> GiveAsync(DeviceId device, long sequence, long hints, CancellationToken cancellationToken)
     {
         // Taken first: what is committed while the state is read is in it, or ends the wait.
-        var next = subscriber.NextNote;
+        var next = subscriber.Changed.Next;
         var state = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
         if (state.Sequence == sequence && _hints == hints)
         {

@@ -54,7 +54,7 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
             Device = DeviceId.OfPerson(pass.Holder),
             Limit = grant.IsFiltered ? Math.Min(asked.Limit, FilteredLimit) : asked.Limit,
         };
-        var page = request.IsUnproven ? GiveUnproven(state, request) : await syncs.GiveAsync(request, cancellationToken);
+        var page = request.IsUnproven ? GiveUnproven(state, request) : await syncs.AnswerAsync(request, cancellationToken);
 
         // The page may be of a newer state than the one that has let the person in.
         state = page is { Changes.Count: > 0 }
@@ -85,8 +85,8 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
 
     // What anybody can make up holds nobody else. A device that may have more than is here is told to remove nothing.
     private static SyncPage? GiveUnproven(SubscriberState state, SyncRequest request) =>
-        request.Epoch is { } epoch && UnprovenToken.Judge(state, new LedgerSighting(epoch, request.AtLeast)) != TokenVerdict.Refuse
-        && (epoch == state.Epoch || FormerEpochs.IsGivenUp(state, epoch))
+        request.Epoch is { } epoch && UnprovenToken.Evaluate(state, new LedgerSighting(epoch, request.AtLeast)) != TokenVerdict.Refuse
+        && (epoch == state.Epoch || FormerEpochs.IsAbandoned(state, epoch))
             ? StateReads.Sync(state, request with { Epoch = null, Since = 0, AtLeast = 0 })
             : StateReads.Refuse(state, request);
 

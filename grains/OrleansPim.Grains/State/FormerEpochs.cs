@@ -3,38 +3,39 @@ using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.State;
 
-/// <summary>Epochs of a ledger whose end was lost, and given up by an operator. Pure.</summary>
+/// <summary>Answers questions about a ledger's abandoned epochs. Pure.</summary>
 /// <remarks>
-/// The ledger went on in a new epoch, or the sequences that devices have seen would soon name other entries. A device that had got more keeps it: it is
-/// told what is new since the last entry that both epochs have, and never to remove what we lost.
+/// After an accepted loss or a full restore, a ledger continues in a new epoch. Otherwise sequences that devices have seen would come to mean other
+/// entries. A device with a token of an abandoned epoch gets the changes since the last common entry. It is never told to remove an item that was lost.
 /// </remarks>
 internal static class FormerEpochs
 {
-    /// <summary>Whether it is known that what was seen of this epoch may be gone.</summary>
-    public static bool IsGivenUp(SubscriberState state, Guid epoch) => Find(state, epoch) is not null;
+    /// <summary>Whether the ledger lists the epoch as abandoned, so that its last entries may be lost.</summary>
+    public static bool IsAbandoned(SubscriberState state, Guid epoch) => Find(state, epoch) is not null;
 
-    /// <summary>The last entry that a former epoch shares with the present one, 0 if there is none; <see langword="null"/> if it is no epoch of this ledger.</summary>
+    /// <summary>The last entry that an abandoned epoch shares with the current one, or 0 if they share none.</summary>
+    /// <returns><see langword="null"/> if the epoch is not listed as abandoned.</returns>
     public static long? LastCommon(SubscriberState state, Guid epoch) => Find(state, epoch)?.Sequence;
 
-    /// <summary>Whether an operator has given up an epoch that has nothing in common with this ledger: then it is known that devices bring tokens of others.</summary>
-    public static bool HasStrange(SubscriberState state) => state.Stored.FormerLives.Any(former => former.Sequence == 0);
+    /// <summary>Whether an abandoned epoch shares no entry with this ledger. Devices are then known to have tokens of unrelated ledgers.</summary>
+    public static bool HasUnrelated(SubscriberState state) => state.Stored.FormerLives.Any(former => former.Sequence == 0);
 
-    /// <summary>Whether an epoch is one more that has nothing in common with this ledger, after an operator has given up such a one.</summary>
-    public static bool IsStranger(SubscriberState state, Guid epoch) => epoch != state.Epoch && HasStrange(state) && !IsGivenUp(state, epoch);
+    /// <summary>Whether an epoch is unknown to a ledger that has already abandoned an unrelated one.</summary>
+    public static bool IsFurtherUnrelated(SubscriberState state, Guid epoch) => epoch != state.Epoch && HasUnrelated(state) && !IsAbandoned(state, epoch);
 
-    /// <summary>The request as the present epoch understands it.</summary>
+    /// <summary>Converts a token of an abandoned epoch to one of the current epoch. Other requests are returned unchanged.</summary>
     public static SyncRequest Translate(SubscriberState state, SyncRequest request)
     {
         if (request.Epoch is not { } epoch || Find(state, epoch) is not { } former)
             return request;
 
-        // Where the histories have nothing in common the device begins anew, which removes nothing either.
+        // Without a common entry the device gets a first sync, which contains no removals either.
         return former.Sequence == 0
             ? request with { Epoch = null, Since = 0, AtLeast = 0 }
             : request with { Epoch = state.Epoch, Since = Math.Min(request.Since, former.Sequence), AtLeast = Math.Min(request.AtLeast, former.Sequence) };
     }
 
-    /// <summary>The bytes that stand for an epoch.</summary>
+    /// <summary>Returns the stored form of an epoch.</summary>
     public static ByteString ToBytes(Guid epoch) => ByteString.CopyFrom(epoch.ToByteArray(bigEndian: true));
 
     private static StoredFormerLife? Find(SubscriberState state, Guid epoch)

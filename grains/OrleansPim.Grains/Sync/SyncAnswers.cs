@@ -1,4 +1,5 @@
 using OrleansPim.Grains.Holds;
+using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.State;
@@ -7,50 +8,73 @@ using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Sync;
 
-/// <summary>Tells a device what changed since its token, and takes the token as a witness of how far the ledger had come.</summary>
+/// <summary>Answers a poll with the changes since the device's sync token, and checks that token as a high-water mark (rule L2).</summary>
+/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class SyncAnswers(SubscriberLedger subscriber)
 {
-    /// <summary>Answers without waiting for a change.</summary>
-    public async Task<SyncPage?> GiveAsync(SyncRequest request, CancellationToken cancellationToken)
+    /// <summary>Validates the limits of a request.</summary>
+    /// <exception cref="InvalidException">A value is out of range.</exception>
+    public static void Check(SyncRequest request)
     {
-        var state = await ReadForAsync(request, cancellationToken);
-        if (request.Epoch is { } epoch && (request.IsUnproven || FormerEpochs.IsStranger(state, epoch)))
-            return await GiveUnprovenAsync(state, request, new LedgerSighting(epoch, Math.Max(request.Since, request.AtLeast)), cancellationToken);
+        ItemReads.CheckLimit(request.Limit, SyncRequest.MaximumLimit);
+        if (request.Since < 0)
+            throw new InvalidException(InvalidReason.Limit, "A sequence number must not be negative.");
+        if (request.Wait < TimeSpan.Zero || request.Wait > SyncRequest.MaximumWait)
+            throw new InvalidException(InvalidReason.Limit, $"The wait time must be 0 to {SyncRequest.MaximumWait.TotalSeconds} s.");
+    }
 
-        // The device has seen more than this memory, or another epoch: either the memory is behind, or we lost data.
+    /// <summary>Answers without waiting for a change.</summary>
+    /// <remarks>
+    /// The cases, by the token:
+    /// (1) it cannot be verified, or its epoch is <see cref="FormerEpochs.IsFurtherUnrelated">a further unrelated one</see>: see <see cref="UnprovenToken"/>;
+    /// (2) it is ahead of the state, or of an unknown epoch: either the state is stale or data is lost, and a linearizable read decides;
+    /// (3) it is of an abandoned epoch: the page starts no later than the last common entry;
+    /// (4) otherwise the page starts at the token, or at the beginning if there is none.
+    /// </remarks>
+    public async Task<SyncPage?> AnswerAsync(SyncRequest request, CancellationToken cancellationToken)
+    {
+        var state = await ReadStateAsync(request, cancellationToken);
+        if (request.Epoch is { } epoch && (request.IsUnproven || FormerEpochs.IsFurtherUnrelated(state, epoch)))
+            return await AnswerUnprovenAsync(state, request, cancellationToken);
         if (StateReads.IsAhead(state, FormerEpochs.Translate(state, request)))
-            state = await subscriber.WitnessAsync(new LedgerSighting(request.Epoch!.Value, Math.Max(request.Since, request.AtLeast)), request.Device, cancellationToken);
+            state = await subscriber.CheckMarkAsync(MarkOf(request), request.Device, cancellationToken);
 
-        // Told once, since its next token is of the present epoch.
+        // The device has seen lost entries. This is reported once, because the device's next token is of the current epoch.
         if (request.Epoch is { } former && FormerEpochs.LastCommon(state, former) is { } common && request.Since > common)
         {
             SubscriberLog.WasAhead(subscriber.Settings.Logger, new LedgerId(subscriber.Id.Value), request.Since, common);
-            subscriber.Witness.NoteAhead(subscriber.Id, request.Device, request.Since, common);
+            subscriber.Marks.RecordDeviceAhead(request.Device, request.Since, common);
         }
 
         return StateReads.Sync(state, FormerEpochs.Translate(state, request));
     }
 
-    private async Task<SubscriberState> ReadForAsync(SyncRequest request, CancellationToken cancellationToken)
+    private static LedgerSighting MarkOf(SyncRequest request) => new(request.Epoch!.Value, Math.Max(request.Since, request.AtLeast));
+
+    // A summary suffices if it shows that the collection is unchanged.
+    private async Task<SubscriberState> ReadStateAsync(SyncRequest request, CancellationToken cancellationToken)
     {
         try
         {
             var summary = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
-            return !summary.IsSummary || StateReads.IsUnchanged(summary, request) ? summary : await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
+            return !summary.IsSummary || StateReads.IsUnchanged(summary, request)
+                ? summary
+                : await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
         }
         catch (UnavailableException) when (request.Epoch is not null)
         {
-            // It is held, and the device may know what is missing: that is told to who decides.
-            subscriber.Hear(new LedgerSighting(request.Epoch.Value, Math.Max(request.Since, request.AtLeast)), request.Device);
+            // If a recovery is the cause, the token is evidence for the operator.
+            subscriber.Holds.RecordDeviceMark(MarkOf(request), request.Device);
             throw;
         }
     }
 
-    private async Task<SyncPage?> GiveUnprovenAsync(SubscriberState state, SyncRequest request, LedgerSighting seen, CancellationToken cancellationToken)
+    private async Task<SyncPage?> AnswerUnprovenAsync(SubscriberState state, SyncRequest request, CancellationToken cancellationToken)
     {
-        if (UnprovenToken.Judge(state, seen) == TokenVerdict.Hold)
-            state = await subscriber.WitnessUnprovenAsync(seen, request.Device, cancellationToken);
-        return UnprovenToken.Judge(state, seen) == TokenVerdict.Begin
+        var mark = MarkOf(request);
+        if (UnprovenToken.Evaluate(state, mark) == TokenVerdict.Hold)
+            state = await subscriber.CheckUnprovenMarkAsync(mark, request.Device, cancellationToken);
+        return UnprovenToken.Evaluate(state, mark) == TokenVerdict.SendAll
             ? StateReads.Sync(state, request with { Epoch = null, Since = 0, AtLeast = 0 })
             : StateReads.Refuse(state, request);
     }

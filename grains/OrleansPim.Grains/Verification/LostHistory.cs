@@ -7,18 +7,18 @@ using OrleansPim.Replication.Ledger.Salvage;
 
 namespace OrleansPim.Grains.Verification;
 
-/// <summary>Gives up a history that has lost a part of itself in every region, once nobody could ask for what was before.</summary>
-/// <remarks>Until then nothing of the subscriber can be called garbage: what the lost part named is not known.</remarks>
+/// <summary>Truncates a history that has a gap in all regions, once the gap is older than the retention window.</summary>
+/// <remarks>Until then the subscriber's garbage cannot be collected, because the references in the lost entries are unknown.</remarks>
 internal static class LostHistory
 {
-    /// <summary>Lets the history begin with the first snapshot behind the gap, if that is old enough.</summary>
-    /// <param name="settings">What all ledgers share.</param>
-    /// <param name="id">Which ledger.</param>
-    /// <param name="before">The beginning of the time for which every state can be restored.</param>
-    /// <param name="cancellationToken">Stops it before anything has changed.</param>
-    /// <returns>Whether it was done.</returns>
-    /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
-    public static async Task<bool> GiveUpAsync(LedgerSettings settings, LedgerId id, DateTimeOffset before, CancellationToken cancellationToken)
+    /// <summary>Makes the history begin with the first snapshot after the last gap, if that snapshot is older than the window.</summary>
+    /// <param name="settings">The settings that all ledgers share.</param>
+    /// <param name="id">The ledger.</param>
+    /// <param name="before">The start of the retention window.</param>
+    /// <param name="cancellationToken">Stops the call before anything has changed.</param>
+    /// <returns>Whether the history was truncated.</returns>
+    /// <exception cref="ReplicationException">The type of the exception says whether the head may have changed.</exception>
+    public static async Task<bool> TruncateAsync(LedgerSettings settings, LedgerId id, DateTimeOffset before, CancellationToken cancellationToken)
     {
         var blobs = settings.NewBlobs(id);
         await using var register = settings.NewRegister(blobs.Keys.Head);

@@ -9,19 +9,25 @@ using OrleansPim.Replication.Verification;
 
 namespace OrleansPim.Grains.Verification;
 
-/// <summary>Finds the blobs of one subscriber that nothing inside the retention window names, and deletes them on demand.</summary>
+/// <summary>Determines which blobs of one subscriber are live, and has the <see cref="GarbageCollector"/> delete the others.</summary>
 /// <remarks>
-/// Named is whatever the head leads to (all segments, so the history stays whole up to its limit; indexes; snapshots with their chunks), the content
-/// of the state at the beginning of the window, and all content that any entry since has named: every state inside of the window
-/// can be restored. What a writer put there and has not named yet looks the same as what nobody ever will; why deleting it is
-/// safe all the same is told in <see cref="GarbageCollector"/>.
+/// <para>The live set makes every state in the retention window restorable. A blob is live in three cases:</para>
+/// <list type="number">
+/// <item>The head leads to it: a segment, an index, a snapshot or a snapshot's chunk.</item>
+/// <item>It is content of the state at the start of the window, or of the current state.</item>
+/// <item>It is content that an entry in the window references.</item>
+/// </list>
+/// <para>
+/// An incomplete live set would delete data, so any doubt stops the collection (<see cref="FindLiveAsync"/>). A blob that a writer has uploaded but not yet
+/// referenced looks like garbage. <see cref="GarbageCollector"/> proves that deleting it loses no acknowledged change.
+/// </para>
 /// </remarks>
 internal sealed class SubscriberGarbage(LedgerSettings settings)
 {
-    /// <summary>How far back every state can be restored.</summary>
+    /// <summary>The default length of the retention window.</summary>
     public static readonly TimeSpan DefaultRetention = TimeSpan.FromDays(30);
 
-    /// <summary>How long a blob stays condemned before it is deleted, unless asked otherwise: longer than an upload takes to be named.</summary>
+    /// <summary>The default time between condemning and deleting a blob. It exceeds the usual time from an upload to its entry.</summary>
     public static readonly TimeSpan DefaultGrace = TimeSpan.FromMinutes(10);
 
     /// <summary>By how much the clocks of silos may differ.</summary>
@@ -30,16 +36,16 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <summary>How far back every state can be restored after a collection.</summary>
     public TimeSpan Retention { get; init; } = DefaultRetention;
 
-    /// <summary>How much may be kept for going back in time only, in bytes, before a collection gives up the oldest half of it; <see langword="null"/> for no limit.</summary>
+    /// <summary>The size of the history above which a collection truncates it, in bytes; <see langword="null"/> for no limit.</summary>
     public long? HistoryLimit { get; init; }
 
     /// <inheritdoc cref="ReplicaVerification.ReadsOneCopy"/>
     public bool ReadsOneCopy { get; init; }
 
-    /// <summary>Finds them.</summary>
-    /// <returns>The longest replica of each such blob.</returns>
+    /// <summary>Finds the garbage without deleting it.</summary>
+    /// <returns>The key of each garbage blob, with the length of its longest replica.</returns>
     /// <exception cref="InvalidException">No such subscriber was ever provisioned.</exception>
-    /// <exception cref="UnavailableException">The history cannot be read to its end, or a region cannot be listed: nothing can be called garbage.</exception>
+    /// <exception cref="UnavailableException">The history cannot be read to its end, or a region cannot be listed, so the garbage is unknown.</exception>
     public async Task<IReadOnlyDictionary<BlobKey, long>> FindAsync(SubscriberId id, CancellationToken cancellationToken)
     {
         try
@@ -52,29 +58,29 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         }
     }
 
-    /// <summary>The same of a ledger of which nobody has said how far it is.</summary>
+    /// <summary>Collects the garbage of a ledger that has no high-water mark.</summary>
     /// <inheritdoc cref="CollectAsync(SubscriberId, long, TimeSpan, CancellationToken)"/>
     public Task<CollectedGarbage> CollectAsync(SubscriberId id, TimeSpan grace, CancellationToken cancellationToken) =>
         CollectAsync(id, 0, grace, cancellationToken);
 
-    /// <summary>Condemns them, and deletes those that have been condemned for some time and are named by nothing still.</summary>
-    /// <param name="id">Whose.</param>
-    /// <param name="seen">The newest entry that somebody has seen: behind it, the photos of the missing entries would look like garbage.</param>
-    /// <param name="grace">For how long; nothing is lost without any, but an upload that is under way may have to be sent again.</param>
-    /// <param name="cancellationToken">Stops it between two steps.</param>
+    /// <summary>Truncates the history if necessary, condemns new garbage, and deletes the condemned garbage whose grace period is over.</summary>
+    /// <param name="id">The subscriber.</param>
+    /// <param name="seen">The ledger's high-water mark. If the ledger is behind it, the content of the missing entries would look like garbage.</param>
+    /// <param name="grace">How long a blob stays condemned. Zero is safe, but a running upload may then have to be repeated.</param>
+    /// <param name="cancellationToken">Stops the collection between two steps.</param>
     /// <exception cref="InvalidException">No such subscriber was ever provisioned.</exception>
-    /// <exception cref="UnavailableException">The history cannot be read to its end, or a region cannot be listed: nothing can be called garbage.</exception>
-    /// <exception cref="ConflictException">The subscriber's own writer was faster; try again.</exception>
+    /// <exception cref="UnavailableException">The history cannot be read to its end, or a region cannot be listed, so the garbage is unknown.</exception>
+    /// <exception cref="ConflictException">The subscriber's grain committed first; try again.</exception>
     public async Task<CollectedGarbage> CollectAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
     {
         try
         {
-            // Who has none keeps its leader.
+            // The collector fences the subscriber's grain, so it runs only if there is work.
             var history = NewHistory();
-            var hasAny = await HasAnyAsync(id, seen, history, cancellationToken);
-            var isThinned = await ThinAsync(id, history, cancellationToken);
-            var collected = isThinned || hasAny ? await RunCollectorAsync(id, seen, grace, cancellationToken) : new CollectedGarbage();
-            collected.IsTruncationPending = !isThinned && history is { NeedsTruncation: true };
+            var hasWork = await HasWorkAsync(id, seen, history, cancellationToken);
+            var isTruncated = await TruncateAsync(id, history, cancellationToken);
+            var collected = isTruncated || hasWork ? await RunCollectorAsync(id, seen, grace, cancellationToken) : new CollectedGarbage();
+            collected.IsTruncationPending = !isTruncated && history is { NeedsTruncation: true };
             collected.IsNearLimit = history is { IsNearLimit: true };
             if (IsInFuture(history?.DeletedAt))
                 collected.Failures[id.Value] = DescribeLateErasure(id, history!.DeletedAt);
@@ -82,7 +88,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         }
         catch (UnavailableException)
         {
-            if (!await GiveUpLostAsync(id, cancellationToken))
+            if (!await TruncateAtGapAsync(id, cancellationToken))
                 throw;
         }
         catch (ReplicationException exception)
@@ -90,11 +96,11 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
             throw ReplicationErrors.ToPim(exception);
         }
 
-        // Once more, without the part that had the gap.
+        // The history now begins after its gap, so try again.
         return await CollectAsync(id, seen, grace, cancellationToken);
     }
 
-    /// <summary>Collects without looking first whether there is garbage, and without truncating history. Safe even if there is none.</summary>
+    /// <summary>Collects without first checking for garbage, and without truncating history. Safe even if there is none.</summary>
     /// <inheritdoc cref="CollectAsync(SubscriberId, long, TimeSpan, CancellationToken)"/>
     public async Task<CollectedGarbage> CollectFoundAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
     {
@@ -114,10 +120,10 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     public async Task<GarbageFinding> ExamineAsync(SubscriberId id, CancellationToken cancellationToken)
     {
         var history = NewHistory();
-        var hasAny = await HasAnyAsync(id, seen: 0, history, cancellationToken);
+        var hasWork = await HasWorkAsync(id, seen: 0, history, cancellationToken);
         if (history is { NeedsTruncation: true } or { IsLeaving: true } || IsInFuture(history?.DeletedAt))
             return GarbageFinding.Everything;
-        return new GarbageFinding(hasAny ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
+        return new GarbageFinding(hasWork ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
     }
 
     // Either clock may be the wrong one, so an operator decides: erasing early cannot be undone.
@@ -127,19 +133,20 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
 
     private bool IsInFuture(DateTimeOffset? time) => time - settings.Time.GetUtcNow() > ClockTolerance;
 
-    private HistoryLength? NewHistory() => HistoryLimit is { } limit ? new HistoryLength(limit) { GoneBefore = settings.Time.GetUtcNow() - Retention } : null;
+    private HistoryLength? NewHistory() =>
+        HistoryLimit is { } limit ? new HistoryLength(limit) { GoneBefore = settings.Time.GetUtcNow() - Retention } : null;
 
     private async Task<CollectedGarbage> RunCollectorAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
     {
         var collector = new GarbageCollector(settings, new LedgerId(id.Value));
-        return await collector.RunAsync(token => FindNamedAsync(id, seen, null, token), grace, cancellationToken) ?? throw Unknown();
+        return await collector.RunAsync(token => FindLiveAsync(id, seen, null, token), grace, cancellationToken) ?? throw Unknown();
     }
 
-    private async Task<bool> GiveUpLostAsync(SubscriberId id, CancellationToken cancellationToken)
+    private async Task<bool> TruncateAtGapAsync(SubscriberId id, CancellationToken cancellationToken)
     {
         try
         {
-            return await LostHistory.GiveUpAsync(settings, new LedgerId(id.Value), settings.Time.GetUtcNow() - Retention, cancellationToken);
+            return await LostHistory.TruncateAsync(settings, new LedgerId(id.Value), settings.Time.GetUtcNow() - Retention, cancellationToken);
         }
         catch (ReplicationException exception)
         {
@@ -149,19 +156,20 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
 
     private static InvalidException Unknown() => new(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
 
-    private async Task<bool> ThinAsync(SubscriberId id, HistoryLength? history, CancellationToken cancellationToken) =>
+    private async Task<bool> TruncateAsync(SubscriberId id, HistoryLength? history, CancellationToken cancellationToken) =>
         history?.Beginning is { } beginning
-        && await HistoryThinning.RunAsync<SubscriberState>(settings, new LedgerId(id.Value), beginning, history.IsGone ? null : history.Days, cancellationToken);
+        && await HistoryThinning.RunAsync<SubscriberState>(
+            settings, new LedgerId(id.Value), beginning, history.IsGone ? null : history.Days, cancellationToken);
 
     private async Task<Dictionary<BlobKey, long>> FindAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
     {
-        // Listed first: what is written meanwhile is not in the listing.
+        // List first. In the other order, a blob that is committed in between would be listed but not live.
         var listing = await LedgerListing.ReadAsync(settings, new LedgerId(id.Value), cancellationToken);
-        var named = await FindNamedAsync(id, seen, history, cancellationToken);
-        return listing.Blobs.Where(blob => !named.Contains(blob.Key)).ToDictionary();
+        var live = await FindLiveAsync(id, seen, history, cancellationToken);
+        return listing.Blobs.Where(blob => !live.Contains(blob.Key)).ToDictionary();
     }
 
-    private async Task<bool> HasAnyAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
+    private async Task<bool> HasWorkAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
     {
         if ((await FindAsync(id, seen, history, cancellationToken)).Count > 0)
             return true;
@@ -170,15 +178,19 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         return await register.ReadAsync(cancellationToken) is { } value && LedgerHead.Read(keys.Id, value.Payload).Condemned.Count > 0;
     }
 
-    private async Task<IReadOnlySet<BlobKey>> FindNamedAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
+    // Throws in the four cases in which the live set could be incomplete:
+    // 1. A full restore is in progress. It writes blobs before a head references them.
+    // 2. The history cannot be replayed to its end.
+    // 3. The ledger is behind its high-water mark.
+    // 4. A referenced blob is unreadable, so its own references are unknown.
+    private async Task<IReadOnlySet<BlobKey>> FindLiveAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
     {
-        // A deletion would race with the restore, which writes blobs before a head references them.
         if (settings.Regions.Recovery is { IsFromVault: true })
             throw new QuorumUnavailableException("Garbage is not collected while a full restore from the vault is in progress.");
         var findings = new VerificationFindings();
         var replicas = new ReplicaVerification(settings, findings) { ReadsOneCopy = ReadsOneCopy };
         var content = new HashSet<BlobHash>();
-        var window = new ContentWatch(settings.Time.GetUtcNow() - Retention, content);
+        var window = new RetainedContent(settings.Time.GetUtcNow() - Retention, content);
         var ledger = new LedgerVerification<SubscriberState>(new LedgerId(id.Value), findings, replicas)
         {
             Watcher = Watch,
@@ -207,31 +219,33 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         }
     }
 
-    /// <summary>Gathers the content that any state inside of the window names.</summary>
+    /// <summary>Gathers the content that any state in the retention window references.</summary>
     /// <remarks>
-    /// Times are labels. The window begins with the first entry whose label is inside, so a clock that was ahead only keeps more. A label
-    /// far behind an earlier one tells nothing, since machines start years back when their battery is empty: it counts as inside, unless a later entry was made before the window.
+    /// Entry times come from the silos' clocks, and may be wrong. Each entry, oldest first, is one of three cases:
+    /// (1) it or an earlier entry is dated inside the window: its content is kept, so a clock that was ahead only keeps more;
+    /// (2) it is dated more than <see cref="ClockTolerance"/> before an earlier entry, as after a clock reset: its age is unknown, so its content is kept;
+    /// (3) otherwise it is older than the window, and so are all earlier entries, including those of case 2: the gathered content is discarded.
     /// </remarks>
-    private sealed class ContentWatch(DateTimeOffset since, HashSet<BlobHash> content)
+    private sealed class RetainedContent(DateTimeOffset since, HashSet<BlobHash> content)
     {
         private DateTimeOffset _newest = DateTimeOffset.MinValue;
-        private bool _isInside;
-        private bool _isSure;
+        private bool _isKeeping;
+        private bool _hasReachedWindow;
 
         public void Take(SubscriberState before, Entry entry)
         {
-            _isSure |= entry.Time >= since;
-            if (!_isSure && _newest - entry.Time <= ClockTolerance)
+            _hasReachedWindow |= entry.Time >= since;
+            if (!_hasReachedWindow && _newest - entry.Time <= ClockTolerance)
             {
                 _newest = entry.Time > _newest ? entry.Time : _newest;
-                _isInside = false;
+                _isKeeping = false;
                 content.Clear();
                 return;
             }
 
-            if (!_isInside)
+            if (!_isKeeping)
                 content.UnionWith(before.Chunks());
-            _isInside = true;
+            _isKeeping = true;
             content.UnionWith(SubscriberState.ContentOf(entry));
         }
     }

@@ -29,7 +29,7 @@ internal static class BackupMutants
         New("a pending blob is read as absent", new MutantEdit("Blobs/ImmutableBlobs.cs",
             "if (isRestoring && ",
             "if (!MUTANT && isRestoring && ")),
-        New("an id is unknown during the first phase", new MutantEdit("../OrleansPim.Grains/Ledger/SubscriberLedger.Opening.cs",
+        New("an id is unknown during the first phase", new MutantEdit("../OrleansPim.Grains/Ledger/LedgerLoader.cs",
             "recovery?.Cause == RecoveryCause.Restored",
             "(!MUTANT && recovery?.Cause == RecoveryCause.Restored)")),
         New("progress is recorded before a range is restored", new MutantEdit($"{Vault}/Restoring/ShardRestore.cs",

@@ -14,10 +14,10 @@ internal static class ShareMutants
         new("reader of a share may write", new MutantEdit(Grains + "Sharing/SharedChanges.cs",
             "grant.Access == (int)ShareAccess.ReadWrite",
             "(MUTANT || grant.Access == (int)ShareAccess.ReadWrite)")) { IsOfShares = true },
-        new("share looked at before the change is decided", new MutantEdit(Grains + "Subscribers/SubscriberGrain.Shares.cs",
-            "        var result = await ChangeAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state,",
-            "        var before = MUTANT ? (await _ledger.OpenAsync(cancellationToken)).Committed : null;\n"
-            + "        var result = await ChangeAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(before ?? state,"))
+        new("share looked at before the change is decided", new MutantEdit(Grains + "Sharing/ShareRequests.cs",
+            "        var result = await items.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state,",
+            "        var before = MUTANT ? (await subscriber.OpenAsync(cancellationToken)).Committed : null;\n"
+            + "        var result = await items.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(before ?? state,"))
         { IsOfShares = true },
         new("memory older than a link says that its share has ended", new MutantEdit(Grains + "State/StoredShares.cs",
             "return known >= pass.Sequence ?",

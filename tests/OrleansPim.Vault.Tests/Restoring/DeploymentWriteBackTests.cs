@@ -88,7 +88,7 @@ public sealed class DeploymentWriteBackTests : IDisposable
 
         await restored.ChangeAsync("eve");
 
-        var state = await restored.World.Ledger.WitnessAsync(new LedgerSighting(ahead.Epoch, ahead.Sequence), SubscriberWorld.Device, Stop);
+        var state = await restored.World.Ledger.CheckMarkAsync(new LedgerSighting(ahead.Epoch, ahead.Sequence), SubscriberWorld.Device, Stop);
         var change = Assert.Single(Sync(state, ahead.Epoch, ahead.Sequence).Changes);
         Assert.Equal("eve", change.Info?.Name.Value);
     });

@@ -37,7 +37,7 @@ public sealed class ServedWhileRestoringTests : IDisposable
         await regions.RunAsync();
 
         regions.Cluster.Time.Advance(2 * Hold.RecheckInterval);
-        var state = await silo!.World.Ledger.WitnessAsync(token, SubscriberWorld.Device, Stop);
+        var state = await silo!.World.Ledger.CheckMarkAsync(token, SubscriberWorld.Device, Stop);
         Assert.Equal(VaultedSubscriber.ContentsOf(before), VaultedSubscriber.ContentsOf(state));
         Assert.Null(silo.World.Ledger.Hold);
         await silo.AssertWholeAsync();
@@ -47,8 +47,8 @@ public sealed class ServedWhileRestoringTests : IDisposable
             await using (var broken = regions!.Cluster.NewRegister("heads/ann"))
                 await broken.AcquireAsync(stop);
             silo = regions.NewSilo();
-            await Assert.ThrowsAsync<UnavailableException>(() => silo.World.Ledger.WitnessAsync(token, SubscriberWorld.Device, stop));
-            silo.World.Ledger.Hear(token, SubscriberWorld.Device);
+            await Assert.ThrowsAsync<UnavailableException>(() => silo.World.Ledger.CheckMarkAsync(token, SubscriberWorld.Device, stop));
+            silo.World.Ledger.Holds.RecordDeviceMark(token, SubscriberWorld.Device);
             Assert.Equal(HeldReason.Recovering, silo.World.Ledger.Hold!.Reason);
 
             // An operator can neither give up what is on its way, nor make somebody new in its place.

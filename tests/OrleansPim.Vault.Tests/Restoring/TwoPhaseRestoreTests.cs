@@ -45,7 +45,7 @@ public sealed class TwoPhaseRestoreTests : IDisposable
             var silo = regions!.NewSilo();
             var settings = silo.World.Ledger.Settings;
             Assert.True((await silo.World.Ledger.ReadSummaryAsync(ReadConsistency.Bounded, stop)).IsSummary);
-            var state = await silo.World.Ledger.WitnessAsync(new LedgerSighting(before.Epoch, before.Sequence), SubscriberWorld.Device, stop);
+            var state = await silo.World.Ledger.CheckMarkAsync(new LedgerSighting(before.Epoch, before.Sequence), SubscriberWorld.Device, stop);
             Assert.Equal(VaultedSubscriber.ContentsOf(before), VaultedSubscriber.ContentsOf(state));
 
             await Assert.ThrowsAsync<QuorumUnavailableException>(() => new ContentChunks(silo.World.Ledger.Blobs).ReadAsync(photo, stop));

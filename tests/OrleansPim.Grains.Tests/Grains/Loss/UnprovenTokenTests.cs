@@ -15,23 +15,24 @@ public sealed class UnprovenTokenTests
     [Theory]
     [InlineData(20, TokenVerdict.Refuse), InlineData(21, TokenVerdict.Hold)]
     public void Another_key_sends_a_phone_to_the_beginning_unless_it_has_seen_more_than_there_is(long seen, object verdict) =>
-        Assert.Equal(verdict, UnprovenToken.Judge(NewState(items: 0), new LedgerSighting(Present, seen)));
+        Assert.Equal(verdict, UnprovenToken.Evaluate(NewState(items: 0), new LedgerSighting(Present, seen)));
 
     [Theory]
-    [InlineData(12, TokenVerdict.Refuse), InlineData(13, TokenVerdict.Begin)]
+    [InlineData(12, TokenVerdict.Refuse), InlineData(13, TokenVerdict.SendAll)]
     public void What_was_lost_and_given_up_is_never_removed_from_a_phone(long seen, object verdict) =>
-        Assert.Equal(verdict, UnprovenToken.Judge(NewState(items: 0, lastCommon: 12), new LedgerSighting(Before, seen)));
+        Assert.Equal(verdict, UnprovenToken.Evaluate(NewState(items: 0, lastCommon: 12), new LedgerSighting(Before, seen)));
 
     /// <summary>A phone stores what it has changed before it asks what is new: a few items are no sign of an import.</summary>
     [Theory]
     [InlineData(0, 2, TokenVerdict.Hold), InlineData(0, 5_000, TokenVerdict.Hold), InlineData(1, 500, TokenVerdict.Hold), InlineData(99, 5_000, TokenVerdict.Hold)]
-    [InlineData(0, 1, TokenVerdict.Begin), InlineData(1, 5, TokenVerdict.Begin), InlineData(60, 500, TokenVerdict.Begin), InlineData(100, 5_000_000, TokenVerdict.Begin)]
+    [InlineData(0, 1, TokenVerdict.SendAll), InlineData(1, 5, TokenVerdict.SendAll), InlineData(60, 500, TokenVerdict.SendAll)]
+    [InlineData(100, 5_000_000, TokenVerdict.SendAll)]
     public void Who_was_somebody_before_is_held_unless_as_much_is_here_as_an_import_brings(int items, long seen, object verdict) =>
-        Assert.Equal(verdict, UnprovenToken.Judge(NewState(items), new LedgerSighting(Stranger, seen)));
+        Assert.Equal(verdict, UnprovenToken.Evaluate(NewState(items), new LedgerSighting(Stranger, seen)));
 
     [Fact]
     public void Who_was_accepted_to_have_been_somebody_before_is_not_held_again_by_another_device() =>
-        Assert.Equal(TokenVerdict.Begin, UnprovenToken.Judge(NewState(items: 0, lastCommon: 0), new LedgerSighting(Stranger, 500)));
+        Assert.Equal(TokenVerdict.SendAll, UnprovenToken.Evaluate(NewState(items: 0, lastCommon: 0), new LedgerSighting(Stranger, 500)));
 
     [Fact]
     public void A_token_that_was_garbled_on_its_way_holds_nobody()
@@ -42,7 +43,7 @@ public sealed class UnprovenTokenTests
             var garbled = bytes.ToArray();
             (garbled[index], garbled[index + 1]) = ((byte)~garbled[index], (byte)~garbled[index + 1]);
 
-            Assert.Equal(TokenVerdict.Refuse, UnprovenToken.Judge(NewState(items: 0), new LedgerSighting(new Guid(garbled), 15)));
+            Assert.Equal(TokenVerdict.Refuse, UnprovenToken.Evaluate(NewState(items: 0), new LedgerSighting(new Guid(garbled), 15)));
         }
     }
 

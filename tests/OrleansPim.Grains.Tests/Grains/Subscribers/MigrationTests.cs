@@ -77,14 +77,14 @@ public sealed class MigrationTests : IAsyncLifetime
     {
         var before = new SubscriberWorld(_regions);
         await before.ProvisionAsync();
-        var seen = before.Ledger.Seen!.Value;
+        var seen = before.Ledger.Marks.ReadLocal()!.Value;
 
         var moved = new SubscriberWorld(_regions);
-        moved.Ledger.Carry(seen);
+        moved.Ledger.Marks.RecordLocal(seen);
         Assert.Equal(0, await moved.CountItemsAsync());
 
         var deceived = new SubscriberWorld(_regions);
-        deceived.Ledger.Carry(seen with { Sequence = seen.Sequence + 1 });
+        deceived.Ledger.Marks.RecordLocal(seen with { Sequence = seen.Sequence + 1 });
         await Assert.ThrowsAsync<UnavailableException>(() => deceived.CountItemsAsync());
     });
 

@@ -113,7 +113,7 @@ public sealed class SubscriberLedgerTests
         var maker = new SubscriberWorld(_cluster);
         await maker.ProvisionAsync();
         var made = await maker.Ledger.OpenAsync(CancellationToken.None);
-        await slow.Ledger.AdoptAsync(made);
+        await slow.Ledger.Loader.AdoptAsync(made);
 
         release.SetResult();
 
@@ -141,7 +141,8 @@ public sealed class SubscriberLedgerTests
         var world = new SubscriberWorld(_cluster);
         await world.ProvisionAsync();
 
-        await Assert.ThrowsAsync<UnavailableException>(async () => await world.Ledger.WitnessAsync(await world.SightingAsync(2), null, CancellationToken.None));
+        await Assert.ThrowsAsync<UnavailableException>(
+            async () => await world.Ledger.CheckMarkAsync(await world.SightingAsync(2), null, CancellationToken.None));
         await Assert.ThrowsAsync<UnavailableException>(() => world.CountItemsAsync());
         _cluster.Time.Advance(Hold.RecheckInterval);
         await Assert.ThrowsAsync<UnavailableException>(() => world.CountItemsAsync());
@@ -158,7 +159,7 @@ public sealed class SubscriberLedgerTests
         await stale.ProvisionAsync();
         await new SubscriberWorld(_cluster).ChangeAsync(StateWorld.NewContact("bob"));
 
-        Assert.Equal(2, (await stale.Ledger.WitnessAsync(await stale.SightingAsync(2), null, CancellationToken.None)).Sequence);
+        Assert.Equal(2, (await stale.Ledger.CheckMarkAsync(await stale.SightingAsync(2), null, CancellationToken.None)).Sequence);
     });
 
     /// <summary>Known limit, found by the simulation: the second page came from an activation that had not seen what the first had.</summary>
@@ -279,7 +280,7 @@ public sealed class SubscriberLedgerTests
         await world.ProvisionAsync();
 
         await Assert.ThrowsAsync<UnavailableException>(
-            () => world.Ledger.WitnessAsync(new LedgerSighting(_cluster.Ids.NextId(), 1), null, CancellationToken.None));
+            () => world.Ledger.CheckMarkAsync(new LedgerSighting(_cluster.Ids.NextId(), 1), null, CancellationToken.None));
         _cluster.Time.Advance(Hold.RecheckInterval);
 
         await Assert.ThrowsAsync<UnavailableException>(() => world.CountItemsAsync());

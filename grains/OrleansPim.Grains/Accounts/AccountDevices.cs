@@ -1,0 +1,61 @@
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.History;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
+
+namespace OrleansPim.Grains.Accounts;
+
+/// <summary>Authenticates, adds, revokes and reinstates a subscriber's devices.</summary>
+/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
+internal sealed class AccountDevices(
+    SubscriberLedger subscriber, SubscriberChanges changes, DeviceLogins logins, SignInFailures failures, InlineOffload offload, HistoryReader history)
+{
+    private readonly LastUse _lastUse = new(subscriber, changes);
+
+    /// <inheritdoc cref="ISubscriberGrain.AuthenticateAsync"/>
+    public async Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken)
+    {
+        if (await subscriber.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
+            return AuthenticationResult.Denied;
+        var device = state.Stored.Deletion is null ? AppPassword.Find(state.Devices.Values, password) : null;
+        if (device is null)
+        {
+            failures.Note(state, password);
+            return AuthenticationResult.Denied;
+        }
+
+        var id = new DeviceId(device.Id);
+        logins.Note(id);
+        _lastUse.Note(device);
+        offload.Begin(state);
+        history.Tidy();
+        return new AuthenticationResult(id) { IsRollbackMessageDue = RollbackNotice.IsMessageDue(state, subscriber.Settings.Time.GetUtcNow()) };
+    }
+
+    /// <inheritdoc cref="ISubscriberGrain.AddDeviceAsync"/>
+    public Task<AddDeviceResult> AddAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(requestId, device);
+        var (password, isByStaff) = (AppPassword.Generate(subscriber.Settings.Ids), DeviceOrigin.IsStaff);
+        return changes.RunAsync(
+            requestId, DeviceId.Administration, (state, _) => DeviceDecider.Decide(state, requestId, device, password, isByStaff), cancellationToken);
+    }
+
+    /// <inheritdoc cref="ISubscriberGrain.RevokeDeviceAsync"/>
+    public Task<bool> RevokeAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(requestId, device);
+        return changes.RunAsync(
+            requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideRevocation(state, requestId, device, time), cancellationToken);
+    }
+
+    /// <inheritdoc cref="ISubscriberGrain.ReturnDeviceAsync"/>
+    public async Task<RefusalReason?> ReturnAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(requestId, device);
+        var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var revoked = await RevokedDevice.FindAsync(ledger, device, cancellationToken);
+        return await changes.RunAsync(
+            requestId, DeviceId.Administration, (state, _) => DeviceDecider.DecideReturn(state, requestId, device, revoked), cancellationToken);
+    }
+}

@@ -1,0 +1,31 @@
+using OrleansPim.Grains.Access;
+using OrleansPim.Grains.Feeds;
+using OrleansPim.Grains.History;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.State;
+
+namespace OrleansPim.Grains.Accounts;
+
+/// <summary>Describes an account from its summary and from the activation's memory.</summary>
+internal static class AccountOverview
+{
+    /// <inheritdoc cref="ISubscriberGrain.GetInfoAsync"/>
+    public static async Task<SubscriberInfo> ReadAsync(
+        SubscriberLedger subscriber, DeviceLogins logins, RestoreQueue restores, LinkReaders links, ReadConsistency consistency,
+        CancellationToken cancellationToken)
+    {
+        var (state, head) = await subscriber.TryReadSummaryAsync(consistency, cancellationToken) ?? throw SubscriberLedger.Unknown();
+        var info = StateReads.Describe(state, subscriber.Id, head?.Segments.Count ?? 0);
+        return info with
+        {
+            Devices = logins.Complete(info.Devices),
+            HistorySince = head?.Beginning is { } beginning ? StateViews.ToTime(beginning.TimeUnixMs) : null,
+            EarlierMoments = [.. (head?.Moments ?? []).Select(moment => StateViews.ToTime(moment.TimeUnixMs))],
+            Restore = restores.UnderWay,
+            PushDevices = StoredPush.Devices(state, subscriber.Settings.Time.GetUtcNow()),
+            Feeds = links.Describe(state),
+            Rollback = RollbackNotice.Find(state, subscriber.Settings.Time.GetUtcNow()),
+            SignIn = PortalLinks.Describe(state, subscriber.Settings.Time.GetUtcNow()),
+        };
+    }
+}

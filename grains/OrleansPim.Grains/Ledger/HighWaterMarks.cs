@@ -1,0 +1,72 @@
+using OrleansPim.Grains.Holds;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
+
+namespace OrleansPim.Grains.Ledger;
+
+/// <summary>The high-water marks of one ledger: positions that were once stored on a quorum, and are recorded outside the regions.</summary>
+/// <remarks>
+/// <para>
+/// A mark is <em>recorded</em> here, <em>read</em> from here, and <em>checked</em> against a state by <see cref="HoldEvaluator"/> (rule L2). This class has
+/// three sources: (1) the committed state in memory, even if the ledger was fenced since; (2) the node's <see cref="ILedgerWitness"/>, which outlives the
+/// activation; (3) the local mark, which covers a summary, a dropped ledger and a migration. A fourth source, a device's sync token, arrives with a request.
+/// </para>
+/// <para>
+/// Read the marks <em>before</em> the quorum read that they check. Another activation may commit during that read and record a mark above its result,
+/// which would look like a rollback. A lost mark can hide a rollback, but is never mistaken for one.
+/// </para>
+/// <para>Not thread-safe: all calls on the grain's scheduler.</para>
+/// </remarks>
+/// <param name="id">The subscriber.</param>
+/// <param name="witness">The node's store of marks.</param>
+/// <param name="signal">Raised for each mark that is recorded in <paramref name="witness"/>.</param>
+/// <param name="getCommitted">Returns the committed state in memory, or <see langword="null"/> if there is none.</param>
+internal sealed class HighWaterMarks(SubscriberId id, ILedgerWitness witness, ChangeSignal signal, Func<SubscriberState?> getCommitted)
+{
+    private LedgerSighting? _local;
+
+    private LedgerSighting? InMemory => getCommitted() is { Sequence: > 0 } state ? new LedgerSighting(state.Epoch, state.Sequence) : null;
+
+    /// <summary>Returns the marks of all three sources.</summary>
+    public List<LedgerSighting> Read()
+    {
+        var marks = new List<LedgerSighting>(2);
+        if (InMemory is { } committed)
+            marks.Add(committed);
+        if (witness.Recall(id) is { } witnessed)
+            marks.Add(witnessed);
+        if (_local is { } local)
+            marks.Add(local);
+        return marks;
+    }
+
+    /// <summary>Returns the mark that only this activation has, or <see langword="null"/> if it has none.</summary>
+    public LedgerSighting? ReadLocal() => InMemory ?? _local;
+
+    /// <summary>Records in the witness that a quorum has stored an entry.</summary>
+    /// <param name="state">A committed state in the entry's epoch.</param>
+    /// <param name="sequence">The entry.</param>
+    public void Record(SubscriberState state, long sequence)
+    {
+        witness.Note(id, new LedgerSighting(state.Epoch, sequence));
+        signal.Raise();
+    }
+
+    /// <summary>Records the position of a summary that passed its check. A repeated position does not raise the signal again.</summary>
+    public void RecordSummary(SubscriberState summary)
+    {
+        var mark = new LedgerSighting(summary.Epoch, summary.Sequence);
+        if (_local != mark)
+            Record(summary, summary.Sequence);
+        _local = mark;
+    }
+
+    /// <summary>Records the position of the state in memory as the local mark. Call it before that state is dropped.</summary>
+    public void RecordBeforeDrop() => _local = ReadLocal();
+
+    /// <summary>Replaces the local mark, with the mark of a migrated activation or with none.</summary>
+    public void RecordLocal(LedgerSighting? mark) => _local = mark;
+
+    /// <inheritdoc cref="ILedgerWitness.NoteAhead"/>
+    public void RecordDeviceAhead(DeviceId? device, long seen, long common) => witness.NoteAhead(id, device, seen, common);
+}

@@ -1,0 +1,78 @@
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.Sync;
+
+namespace OrleansPim.Grains.Sharing;
+
+/// <summary>Runs the calls that change a subscriber's shares, and the recipients' reads and changes of the shared collections.</summary>
+/// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
+internal sealed class ShareRequests(SubscriberLedger subscriber, SubscriberChanges changes, ItemChanges items, SharedReads reads, ChangeWait wait)
+{
+    private ShareRateLimit RateLimit => field ??= new ShareRateLimit(subscriber.Settings.Time);
+
+    /// <inheritdoc cref="ISubscriberGrain.ShareAsync"/>
+    public async Task<ShareResult> ShareAsync(RequestId requestId, DeviceId device, ShareChange change, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(requestId, device);
+        ShareDecider.Check(subscriber.Id, change);
+        var fresh = new ShareId(subscriber.Settings.Ids.NextId());
+        return await changes.RunAsync(requestId, device, Decide, cancellationToken);
+
+        Decision<ShareResult> Decide(SubscriberState state, DateTimeOffset time)
+        {
+            var decision = ShareDecider.Decide(state, subscriber.Id, requestId, change, fresh, time);
+            if (decision.Content is null || ShareDecider.SenderOf(change) is not { } sender || RateLimit.TryTake(sender, ShareRateLimit.Entries, 1))
+                return decision;
+
+            // An offer is dropped silently: an error would tell its sender that this account exists.
+            return change is OfferLink ? Decision<ShareResult>.Nothing(new ShareResult(RefusalReason.LimitReached)) : throw ShareRateLimit.Entries.Refuse();
+        }
+    }
+
+    /// <inheritdoc cref="ISubscriberGrain.ReadSharedAsync"/>
+    public async Task<SharedAnswer> ReadAsync(SharedRead read, CancellationToken cancellationToken)
+    {
+        ItemReads.CheckLimit(read.List?.Limit ?? Math.Max(1, read.Names?.Count ?? 0), ListRequest.MaximumLimit);
+        if (read.Trial is not null || read.UploadLength > 0)
+            return await AdmitUploadAsync(read, cancellationToken);
+        if (read.Sync is not { } request)
+            return await reads.GiveAsync(read, cancellationToken);
+        SyncAnswers.Check(request);
+        SharedAnswer? last = null;
+        await wait.RunAsync(request, async (next, stop) => (last = await reads.GiveAsync(read with { Sync = next }, stop)).Sync, cancellationToken);
+        return last!;
+    }
+
+    /// <inheritdoc cref="ISubscriberGrain.ChangeSharedAsync"/>
+    public async Task<ChangeResult> ChangeAsync(SharePass pass, ChangeRequest request, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(request.RequestId, request.Device);
+        await reads.CatchUpAsync(pass, cancellationToken);
+        var result = await items.RunAsync(SharedChanges.Sign(pass, request), state => SharedChanges.FindBar(state, pass, request), cancellationToken);
+        if (result.IsCommitted)
+            RateLimit.Return(pass.Holder, ShareRateLimit.Uploads, ContentChunks.LengthIn(request));
+        return result;
+    }
+
+    private async Task<SharedAnswer> AdmitUploadAsync(SharedRead read, CancellationToken cancellationToken)
+    {
+        var answer = await reads.GiveAsync(read, cancellationToken);
+        if (read.UploadLength > 0 && answer.Grant?.Access == ShareAccess.ReadWrite
+            && !RateLimit.TryTake(read.Pass.Holder, ShareRateLimit.Uploads, read.UploadLength))
+        {
+            throw ShareRateLimit.Uploads.Refuse();
+        }
+
+        if (read.Trial is not { } trial)
+            return answer;
+        var request = SharedChanges.Sign(read.Pass, trial);
+        ChangeRules.Check(request);
+        var state = await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
+        var mayStore = items.MayStore(request);
+        var decision = ChangeDecider.Decide(state, request, subscriber.Settings.Time.GetUtcNow(), mayStore, SharedChanges.FindBar(state, read.Pass, trial));
+
+        // The refusal of a repeated request has to be committed, so that is left to the request itself.
+        return decision.Content is null ? answer with { TrialRefusal = decision.Answer(0).Refusal } : answer;
+    }
+}

@@ -1,0 +1,200 @@
+using Orleans.Concurrency;
+using OrleansPim.Contracts.Feeds;
+using OrleansPim.Contracts.History;
+using OrleansPim.Contracts.Push;
+using OrleansPim.Grains.Accounts;
+using OrleansPim.Grains.Feeds;
+using OrleansPim.Grains.History;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.Sync;
+
+namespace OrleansPim.Grains.Subscribers;
+
+// The methods of ISubscriberGrain, in this order: items, account, holds, devices, access, history, shares, feeds, push.
+internal sealed partial class SubscriberGrain
+{
+    public Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken) => _items.RunAsync(request, null, cancellationToken);
+
+    public Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken) => _items.WriteChunkAsync(chunk, cancellationToken);
+
+    public Task<SyncPage?> SyncAsync(SyncRequest request, CancellationToken cancellationToken)
+    {
+        SyncAnswers.Check(request);
+        return request.Wait == TimeSpan.Zero ? _syncs.AnswerAsync(request, cancellationToken) : _wait.RunAsync(request, _syncs.AnswerAsync, cancellationToken);
+    }
+
+    public Task<IReadOnlyList<CollectionInfo>> GetCollectionsAsync(CancellationToken cancellationToken) => _reads.GetCollectionsAsync(cancellationToken);
+
+    public Task<ItemPage?> ListAsync(ListRequest request, CancellationToken cancellationToken) => _reads.ListAsync(request, cancellationToken);
+
+    public Task<IReadOnlyList<Item?>> GetItemsAsync(CollectionId collection, IReadOnlyList<ItemName> names, CancellationToken cancellationToken) =>
+        _reads.GetAsync(collection, names, cancellationToken);
+
+    public Task<Immutable<byte[]>?> ReadChunkAsync(ChunkId chunk, CancellationToken cancellationToken) => _reads.ReadChunkAsync(chunk, cancellationToken);
+
+    public Task<ProvisionResult> ProvisionAsync(ProvisionRequest request, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(request.RequestId, request.Device);
+        request.Profile?.Check();
+        return request.Run is null
+            ? _provisioning.RunAsync(request, cancellationToken)
+            : RunAndDeactivateAsync(() => _provisioning.RunAsync(request, cancellationToken));
+    }
+
+    public Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        AccountOverview.ReadAsync(_ledger, _logins, _restores, LinkReaders, consistency, cancellationToken);
+
+    public Task SetProfileAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(requestId, device);
+        return _profile.SetAsync(requestId, device, profile, cancellationToken);
+    }
+
+    public Task<SubscriberProfile> PublishProfileAsync(CancellationToken cancellationToken) =>
+        RunAndDeactivateAsync(() => _profile.PublishAsync(cancellationToken));
+
+    public Task<AccountDeletion> DeleteAccountAsync(CancellationToken cancellationToken) => _removal.DeleteAsync(cancellationToken);
+
+    public Task ReturnAccountAsync(CancellationToken cancellationToken) => _removal.ReturnAsync(cancellationToken);
+
+    public Task<SubscriberStanding> GetStandingAsync(CancellationToken cancellationToken) =>
+        RunAndDeactivateAsync(() => _ledger.ExamineAsync(cancellationToken));
+
+    public Task<SubscriberHold> PreviewLossAsync(CancellationToken cancellationToken) => _acceptance.PreviewAsync(cancellationToken);
+
+    public Task<SubscriberHold> AcceptLossAsync(CancellationToken cancellationToken) => _acceptance.RunAsync(salvages: true, cancellationToken);
+
+    public Task<SubscriberHold> AcceptLossAsync(string history, CancellationToken cancellationToken) =>
+        _acceptance.RunAsync(salvages: true, history, cancellationToken);
+
+    public async Task<SubscriberHold> ReleaseAsync(CancellationToken cancellationToken)
+    {
+        var lifted = await _acceptance.RunAsync(salvages: false, cancellationToken);
+
+        // A recovery releases all subscribers, which must not all stay in memory.
+        if (lifted.Reason == HeldReason.Recovering)
+            DeactivateOnIdle();
+        return lifted;
+    }
+
+    public Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken) =>
+        _devices.AuthenticateAsync(password, cancellationToken);
+
+    public Task<AddDeviceResult> AddDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken) =>
+        _devices.AddAsync(requestId, device, cancellationToken);
+
+    public Task<bool> RevokeDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken) =>
+        _devices.RevokeAsync(requestId, device, cancellationToken);
+
+    public Task<RefusalReason?> ReturnDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken) =>
+        _devices.ReturnAsync(requestId, device, cancellationToken);
+
+    public Task<AccessInfo> GetAccessAsync(CancellationToken cancellationToken) => _access.GetAsync(cancellationToken);
+
+    public Task<LinkResult> MakeLinkAsync(LinkRequest request, CancellationToken cancellationToken) => _access.MakeLinkAsync(request, cancellationToken);
+
+    public Task<LinkInfo?> FindLinkAsync(string secret, CancellationToken cancellationToken) => _access.FindLinkAsync(secret, cancellationToken);
+
+    public Task<AddDeviceResult> RedeemAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
+        _access.RedeemAsync(secret, attempt, cancellationToken);
+
+    public Task WithdrawLinksAsync(bool withRecoveryCodes, CancellationToken cancellationToken) => _access.WithdrawAsync(withRecoveryCodes, cancellationToken);
+
+    public Task<IReadOnlyList<string>> MakeRecoveryCodesAsync(DeviceId by, RequestId attempt, CancellationToken cancellationToken) =>
+        _access.MakeRecoveryCodesAsync(by, attempt, cancellationToken);
+
+    public Task<RefusalReason?> SignOutAsync(RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken) =>
+        _access.SignOutAsync(requestId, device, by, cancellationToken);
+
+    public Task<RefusalReason?> LetInAsync(RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken) =>
+        _access.LetInAsync(requestId, device, by, cancellationToken);
+
+    public Task<IReadOnlyList<long>> ClaimDeletionsAsync(RequestId requestId, IReadOnlyList<long> deletions, CancellationToken cancellationToken) =>
+        _access.ClaimAsync(requestId, deletions, cancellationToken);
+
+    public Task<LinkResult> ReissueLinkAsync(TimeSpan lifetime, CancellationToken cancellationToken) =>
+        RunAndDeactivateAsync(() => _access.ReissueLinkAsync(lifetime, cancellationToken));
+
+    public Task<bool> ClaimRollbackAsync(RequestId requestId, CancellationToken cancellationToken) => _access.ClaimRollbackAsync(requestId, cancellationToken);
+
+    public Task<bool> DismissRollbackAsync(Guid epoch, DeviceId by, CancellationToken cancellationToken) =>
+        _access.DismissRollbackAsync(epoch, by, cancellationToken);
+
+    public Task<bool> RememberBrowserAsync(RequestId browser, DeviceId device, long stamp, string name, CancellationToken cancellationToken) =>
+        _access.RememberBrowserAsync(browser, device, stamp, name, cancellationToken);
+
+    public Task<bool> ForgetBrowserAsync(RequestId browser, DeviceId by, CancellationToken cancellationToken) =>
+        _access.ForgetBrowserAsync(browser, by, cancellationToken);
+
+    public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
+        _access.SignInByLinkAsync(secret, attempt, cancellationToken);
+
+    public Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken) =>
+        _access.ConfirmEmailAsync(secret, by, cancellationToken);
+
+    public Task<bool> DismissWelcomeAsync(bool isDismissed, DeviceId by, CancellationToken cancellationToken) =>
+        _access.DismissWelcomeAsync(isDismissed, by, cancellationToken);
+
+    public Task<RestoreResult> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken) =>
+        _restores.RunAsync(RestoreIdentity.Of(request), request.Patience, stop => _historyRestore.RunAsync(request, stop), cancellationToken);
+
+    public Task<RestoreResult> PreviewRestoreAsync(RestoreRequest request, CancellationToken cancellationToken) =>
+        _historyRestore.PreviewAsync(request, cancellationToken);
+
+    public Task<HistoryPage> GetHistoryAsync(HistoryRequest request, CancellationToken cancellationToken) => _history.ReadAsync(request, cancellationToken);
+
+    public Task<DetailsPage> GetDetailsAsync(DetailsRequest request, CancellationToken cancellationToken) => _history.ReadAsync(request, cancellationToken);
+
+    public Task<UndoResult> UndoAsync(UndoRequest request, CancellationToken cancellationToken) => _undoing.RunAsync(request, cancellationToken);
+
+    public Task<UndoResult> PreviewUndoAsync(UndoRequest request, CancellationToken cancellationToken) => _undoing.PreviewAsync(request, cancellationToken);
+
+    public Task<bool> SettleDeletionsAsync(
+        RequestId requestId, DeviceId device, IReadOnlyList<long> deletions, bool isOnPurpose, CancellationToken cancellationToken) =>
+        _undoing.SettleAsync(requestId, device, deletions, isOnPurpose, cancellationToken);
+
+    public Task<long> FindSequenceAsync(DateTimeOffset time, CancellationToken cancellationToken) => _historyRestore.FindAsync(time, cancellationToken);
+
+    public async Task<IReadOnlyList<ReleaseActivity>> GetReleasesAsync(DateTimeOffset? since, CancellationToken cancellationToken)
+    {
+        var wasInUse = _ledger.IsOpen || _ledger.Hold is not null;
+
+        // During an upgrade, a silo of the other version may have just written. The operator must see those entries too.
+        var ledger = await _ledger.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        var releases = await ReleaseHistory.ListAsync(ledger, since ?? DateTimeOffset.MinValue, cancellationToken);
+        if (!wasInUse)
+            DeactivateOnIdle();
+        return releases;
+    }
+
+    public Task<RestoreResult> RevertReleaseAsync(RevertRequest request, CancellationToken cancellationToken) =>
+        _restores.RunAsync(RestoreIdentity.Of(request), request.Patience, stop => _historyRestore.RevertAsync(request, stop), cancellationToken);
+
+    public Task<ShareResult> ShareAsync(RequestId requestId, DeviceId device, ShareChange change, CancellationToken cancellationToken) =>
+        ShareRequests.ShareAsync(requestId, device, change, cancellationToken);
+
+    public Task<SharedAnswer> ReadSharedAsync(SharedRead read, CancellationToken cancellationToken) => ShareRequests.ReadAsync(read, cancellationToken);
+
+    public Task<ChangeResult> ChangeSharedAsync(SharePass pass, ChangeRequest request, CancellationToken cancellationToken) =>
+        ShareRequests.ChangeAsync(pass, request, cancellationToken);
+
+    public Task<RefusalReason?> ChangeFeedsAsync(RequestId requestId, DeviceId device, FeedChange change, CancellationToken cancellationToken)
+    {
+        ChangeRules.Check(requestId, device);
+        FeedDecider.Check(change);
+        return _changes.RunAsync(requestId, device, (state, time) => FeedDecider.Decide(state, requestId, device, change, time), cancellationToken);
+    }
+
+    public Task<LinkedCalendar?> OpenCalendarLinkAsync(string hash, CancellationToken cancellationToken) => LinkReaders.OpenAsync(hash, cancellationToken);
+
+    public Task<PushResult> RegisterPushAsync(PushRegistration registration, CancellationToken cancellationToken) =>
+        PushRequests.RegisterAsync(registration, cancellationToken);
+
+    public Task<bool> UnregisterPushAsync(PushId id, DeviceId by, CancellationToken cancellationToken) =>
+        PushRequests.UnregisterAsync(id, by, cancellationToken);
+
+    public Task<bool> HintAsync(LinkHint hint, CancellationToken cancellationToken) => PushRequests.HintAsync(hint, cancellationToken);
+
+    public Task<ChangeMarks> WaitForChangeAsync(DeviceId device, long sequence, long hints, CancellationToken cancellationToken) =>
+        PushRequests.WaitForChangeAsync(device, sequence, hints, cancellationToken);
+}
