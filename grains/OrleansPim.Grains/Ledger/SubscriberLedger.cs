@@ -195,7 +195,8 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     // 1. The read is bounded, and Age is below MaximumStaleness. This case is off while the membership settles.
     // 2. The last exchange began after this call. Without this case, a busy writer in another cluster could fence the read forever.
     // 3. A quorum confirms the state now.
-    // If the confirmation is fenced (rule B5), the next iteration gets a ledger that was opened after this call began, so case 1 is as good as case 2.
+    // If the confirmation is fenced (rule B5), the next iteration accepts case 1 for any read, because a ledger that is opened after the fencing is newer
+    // than this call. Known gap: LedgerLoader.AdoptAsync may install an older ledger at that moment, and a linearizable read is then only bounded.
     private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
     {
         var arrivedAt = Settings.Time.GetTimestamp();
