@@ -17,6 +17,9 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     /// <inheritdoc cref="VaultHistory.Tip"/>
     public EntryChain Tip { get; private set; } = EntryChain.Start(subscriber);
 
+    /// <summary>The highest entry beyond the tip, in pieces that overlap the tip or follow a gap; <see langword="null"/> if there is none.</summary>
+    public EntryChain? Farthest { get; private set; }
+
     /// <inheritdoc cref="VaultHistory.ForkTip"/>
     public EntryChain? ForkTip { get; private set; }
 
@@ -35,6 +38,9 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     /// <summary>The ids of the keys that the pieces need.</summary>
     public IReadOnlyList<string> Keys { get; private set; } = [];
 
+    /// <summary>Whether data follows the account's end, as after a backup that could not read the pack with that end. It must be ended again.</summary>
+    public bool IsRepeated => IsEnded && Keys.Count > 0;
+
     /// <summary>The number of pieces that a restore of the subscriber has to index.</summary>
     public int Pieces { get; private set; }
 
@@ -48,6 +54,7 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     public static SubscriberTip Load(SavedTip saved) => new(new LedgerId(saved.Subscriber))
     {
         Tip = saved.Tip,
+        Farthest = saved.Farthest,
         ForkTip = saved.ForkTip,
         Acceptance = saved.Acceptance,
         IsEnded = saved.IsEnded,
@@ -62,6 +69,7 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     /// <summary>Describes it for a checkpoint.</summary>
     public SavedTip Save() => new(Subscriber.Value, Tip, Pieces, Keys, IsEnded)
     {
+        Farthest = Farthest,
         ForkTip = ForkTip,
         Acceptance = Acceptance,
         EndedKeys = EndedKeys.Count > 0 ? EndedKeys : null,
@@ -104,8 +112,12 @@ internal sealed class SubscriberTip(LedgerId subscriber)
                 break;
             case { Kind: PieceKind.Entries, LastHash: not null, PreviousHash: { } previous }:
                 Add(new DetachedRun(new EntryChain(piece.First - 1, previous), end, IsMerged: false) { DeletedAt = piece.DeletedAt }, cuts);
+                Farthest = piece.Last > (Farthest?.Sequence ?? 0) ? end : Farthest;
                 break;
         }
+
+        if (IsEnded || piece.Kind == PieceKind.Accepted || Farthest?.Sequence <= Tip.Sequence)
+            Farthest = null;
     }
 
     // After a pruning, all entries precede the state that they continue. Merging them keeps the memory independent of their number.
@@ -163,6 +175,8 @@ internal sealed record DetachedRun(EntryChain After, EntryChain End, bool IsMerg
 /// <summary>A <see cref="SubscriberTip"/> in a checkpoint. It contains only what the unencrypted footers of the packs contain.</summary>
 internal sealed record SavedTip(string Subscriber, EntryChain Tip, int Pieces, IReadOnlyList<string> Keys, bool IsEnded)
 {
+    public EntryChain? Farthest { get; init; }
+
     public EntryChain? ForkTip { get; init; }
 
     public ForkAcceptance? Acceptance { get; init; }

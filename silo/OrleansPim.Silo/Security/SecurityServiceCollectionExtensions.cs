@@ -29,19 +29,17 @@ internal static class SecurityServiceCollectionExtensions
         services.AddSingleton<AccountAuditLog>();
         services.AddSingleton<AccountLimit>();
         services.AddSingleton<AuditMeter>();
-        services.AddSingleton<AuditWriter>();
         services.AddSingleton<AdminActions>();
         services.AddSingleton<RefusedAttempts>();
         services.AddSingleton<LastUseNote>();
-        services.AddHostedService(provider => provider.GetRequiredService<AuditWriter>());
+        services.AddPeriodicJob<AuditWriter>();
         if (!node.Role.HoldsLedgers())
             return;
-        services.AddSingleton<ApprovalWatch>();
-        services.AddHostedService(provider => provider.GetRequiredService<ApprovalWatch>());
+        services.AddPeriodicJob<ApprovalWatch>();
     }
 
     /// <summary>Passes on the services that the admin API needs.</summary>
     public static void ShareSecurity(this SharedServices shared) => shared
         .Share<BearerToken>().Share<OperatorStore>().Share<ApprovalStore>().Share<ListedSubscribers>()
-        .Share<AuditLog>().Share<AdminActions>().Share<LastUseNote>().Share<AccountLimit>();
+        .Share<AuditLog>().Share<AuditLogMemory>().Share<AdminActions>().Share<LastUseNote>().Share<AccountLimit>();
 }
