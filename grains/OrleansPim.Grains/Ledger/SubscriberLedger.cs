@@ -1,0 +1,226 @@
+using OrleansPim.Grains.Capacity;
+using OrleansPim.Grains.Holds;
+using OrleansPim.Grains.Metering;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.Ledger;
+
+/// <summary>Gives the features access to one subscriber's ledger for the lifetime of an activation, and keeps reads fresh (rule L1).</summary>
+/// <remarks>
+/// <para>
+/// A subscriber may have any number of activations, including paused ones. So no method relies on being the only activation: every state comes from a
+/// quorum. <see cref="LedgerLoader"/> opens and drops the ledger, and <see cref="HeadSummaries"/> answers while the ledger is not in memory.
+/// </para>
+/// <code>
+/// method              returns                freshness   item bodies
+/// ReadSummaryAsync    a summary or a state   rule L1     may lack them, or all items
+/// ReadAsync           the state              rule L1     loaded
+/// OpenFreshAsync      the ledger             rule L1     loaded
+/// OpenAsync           the ledger             any         loaded
+/// OpenForChangeAsync  the ledger             any         may lack them
+/// </code>
+/// <para>
+/// For an unknown subscriber these methods throw, and their <c>Try</c> variants return <see langword="null"/>.
+/// Not thread-safe: all calls and continuations on the grain's scheduler.
+/// </para>
+/// </remarks>
+internal sealed class SubscriberLedger : IAsyncDisposable
+{
+    /// <summary>How far a bounded read may lag behind a commit of another activation.</summary>
+    public static readonly TimeSpan MaximumStaleness = TimeSpan.FromSeconds(5);
+
+    private readonly MembershipWatch _silos;
+
+    /// <summary>Reads nothing yet: the first call that needs the ledger opens it.</summary>
+    public SubscriberLedger(SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos)
+    {
+        (Id, Settings, Instruments, _silos) = (id, settings, instruments, silos);
+        Holds = new HoldEvaluator(id, settings, instruments, witness);
+        Existence = new LedgerExistence(settings, new LedgerId(id.Value));
+        Blobs = settings.NewBlobs(new LedgerId(id.Value));
+        Loader = new LedgerLoader(this);
+        Marks = new HighWaterMarks(id, witness, Changed, () => Loader.Current?.Committed);
+    }
+
+    /// <summary>The subscriber.</summary>
+    public SubscriberId Id { get; }
+
+    /// <summary>The settings that all ledgers share.</summary>
+    public LedgerSettings Settings { get; }
+
+    /// <summary>The metrics that all grains share.</summary>
+    public GrainInstruments Instruments { get; }
+
+    /// <summary>The register that records, separately from the head, that the ledger exists.</summary>
+    public LedgerExistence Existence { get; }
+
+    /// <summary>The immutable blobs of the ledger.</summary>
+    public LedgerBlobs Blobs { get; }
+
+    /// <summary>Owns the ledger in memory.</summary>
+    public LedgerLoader Loader { get; }
+
+    /// <summary>The high-water marks of the ledger.</summary>
+    public HighWaterMarks Marks { get; }
+
+    /// <summary>Checks states against the marks, and owns the hold.</summary>
+    public HoldEvaluator Holds { get; }
+
+    /// <summary>Reads the summary in the head.</summary>
+    public HeadSummaries Summaries => field ??= new HeadSummaries(this, _silos);
+
+    /// <summary>Raised after a commit of this activation, an opening, a summary at a new position, or a hint from a share's owner.</summary>
+    public ChangeSignal Changed { get; } = new();
+
+    /// <summary>The activation's share of the silo's limits; <see langword="null"/> if no limits apply.</summary>
+    public Residency? Residency { get; set; }
+
+    /// <inheritdoc cref="HoldEvaluator.Hold"/>
+    public Hold? Hold => Holds.Hold;
+
+    /// <summary>Whether a usable ledger is in memory.</summary>
+    public bool IsOpen => Loader.Current is { IsDropped: false };
+
+    /// <summary>Whether the node has no ledger, hold or mark of the subscriber, and no recovery is in progress.</summary>
+    public bool IsUnknownLocally => Loader.Current is null && Hold is null && Settings.Regions.Recovery is null && Marks.Read().Count == 0;
+
+    /// <summary>Creates the error for a subscriber that does not exist.</summary>
+    public static InvalidException Unknown() => new(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
+
+    /// <summary>Returns the ledger with all bodies. Its state may be stale.</summary>
+    /// <returns><see langword="null"/> if the subscriber was never provisioned.</returns>
+    /// <exception cref="UnavailableException">The subscriber is on hold, or the silo is overloaded.</exception>
+    /// <exception cref="ReplicationException">The ledger cannot be read.</exception>
+    public ValueTask<Ledger<SubscriberState>?> TryOpenAsync(CancellationToken cancellationToken) =>
+        Loader.TryGetCompleteAsync(OpenPriority.Read, cancellationToken);
+
+    /// <summary>Returns the ledger with all bodies. Its state may be stale.</summary>
+    /// <exception cref="InvalidException">The subscriber was never provisioned.</exception>
+    /// <exception cref="UnavailableException">The subscriber is on hold, or the silo is overloaded.</exception>
+    /// <exception cref="ReplicationException">The ledger cannot be read.</exception>
+    public async ValueTask<Ledger<SubscriberState>> OpenAsync(CancellationToken cancellationToken) => await TryOpenAsync(cancellationToken) ?? throw Unknown();
+
+    /// <summary>Returns the ledger for deciding a change. Its state may be stale, and may lack the bodies, which are most of its size.</summary>
+    /// <inheritdoc cref="OpenAsync"/>
+    public async ValueTask<Ledger<SubscriberState>> OpenForChangeAsync(OpenPriority priority, CancellationToken cancellationToken) =>
+        await Loader.TryGetAsync(priority, loadsBodies: false, cancellationToken) ?? throw Unknown();
+
+    /// <summary>Returns the ledger with all bodies, as fresh as <paramref name="consistency"/> requires.</summary>
+    /// <inheritdoc cref="OpenAsync"/>
+    public async ValueTask<Ledger<SubscriberState>> OpenFreshAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        await TryOpenFreshAsync(consistency, needsBodies: true, cancellationToken) ?? throw Unknown();
+
+    /// <summary>Returns the committed state with all bodies, as fresh as <paramref name="consistency"/> requires.</summary>
+    /// <inheritdoc cref="OpenAsync"/>
+    public async ValueTask<SubscriberState> ReadAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        (await OpenFreshAsync(consistency, cancellationToken)).Committed;
+
+    /// <summary>Returns a state for a read that needs no items: the head's summary if possible, and otherwise the ledger's state.</summary>
+    /// <inheritdoc cref="TryOpenAsync"/>
+    public async ValueTask<SummaryRead?> TryReadSummaryAsync(ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        if (await Summaries.TryReadAsync(consistency, cancellationToken) is { } summary)
+            return summary;
+        var ledger = await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken);
+        return ledger is null ? null : new SummaryRead(ledger.Committed, ledger.Head);
+    }
+
+    /// <summary>Like <see cref="TryReadSummaryAsync"/>, for a subscriber that must exist.</summary>
+    /// <inheritdoc cref="OpenAsync"/>
+    public async ValueTask<SubscriberState> ReadSummaryAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        (await TryReadSummaryAsync(consistency, cancellationToken))?.State ?? throw Unknown();
+
+    /// <summary>Checks a device's mark against a linearizable read, so that stale memory is not mistaken for data loss.</summary>
+    /// <param name="mark">The epoch and sequence of the device's sync token.</param>
+    /// <param name="device">The device; <see langword="null"/> if a gateway of an older version did not name it.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <returns>The state that was read.</returns>
+    /// <exception cref="UnavailableException">The check failed, and the subscriber is on hold.</exception>
+    public async Task<SubscriberState> CheckMarkAsync(LedgerSighting mark, DeviceId? device, CancellationToken cancellationToken)
+    {
+        var state = await ReadAsync(ReadConsistency.Linearizable, cancellationToken);
+        Holds.CheckDeviceMark(state, mark, device);
+        return state;
+    }
+
+    /// <summary>Checks the mark of a token that cannot be verified, but only if <see cref="UnprovenToken"/> calls for a hold in the newest state.</summary>
+    /// <inheritdoc cref="CheckMarkAsync"/>
+    public async Task<SubscriberState> CheckUnprovenMarkAsync(LedgerSighting mark, DeviceId? device, CancellationToken cancellationToken)
+    {
+        var state = await ReadAsync(ReadConsistency.Linearizable, cancellationToken);
+        return UnprovenToken.Evaluate(state, mark) == TokenVerdict.Hold ? await CheckMarkAsync(mark, device, cancellationToken) : state;
+    }
+
+    /// <summary>Opens the ledger to find out whether the subscriber can be served. A hold is a result here, not an exception.</summary>
+    /// <exception cref="ReplicationException">The ledger cannot be read.</exception>
+    public async Task<SubscriberStanding> ExamineAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var ledger = await Loader.TryGetCompleteAsync(OpenPriority.Background, cancellationToken);
+            return new SubscriberStanding(ledger is not null, ledger?.Committed.Sequence, null)
+            {
+                IsLeaving = ledger?.Committed is { Stored.Deletion: not null, ItemCount: > 0 },
+            };
+        }
+        catch (Exception exception) when (Hold is not null && exception is UnavailableException or CorruptReplicasException)
+        {
+            return new SubscriberStanding(true, Hold?.Sequence, Hold?.ToContract());
+        }
+    }
+
+    /// <summary>Waits a bounded time for commits, upkeep and lagging replicas.</summary>
+    public async Task FlushAsync(TimeSpan timeout)
+    {
+        if (Loader.Current is { } ledger)
+            await ledger.FlushAsync(timeout);
+    }
+
+    /// <inheritdoc cref="Ledger{TState}.FinishAsync"/>
+    public Task FinishAsync(TimeSpan timeout) => Loader.Current?.FinishAsync(timeout) ?? Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        Holds.Lift();
+        Residency?.Dispose();
+        await Loader.DropAsync();
+    }
+
+    // Proof of rule L1. ledger.Age counts from the start of the last exchange in which a quorum confirmed the state. So the state includes every commit
+    // that was acknowledged earlier than Age ago. The method returns a ledger in three cases:
+    // 1. The read is bounded, and Age is below MaximumStaleness. This case is off while the membership settles.
+    // 2. The last exchange began after this call. Without this case, a busy writer in another cluster could fence the read forever.
+    // 3. A quorum confirms the state now.
+    // If the confirmation is fenced (rule B5), the next iteration accepts case 1 for any read, because a ledger that is opened after the fencing is newer
+    // than this call. Known gap: LedgerLoader.AdoptAsync may install an older ledger at that moment, and a linearizable read is then only bounded.
+    private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
+    {
+        var arrivedAt = Settings.Time.GetTimestamp();
+        while (true)
+        {
+            var opening = needsBodies ? TryOpenAsync(cancellationToken) : Loader.TryGetAsync(OpenPriority.Read, loadsBodies: true, cancellationToken);
+            if (await opening is not { } ledger)
+                return null;
+            if (consistency == ReadConsistency.Bounded && !_silos.IsSettling && ledger.Age < MaximumStaleness)
+                return ledger;
+
+            // Age is evaluated last, so a pause of the process between the two clock readings only makes the state look older.
+            if (Settings.Time.GetElapsedTime(arrivedAt) > ledger.Age)
+                return ledger;
+            try
+            {
+                await ledger.ConfirmAsync(cancellationToken);
+                return ledger;
+            }
+            catch (FencedException)
+            {
+                Instruments.Fenced();
+                consistency = ReadConsistency.Bounded;
+            }
+        }
+    }
+}
