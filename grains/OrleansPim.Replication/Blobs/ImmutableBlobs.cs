@@ -8,10 +8,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Blobs;
 
-/// <summary>Blobs that never change and are named by the SHA-256 of what is in them.</summary>
+/// <summary>Reads and writes immutable blobs. The key of each ends in the SHA-256 of its content.</summary>
 /// <remarks>
-/// Because the name proves the content, any region may answer a read, and a write that finds the blob there is done. Only regions
-/// with a vote count towards the quorum of a write. Not thread-safe: all calls and continuations on one scheduler.
+/// The key verifies the content, so any one region can serve a read, and a write that finds the same bytes under the key has succeeded. Only regions with a
+/// vote count towards a write's quorum. Not thread-safe: all calls and continuations run on one scheduler.
 /// </remarks>
 internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, TimeProvider time, ILogger logger)
 {
@@ -19,37 +19,37 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
 
     private readonly LateCopies _late = new(time);
 
-    /// <summary>Regions that have not taken a written blob yet, and copies that are being written back.</summary>
+    /// <summary>The requests that outlast their callers: those to regions beyond the quorum, and read repairs.</summary>
     public BackgroundWork Background { get; } = new();
 
     /// <summary>Compresses framed blobs before they are hashed and written.</summary>
     public BlobCompressor Compressor { get; } = new(regions);
 
-    /// <summary>Whether regions that lack a blob get it as soon as somebody reads it.</summary>
+    /// <summary>Whether a read also repairs the regions in which it finds the blob missing or damaged.</summary>
     public bool FillsHoles { get; init; } = true;
 
-    /// <summary>Puts a blob on a quorum of regions; the others go on in the background, each for a bounded time.</summary>
-    /// <param name="key">Where; ends in the content's hash.</param>
-    /// <param name="content">At most <see cref="IRegionStore.MaximumContentLength"/>; not to be changed afterwards.</param>
+    /// <summary>Stores a blob on a quorum. The writes to the other regions continue in the background, each with a timeout.</summary>
+    /// <param name="key">The key, which ends in the content's hash.</param>
+    /// <param name="content">At most <see cref="IRegionStore.MaximumContentLength"/> bytes. The caller must not modify them afterwards.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="QuorumUnavailableException">Fewer than a quorum took it.</exception>
+    /// <exception cref="QuorumUnavailableException">Fewer than a quorum stored the blob.</exception>
     public async Task WriteAsync(BlobKey key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var behind = await _late.WaitAsync(cancellationToken);
-        if (behind.Count == 0 || !await TryWriteWithoutAsync(behind, key, content, cancellationToken))
+        var backlogged = await _late.WaitAsync(cancellationToken);
+        if (backlogged.Count == 0 || !await TryWriteWithoutAsync(backlogged, key, content, cancellationToken))
             await ReachQuorumAsync(key, region => WriteOneAsync(region, key, content), cancellationToken);
     }
 
     /// <summary>
-    /// Writes a blob anew on a quorum of regions, whether they hold it or not, so that every deletion of the copies before it loses:
-    /// a deletion names the version that it saw, and no version is ever used again.
+    /// Overwrites a blob on a quorum, even where it exists (rule G3 of <c>GarbageCollector</c>). The new copies have new versions, so no delete that is based
+    /// on an earlier listing can remove them.
     /// </summary>
-    /// <param name="key">Which blob.</param>
+    /// <param name="key">The blob's key.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns><see langword="false"/> if no region holds it any more.</returns>
-    /// <exception cref="CorruptReplicasException">Those that hold it hold it damaged.</exception>
-    /// <exception cref="QuorumUnavailableException">Fewer than a quorum took it.</exception>
+    /// <returns><see langword="false"/> if no region has the blob any more.</returns>
+    /// <exception cref="CorruptReplicasException">All remaining copies are damaged.</exception>
+    /// <exception cref="QuorumUnavailableException">Fewer than a quorum stored the blob.</exception>
     public async Task<bool> RenewAsync(BlobKey key, CancellationToken cancellationToken)
     {
         if (await TryReadAsync(key, BlobHash.In(key), cancellationToken) is not { } content)
@@ -59,11 +59,12 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     }
 
     private async Task<bool> TryWriteWithoutAsync(
-        IReadOnlyCollection<RegionName> behind, BlobKey key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+        IReadOnlyCollection<RegionName> backlogged, BlobKey key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
         try
         {
-            await ReachQuorumAsync(key, region => behind.Contains(region.Name) ? Task.FromResult(Skip(region, key)) : WriteOneAsync(region, key, content), cancellationToken);
+            await ReachQuorumAsync(
+                key, region => backlogged.Contains(region.Name) ? Task.FromResult(Skip(region, key)) : WriteOneAsync(region, key, content), cancellationToken);
             return true;
         }
         catch (QuorumUnavailableException)
@@ -85,7 +86,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
         var writes = running.ToArray();
         foreach (var write in writes)
             Background.Add(write);
-        Background.Add(MissOnceMoreAsync(key, voters, writes));
+        Background.Add(RecordMissesAgainAsync(key, voters, writes));
 
         var failures = regions.Regions.Except(voters).Select(region => new RegionAnswer(region.Name, region.Standing.Reason)).ToList();
         foreach (var region in regions.Regions.Except(voters))
@@ -109,9 +110,9 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
             _late.Add(voters[Array.IndexOf(writes, write)].Name, write);
     }
 
-    // A region that refuses at once lacks the blob before the others have it, and a comparison that begins in between finds it nowhere, so
-    // nothing is missing. Whoever lacks it when all have answered lacks it since then.
-    private async Task MissOnceMoreAsync(BlobKey key, Region[] voters, Task<RegionAnswer>[] writes)
+    // A region that fails at once records its missed write before the other regions have the blob. A scrub that starts in between finds the blob nowhere, and
+    // clears that record. So each failed region records the miss again after all regions have responded.
+    private async Task RecordMissesAgainAsync(BlobKey key, Region[] voters, Task<RegionAnswer>[] writes)
     {
         var answers = await Task.WhenAll(writes);
         for (var index = 0; index < answers.Length; index++)
@@ -121,20 +122,22 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
         }
     }
 
-    /// <summary>Reads a blob that something names.</summary>
-    /// <exception cref="CorruptReplicasException">No region holds it intact although it is named: it is lost.</exception>
-    /// <exception cref="QuorumUnavailableException">No region that answered holds it intact; another may.</exception>
+    /// <summary>Reads a blob that is referenced, and so must exist.</summary>
+    /// <exception cref="CorruptReplicasException">No region has an intact copy: the blob is lost.</exception>
+    /// <exception cref="QuorumUnavailableException">No region that responded has an intact copy, but another region may.</exception>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(BlobKey key, BlobHash hash, CancellationToken cancellationToken) =>
         await TryReadAsync(key, hash, cancellationToken)
         ?? throw new CorruptReplicasException($"Blob {key} is referenced but lost: no region has it.");
 
     /// <summary>Reads a blob that may never have been written.</summary>
-    /// <returns>The blob, verified; <see langword="null"/> if every region answered and none holds it.</returns>
-    /// <exception cref="CorruptReplicasException">Every region answered, and those that hold it hold it damaged.</exception>
-    /// <exception cref="QuorumUnavailableException">No region that answered holds it intact; another may, or a full restore may still write it.</exception>
+    /// <returns>The verified content; <see langword="null"/> if all regions responded and none has a copy.</returns>
+    /// <exception cref="CorruptReplicasException">All regions responded, and all copies are damaged.</exception>
+    /// <exception cref="QuorumUnavailableException">
+    /// No region that responded has an intact copy, but another region may, or a full restore may still write one.
+    /// </exception>
     public async Task<ReadOnlyMemory<byte>?> TryReadAsync(BlobKey key, BlobHash hash, CancellationToken cancellationToken)
     {
-        // Before the read: the restore may write the blob and end while the regions answer.
+        // Sampled before the read, because the restore may write the blob and finish while the read is in flight.
         var isRestoring = regions.Recovery is { IsFromVault: true };
         var read = new BlobRead(regions, options, time, key, hash);
         var content = await read.RunAsync(cancellationToken);
@@ -158,8 +161,8 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
             : null;
     }
 
-    /// <summary>Makes sure that a blob which somebody claims to have written is on a quorum.</summary>
-    /// <returns><see langword="false"/> if no region holds it.</returns>
+    /// <summary>Ensures that a blob which a client claims to have uploaded is on a quorum, and copies it there if necessary.</summary>
+    /// <returns><see langword="false"/> if no region has the blob.</returns>
     public async Task<bool> EnsureAsync(BlobKey key, BlobHash hash, CancellationToken cancellationToken)
     {
         if (await IsOnQuorumAsync(key))
@@ -170,18 +173,18 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
         return true;
     }
 
-    // Ends with the answer that decides it: a region that hangs would cost its whole time for each blob, of which a photo has many.
+    // Returns as soon as the responses decide the result. Otherwise a hung region would cost a timeout for each of a photo's many blobs.
     private async Task<bool> IsOnQuorumAsync(BlobKey key)
     {
-        var asked = regions.Regions.Where(region => region.Standing.HasVote).Select(region => HoldsAsync(region, key)).ToList();
-        foreach (var question in asked)
-            Background.Add(question);
+        var checks = regions.Regions.Where(region => region.Standing.HasVote).Select(region => HasCopyAsync(region, key)).ToList();
+        foreach (var check in checks)
+            Background.Add(check);
         var holders = 0;
-        while (holders < regions.Quorum.Size && holders + asked.Count >= regions.Quorum.Size)
+        while (holders < regions.Quorum.Size && holders + checks.Count >= regions.Quorum.Size)
         {
-            var answered = await Task.WhenAny(asked);
-            asked.Remove(answered);
-            holders += await answered ? 1 : 0;
+            var completed = await Task.WhenAny(checks);
+            checks.Remove(completed);
+            holders += await completed ? 1 : 0;
         }
 
         return holders >= regions.Quorum.Size;
@@ -201,7 +204,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
             if (existing is { } blob && blob.Content.Span.SequenceEqual(content.Span))
                 return new RegionAnswer(region.Name, Failure: null);
 
-            // The name proves the content, so whatever else lies there is damage, and is replaced under its own token.
+            // The key determines the content, so different bytes are damage. They are replaced, conditional on the version just read.
             if (existing is not null)
                 region.Figures.Violations.Add(IntegrityViolation.Blob);
             BlobLog.ReplacingDamagedBlob(logger, region.Name, key);
@@ -226,7 +229,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     {
         try
         {
-            // A deletion or a repair may come between the two, but not for ever.
+            // A delete or a repair may intervene between the read and the write, so the pair is retried.
             for (var attempt = 1; attempt <= MaximumRenewals; attempt++)
             {
                 using var stop = new CancellationTokenSource(options.BlobTimeout, time);
@@ -266,7 +269,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
         }
     }
 
-    private async Task<bool> HoldsAsync(Region region, BlobKey key)
+    private async Task<bool> HasCopyAsync(Region region, BlobKey key)
     {
         try
         {

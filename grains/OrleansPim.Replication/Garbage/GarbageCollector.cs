@@ -6,69 +6,113 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Garbage;
 
-/// <summary>Deletes the blobs of one ledger that nothing names, safely beside any number of writers, alive or undead.</summary>
+/// <summary>
+/// Deletes the unreferenced blobs of one ledger, safely beside any number of writers and collectors, including paused ones that resume later.
+/// </summary>
 /// <remarks>
 /// <para>
-/// The danger: a blob is named by its hash, so a writer that finds it there skips the upload, and names it a moment after it was
-/// judged to be garbage; a deletion that is conditional on the blob's version does not notice, since nothing was written. So:
+/// <b>The race.</b> The key of an immutable blob is the hash of its content. A writer that finds a blob in the stores therefore skips the upload, and may
+/// reference the blob just after the collector classified it as garbage. A conditional delete alone does not help, because the skipped upload left the
+/// blob's version unchanged. So the collector first announces its deletes in the head, which every writer must read before it can commit.
 /// </para>
 /// <para>
-/// <b>1.</b> The collector leads the head register, and so knows a head H from which the next one will follow. Only then it lists all
-/// regions, with versions. <b>2.</b> What H does not name it condemns by committing a head that follows H directly and lists
-/// it. <b>3.</b> Only then it deletes, and each deletion names the version that was listed, thus one that was there <em>before</em>
-/// the head was chosen. <b>4.</b> A ledger that is to name a condemned blob writes it anew on a quorum first, over whatever is
-/// there, and takes it off the list with the very head that names it (<c>Ledger.SpareAsync</c>).
+/// <b>Terms.</b> A head <i>references</i> every blob that it leads to: segments, indexes, snapshots, and the content of the states in the retention window.
+/// A head also has a list of <i>condemned</i> blobs (<see cref="LedgerHead.Condemned"/>). A <i>condemnation</i> is a head that a collector commits; it
+/// sets the list, increments <see cref="LedgerHead.Condemnations"/>, and changes no reference. A <i>copy</i> is one version of a blob in one region.
 /// </para>
+/// <para><b>Invariant.</b> While the newest head references a blob, that blob has a quorum of copies that no delete, however late, can remove.</para>
+/// <para><b>Assumptions.</b></para>
+/// <list type="bullet">
+/// <item>A1. Committed heads form one chain: a head commits only directly after the head that its author last read or wrote (rule B5).</item>
+/// <item>A2. A store never reuses a version, and a delete removes only the version that it specifies. A delete may arrive arbitrarily late.</item>
+/// </list>
+/// <para><b>Rules.</b> This class keeps G1 and G2; writers keep G3 and G4.</para>
+/// <list type="bullet">
+/// <item>
+/// G1. List, condemn, delete, in this order. The collector reads head H, lists all regions with versions, and commits a condemnation directly after H.
+/// Only then does it delete, and only the listed versions of blobs that the condemnation contains and that H does not reference.
+/// </item>
+/// <item>G2. The collector takes a blob off the list only if that listing, begun after H was read, shows no copy in any of the N regions.</item>
+/// <item>
+/// G3. A writer that adds a reference to a condemned blob first <i>renews</i> the blob: it overwrites it on a quorum, which creates new versions. The head
+/// that adds the reference also takes the blob off the list (<see cref="CommitPump{TState}.RenewCondemnedAsync"/>).
+/// </item>
+/// <item>
+/// G4. A writer that adds a reference to any other blob must have written it to a quorum, or seen it on a quorum, after the latest condemnation. For
+/// content, <see cref="EntryDraft.CondemnationsSeen"/> records when the writer checked, and the ledger refuses the entry if a condemnation followed. Segments,
+/// indexes and snapshots are written after their writer read the head, and by A1 any later condemnation fences that writer.
+/// </item>
+/// </list>
 /// <para>
-/// Take any head that names blob b and is chosen after b was condemned; the first such. Whoever made it stood on its predecessor
-/// (else the register would have refused it), in which b was on the list, or had been taken off by the collector. On the
-/// list: the writer wrote b anew on a quorum after the condemnation was chosen, and before its own head was. Each deletion of b
-/// names a version that was listed before some condemnation was chosen. If that is an earlier one, the new copies' versions
-/// differ from it, since no version is used twice. If it is a later one, that one follows a head which names b, and is never made. And if
-/// it lies between, its head does not follow the one that the writer stood on, so only one of the two was chosen. Listing
-/// <em>after</em> the condemnation would be wrong: the version of a copy just written anew could be seen, and deleted.
-/// Taken off by the collector: then every one of the N regions was seen without b after b was condemned. Whatever is there later
-/// has a version that no deletion names.
+/// <b>Proof.</b> Let head W add a reference to blob b. By G1, every delete of b belongs to a committed condemnation that contains b, and by A1 that
+/// condemnation comes either after W or before W. (If a condemnation and W race to follow the same head, only one commits. A collector that loses deletes
+/// nothing, and a writer that loses references nothing.)
 /// </para>
+/// <list type="bullet">
+/// <item>Case 1: the condemnation comes after W. By G1 its predecessor does not reference b, so the reference has ended before the delete is sent.</item>
+/// </list>
 /// <para>
-/// A blob that is not on the list and lies on a quorum stays there until a head condemns it: deletions on their way from former
-/// condemnations name no version of the quorum that wrote it anew, nor any that came after all regions lacked it. So it suffices to
-/// have looked, uploads skipped because somebody uploaded the same before included, and to be refused if anything was condemned since the look. Who
-/// names content says at which condemnation it looked (<see cref="EntryDraft.CondemnationsSeen"/>); who folds or writes snapshots, perhaps the
-/// very blobs that another activation writes, does it on one head after the other of its own, and a condemnation is a head of somebody else.
+/// The remaining deletes belong to condemnations before W, and may still be in flight. Let C be the last condemnation before W that contains b. By G1,
+/// all these deletes specify versions that were listed before C committed; call those versions <i>old</i>. By A2 it suffices to find a quorum of copies that
+/// are not old.
 /// </para>
+/// <list type="bullet">
+/// <item>Case 2: C does not exist. Then no version is old, and by G4 b is on a quorum.</item>
+/// <item>Case 3: b is still on the list in W's predecessor. By G3 the writer of W renewed b on a quorum after C, so those copies are not old.</item>
+/// <item>
+/// Case 4: an earlier writer took b off the list, between C and W. By G3 that writer renewed b on a quorum after C. Those copies are not old, so they are
+/// still stored.
+/// </item>
+/// <item>
+/// Case 5: a collector took b off the list, between C and W. By G2 no old version was left in any region, and by A2 none returns. That removal was itself a
+/// condemnation, so by G4 the writer of W found b on a quorum afterwards. Those copies are not old.
+/// </item>
+/// </list>
 /// <para>
-/// A zombie's head follows one that is not the newest: the register refuses it, whatever replica lags. What it uploads late is garbage for
-/// the next time, under versions that no deletion names, as is what a repair, a scrub or a rebuild copies back. Two collectors fence
-/// each other like any two writers; deletions of the one that lost name what was listed before its own condemnation was chosen. A region that takes no
-/// deletion keeps the blob, and so it stays on the list. Reading an older head whose blobs are
-/// gone is told from a loss by the number of condemnations (<see cref="CollectedMeanwhile"/>). An older release, which knows of none of
-/// this, refuses a head that condemned as too new, and holds the subscriber (<see cref="BlobFrame.MinimumReaderOfCondemned"/>).
+/// <b>Why each rule is needed.</b> Without G1's order, a listing after the condemnation could show a renewed copy, which would then be deleted. Without G2,
+/// a writer could rely on an old copy while its delete is in flight. Without G3, the same happens to a condemned blob. Without G4, a blob could be
+/// condemned, deleted and taken off the list between a writer's check and its commit.
 /// </para>
-/// <para>
-/// Limits. A region that does not answer or has no vote stops the collection, which then lists nothing as gone. A store put back to an older copy
-/// has old versions again: a deletion that is still on its way from before may then take that one copy. Undeleted Azure blobs
-/// are the same. An upload that is named only after its blobs were deleted has to be sent again; <c>grace</c> keeps that rare. What is
-/// outside of the retention window is told by clocks: a wrong one may cost a restorable past, never what a head names.
-/// </para>
+/// <para><b>Consequences.</b></para>
+/// <list type="bullet">
+/// <item>
+/// A paused writer that resumes cannot commit (A1), even if a replica lags. Its late uploads, like copies that a repair, scrub or rebuild writes back, have
+/// new versions, and are garbage for a later run.
+/// </item>
+/// <item>Two collectors fence each other like any two writers. The deletes that the loser has already sent obey G1, so the proof covers them.</item>
+/// <item>If a failed delete leaves a copy behind, by G2 the blob stays on the list.</item>
+/// <item>A reader of an older head may find its blobs deleted. <see cref="CollectedMeanwhile"/> distinguishes that from data loss.</item>
+/// <item>
+/// A software version that lacks G3 and G4 rejects any head after a condemnation as too new, and puts the subscriber on hold
+/// (<see cref="BlobFrame.MinimumReaderOfCondemned"/>).
+/// </item>
+/// </list>
+/// <para><b>Limits.</b></para>
+/// <list type="bullet">
+/// <item>G2 needs all N regions, so a region that is unreachable or has no vote stops the collection.</item>
+/// <item>A store that was rolled back, or an undeleted Azure blob, violates A2: an old version returns, and a late delete may remove that one copy.</item>
+/// <item>A ledger that resumes from an older head after data loss violates A1: that head may lack a condemnation, and reference deleted blobs.</item>
+/// <item>An upload that is deleted before an entry references it must be repeated. The grace period makes that rare; the proof does not need it.</item>
+/// <item>Clocks define the retention window. A wrong clock may cost the content of past states, but never a blob that the current state needs.</item>
+/// </list>
 /// </remarks>
 internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
 {
-    /// <summary>How often the regions are listed for one call: what is left then is left for the next.</summary>
+    /// <summary>The maximum number of rounds in one run. Each round lists the regions once; the remaining garbage waits for the next run.</summary>
     private const int MaximumRounds = 200;
 
     private const int DeleteConcurrency = 16;
 
     private readonly CollectedGarbage _result = new();
 
-    /// <summary>Collects.</summary>
-    /// <param name="findNamedAsync">All blobs that are named now and have to stay.</param>
+    /// <summary>Condemns the ledger's garbage, and deletes the condemned blobs once their grace period has passed.</summary>
+    /// <param name="findReferencedAsync">Reads the head linearizably, and returns all blobs that it references.</param>
     /// <param name="grace">How long a blob stays condemned before it is deleted.</param>
-    /// <param name="cancellationToken">Stops it between two steps.</param>
-    /// <returns>What was done; <see langword="null"/> if there is no such ledger.</returns>
-    /// <exception cref="ReplicationException">Stopped by what is said; what was deleted until then was garbage.</exception>
+    /// <param name="cancellationToken">Stops the run between two steps.</param>
+    /// <returns>The run's totals; <see langword="null"/> if the ledger has no head.</returns>
+    /// <exception cref="ReplicationException">The run stopped early. Everything that it had deleted was garbage.</exception>
     public async Task<CollectedGarbage?> RunAsync(
-        Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> findNamedAsync, TimeSpan grace, CancellationToken cancellationToken)
+        Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> findReferencedAsync, TimeSpan grace, CancellationToken cancellationToken)
     {
         var blobs = settings.NewBlobs(id);
         await using var register = settings.NewRegister(blobs.Keys.Head);
@@ -76,12 +120,12 @@ internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
         if (await heads.OpenAsync(forWriting: true, cancellationToken) is not { } head)
             return null;
 
-        // Once suffices: what an acquisition returns is chosen, so this looks at that head or at a later one; a later one is another
-        // writer's, and this collector's next head is refused then. Its own heads name what this one names.
-        var named = await findNamedAsync(cancellationToken);
+        // One call serves all rounds. It reads either the acquired head or a later one. A later head is another writer's, so the collector's next commit fails
+        // (A1) and nothing is deleted. Otherwise the result stays valid, because a condemnation changes no reference.
+        var referenced = await findReferencedAsync(cancellationToken);
         for (var round = 1; round <= MaximumRounds; round++)
         {
-            if (await StepAsync(heads, head, named, grace, cancellationToken) is not { } next)
+            if (await RunRoundAsync(heads, head, referenced, grace, cancellationToken) is not { } next)
                 break;
             head = next;
         }
@@ -89,18 +133,20 @@ internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
         return _result;
     }
 
-    private async Task<LedgerHead?> StepAsync(
-        HeadRegister heads, LedgerHead head, IReadOnlySet<BlobKey> named, TimeSpan grace, CancellationToken cancellationToken)
+    // Runs one round of G1, with the given head as H. Returns the head that it committed, or null if the run should end.
+    private async Task<LedgerHead?> RunRoundAsync(
+        HeadRegister heads, LedgerHead head, IReadOnlySet<BlobKey> referenced, TimeSpan grace, CancellationToken cancellationToken)
     {
         var listing = await LedgerListing.ReadAsync(settings, id, cancellationToken);
-        var there = listing.Blobs;
+        var stored = listing.Blobs;
 
-        // What is named by now, since a clock went back, stays condemned for as long as any region holds a copy of before.
-        var left = head.Condemned.Where(there.ContainsKey).ToHashSet();
-        var doomed = left.Where(key => !named.Contains(key)).ToHashSet();
-        _result.Waiting = doomed.Count;
-        if (doomed.Count == 0)
-            return await CondemnAsync(heads, head, left, there.Keys.Where(key => !named.Contains(key)).Order(), cancellationToken);
+        // G2: a blob stays on the list while any region has a copy. That includes a condemned blob that is referenced again because a clock went back and moved
+        // the retention window. Such a blob is not deletable.
+        var stillStored = head.Condemned.Where(stored.ContainsKey).ToHashSet();
+        var deletable = stillStored.Where(key => !referenced.Contains(key)).ToHashSet();
+        _result.Waiting = deletable.Count;
+        if (deletable.Count == 0)
+            return await CondemnAsync(heads, head, stillStored, stored.Keys.Where(key => !referenced.Contains(key)).Order(), cancellationToken);
 
         // A clock that was ahead must not postpone the deletion, and with it truncation and erasure, until its date. So the grace starts again.
         var now = settings.Time.GetUtcNow();
@@ -109,46 +155,49 @@ internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
         if (now - head.CondemnedAt < grace)
             return null;
 
-        // Once more, after this listing: only its versions may be deleted. What every region lacks now is forgotten.
-        var next = await CommitAsync(heads, head.Condemning(left.Order(), head.CondemnedAt));
-        return await DeleteAsync(listing, doomed, cancellationToken) > 0 ? next : null;
+        // G1: the condemnation that began the grace period preceded this listing, so it authorizes no delete of the listed versions. Condemn again, without the
+        // blobs that have no copy left (G2).
+        var next = await CommitAsync(heads, head.Condemning(stillStored.Order(), head.CondemnedAt));
+        return await DeleteAsync(listing, deletable, cancellationToken) > 0 ? next : null;
     }
 
+    // Adds new garbage to the list, and starts the grace period. Deletes nothing.
     private async Task<LedgerHead?> CondemnAsync(
-        HeadRegister heads, LedgerHead head, HashSet<BlobKey> left, IEnumerable<BlobKey> garbage, CancellationToken cancellationToken)
+        HeadRegister heads, LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> garbage, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var condemned = left.Concat(garbage.Take(CondemnedBlobs.Maximum - left.Count)).ToHashSet();
+        var condemned = stillStored.Concat(garbage.Take(CondemnedBlobs.Maximum - stillStored.Count)).ToHashSet();
         if (condemned.SetEquals(head.Condemned))
             return null;
 
-        // Then what is named was read from a later head, another writer's: the next head of this collector would be refused.
+        // The head references a blob that was classified as garbage, so the references came from a later head of another writer. Report the fencing now,
+        // because LedgerHead.Write rejects a head that references a condemned blob.
         if (head.DirectNames().Any(condemned.Contains))
             await heads.ConfirmAsync(cancellationToken);
         var next = head.Condemning(condemned.Order(), settings.Time.GetUtcNow());
         if (next.CalculateLength() > LedgerHead.MaximumLength)
             throw new QuorumUnavailableException($"The head of ledger {id} has no space to list condemned blobs until its tail is folded into a segment.");
-        _result.Condemned += condemned.Count - left.Count;
+        _result.Condemned += condemned.Count - stillStored.Count;
         return await CommitAsync(heads, next);
     }
 
     private async Task<LedgerHead> CommitAsync(HeadRegister heads, LedgerHead next)
     {
-        // "Not current" may mean that another writer's head follows: then nothing is known to be condemned.
+        // False means that another writer's head is the newest. A condemnation adds no entry by which to tell whether it committed, so G1 forbids deleting.
         return await heads.WriteAsync(next) ? next : throw new FencedException($"Garbage collection of ledger {id} was fenced by another leader.");
     }
 
-    private async Task<long> DeleteAsync(LedgerListing listing, HashSet<BlobKey> condemned, CancellationToken cancellationToken)
+    private async Task<long> DeleteAsync(LedgerListing listing, HashSet<BlobKey> deletable, CancellationToken cancellationToken)
     {
         var deleted = 0L;
         foreach (var (region, blobs) in listing.Regions)
         {
-            foreach (var copies in blobs.Values.Where(blob => condemned.Contains(blob.Key)).OrderBy(blob => blob.Key).Chunk(DeleteConcurrency))
+            foreach (var copies in blobs.Values.Where(blob => deletable.Contains(blob.Key)).OrderBy(blob => blob.Key).Chunk(DeleteConcurrency))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var outcomes = await Task.WhenAll(copies.Select(copy => DeleteAsync(region, copy)));
                 deleted += outcomes.Count(outcome => outcome.IsDeleted);
-                _result.Take(region.Name, copies.Zip(outcomes, (copy, outcome) => (outcome.IsDeleted ? copy.Length : 0, outcome)));
+                _result.AddDeletions(region.Name, copies.Zip(outcomes, (copy, outcome) => (outcome.IsDeleted ? copy.Length : 0, outcome)));
             }
         }
 
@@ -168,29 +217,29 @@ internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
     }
 }
 
-/// <summary>What a collection of one ledger's garbage came to.</summary>
+/// <summary>The totals of one ledger's garbage collection.</summary>
 internal sealed class CollectedGarbage
 {
-    /// <summary>How many blobs were condemned for the first time.</summary>
+    /// <summary>The number of blobs that were added to the condemned list.</summary>
     public long Condemned { get; set; }
 
-    /// <summary>How many copies were deleted, and how long they were together.</summary>
+    /// <summary>The number of deleted copies, and their total length.</summary>
     public (long Copies, long Bytes) Deleted { get; set; }
 
-    /// <summary>How many condemned blobs are left, to be deleted later.</summary>
+    /// <summary>The number of condemned blobs that still await deletion.</summary>
     public long Waiting { get; set; }
 
-    /// <summary>Whether history is due to be dropped, but has to wait until no blob is condemned.</summary>
+    /// <summary>Whether the history is due for truncation, which must wait until no blob is condemned.</summary>
     public bool IsTruncationPending { get; set; }
 
     /// <summary>Whether the history is close to its limit.</summary>
     public bool IsNearLimit { get; set; }
 
-    /// <summary>Why not everything was deleted, by the region or the ledger that is the cause.</summary>
+    /// <summary>The reasons why the collection is incomplete, keyed by the region or ledger that caused each.</summary>
     public SortedDictionary<string, string> Failures { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Adds what one region did, with the lengths of what it deleted.</summary>
-    public void Take(RegionName region, IEnumerable<(long Length, DeletionOutcome Outcome)> deletions)
+    /// <summary>Adds the outcomes of one region's deletes, each with the length of the deleted copy.</summary>
+    public void AddDeletions(RegionName region, IEnumerable<(long Length, DeletionOutcome Outcome)> deletions)
     {
         foreach (var (length, outcome) in deletions)
         {
@@ -202,7 +251,7 @@ internal sealed class CollectedGarbage
     }
 }
 
-/// <summary>What became of the deletion of one copy.</summary>
-/// <param name="IsDeleted">Whether it did it; otherwise the copy had changed or was gone, or nobody knows.</param>
-/// <param name="Failure">Why nobody knows; <see langword="null"/> if the store answered.</param>
+/// <summary>The outcome of the delete of one copy.</summary>
+/// <param name="IsDeleted">Whether this delete removed the copy. If not, the copy had changed or was absent, or the outcome is unknown.</param>
+/// <param name="Failure">Why the outcome is unknown; <see langword="null"/> if the store responded.</param>
 internal readonly record struct DeletionOutcome(bool IsDeleted, string? Failure);

@@ -6,25 +6,32 @@ using OrleansPim.Replication.Ledger.Upkeep;
 
 namespace OrleansPim.Replication.Garbage;
 
-/// <summary>Gives up the oldest part of a ledger's history: what it adds up to stays, as a snapshot with which the rest begins, and so do single moments of it.</summary>
+/// <summary>Truncates a ledger's history: replaces its oldest entries by a snapshot of their result, and keeps snapshots of selected earlier moments.</summary>
 /// <remarks>
-/// The present is told by newer blobs, which the next head names as before. What is given up becomes garbage, and is condemned like any other. Before that the
-/// snapshot is read back from the regions and compared with what the history adds up to, since nobody can replay it any more. Two at once, or
-/// another writer, fence each other as ever: only a head that follows the one that was read is chosen.
+/// <para>The truncation deletes nothing. The dropped blobs become garbage for <see cref="GarbageCollector"/>. It is safe for four reasons:</para>
+/// <para>1. The current state is unaffected, because the new head keeps all later entries and snapshots.</para>
+/// <para>
+/// 2. The dropped entries can never be replayed again, so each new snapshot is first read back from the regions and compared with the replayed state.
+/// </para>
+/// <para>3. The new head commits only directly after the head that was read, so a concurrent writer or truncation fences this one or is fenced by it.</para>
+/// <para>4. It runs only while no blob is condemned, and writes its blobs after it read the head. So rule G4 holds, and rule G3 does not apply.</para>
 /// </remarks>
 internal static class HistoryThinning
 {
-    /// <summary>How many segments one index names: some 50 KiB.</summary>
-    private const int IndexedAtOnce = 500;
+    /// <summary>The number of segments in one index, which makes about 50 KiB.</summary>
+    private const int SegmentsPerIndex = 500;
 
-    /// <summary>Lets the history begin after an entry.</summary>
-    /// <param name="settings">What all ledgers share.</param>
-    /// <param name="id">Which ledger.</param>
-    /// <param name="beginning">The newest entry that is given up.</param>
-    /// <param name="moments">Earlier ones after which the state is kept, oldest first; those of which nothing is left any more are passed over. <see langword="null"/>: nothing of the past is kept, earlier moments included.</param>
-    /// <param name="cancellationToken">Stops it before anything has changed.</param>
-    /// <returns>Whether it was done; not while blobs are condemned, since the new snapshot may consist of them.</returns>
-    /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
+    /// <summary>Makes the history begin after the given entry.</summary>
+    /// <param name="settings">The settings of all ledgers.</param>
+    /// <param name="id">The ledger.</param>
+    /// <param name="beginning">The newest entry to drop.</param>
+    /// <param name="moments">
+    /// Earlier entries after which the state is kept, oldest first. Those that an earlier truncation dropped are skipped. <see langword="null"/> keeps no past
+    /// state, not even the moments of earlier truncations.
+    /// </param>
+    /// <param name="cancellationToken">Stops the truncation before it commits.</param>
+    /// <returns><see langword="false"/> if there is nothing to drop, or if any blob is condemned: the new snapshot might consist of condemned blobs.</returns>
+    /// <exception cref="ReplicationException">The exception's type tells whether the truncation may have committed.</exception>
     public static async Task<bool> RunAsync<TState>(
         LedgerSettings settings, LedgerId id, HistoryMark beginning, IEnumerable<HistoryMark>? moments, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
@@ -38,25 +45,27 @@ internal static class HistoryThinning
         if (beginning.Entry.Sequence >= head.TailStart)
             head = head.With(await SegmentFolding.FoldAsync(blobs, head, cancellationToken));
 
-        // Each from the one before, so that the history is read once.
+        // Each state continues from the previous one, so the history is read only once.
         var replay = new LedgerReplay<TState>(blobs, head, settings.Logger);
         List<SnapshotReference> kept = moments is not null && head.Beginning is { } older ? [.. head.Moments, older] : [];
         LedgerMemory<TState>? known = null;
-        foreach (var mark in (moments ?? []).Where(mark => mark.Entry.Sequence > (head.Beginning?.Sequence ?? 0) && mark.Entry.Sequence < beginning.Entry.Sequence).Append(beginning))
+        foreach (var mark in (moments ?? [])
+            .Where(mark => mark.Entry.Sequence > (head.Beginning?.Sequence ?? 0) && mark.Entry.Sequence < beginning.Entry.Sequence).Append(beginning))
         {
             var state = known is null
                 ? await replay.RunAsync(mark.Entry.Sequence, cancellationToken)
                 : await replay.ContinueAsync(known, mark.Entry.Sequence, cancellationToken);
             known = new LedgerMemory<TState>(state, mark.Entry);
-            kept.Add(await WriteAsync(blobs, state, mark, cancellationToken));
+            kept.Add(await WriteVerifiedAsync(blobs, state, mark, cancellationToken));
         }
 
-        return await heads.WriteAsync(await CutAsync(blobs, head, kept, cancellationToken))
+        return await heads.WriteAsync(await TruncateAsync(blobs, head, kept, cancellationToken))
             ? true
             : throw new FencedException($"Trimming the oldest history of ledger {id} was fenced by another leader.");
     }
 
-    private static async Task<SnapshotReference> WriteAsync<TState>(LedgerBlobs blobs, TState state, HistoryMark mark, CancellationToken cancellationToken)
+    private static async Task<SnapshotReference> WriteVerifiedAsync<TState>(
+        LedgerBlobs blobs, TState state, HistoryMark mark, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
     {
         var written = await SnapshotWriter.WriteAsync(blobs, state, mark.Entry, mark.Time, cancellationToken);
@@ -67,11 +76,11 @@ internal static class HistoryThinning
                 $"The snapshot at entry {mark.Entry.Sequence} of ledger {blobs.Keys.Id} does not match its replayed history, so no history is trimmed.");
     }
 
-    private static async Task<LedgerHead> CutAsync(LedgerBlobs blobs, LedgerHead head, List<SnapshotReference> kept, CancellationToken cancellationToken)
+    private static async Task<LedgerHead> TruncateAsync(LedgerBlobs blobs, LedgerHead head, List<SnapshotReference> kept, CancellationToken cancellationToken)
     {
         var beginning = kept[^1];
 
-        // One entry stays in any case: by it the tail is known to have no gap before it.
+        // At least one entry stays in a segment: it proves that there is no gap before the tail.
         var first = Math.Min(beginning.Sequence + 1, head.TailStart - 1);
         var segments = (await blobs.FindSegmentsAsync(head, first - 1, cancellationToken)).ToArray();
         if (segments[0].FirstSequence < first)
@@ -83,7 +92,7 @@ internal static class HistoryThinning
 
         var indexed = segments.TakeWhile(segment => segment.LastSequence < head.Segments[0].FirstSequence).ToArray();
         SegmentIndexReference? index = null;
-        foreach (var run in indexed.Chunk(IndexedAtOnce))
+        foreach (var run in indexed.Chunk(SegmentsPerIndex))
             index = await blobs.WriteIndexAsync(index, run, cancellationToken);
         return head.BeginningWith(beginning, index, segments[indexed.Length..], kept.SkipLast(1));
     }
@@ -98,7 +107,7 @@ internal static class HistoryThinning
     }
 }
 
-/// <summary>A place in a history where it may be cut.</summary>
-/// <param name="Entry">The last entry before it.</param>
-/// <param name="Time">That entry's time: a label, by which people find the place.</param>
+/// <summary>A position at which a history can be truncated.</summary>
+/// <param name="Entry">The last entry before the position.</param>
+/// <param name="Time">That entry's time. It helps users to find the position, and orders nothing.</param>
 internal readonly record struct HistoryMark(EntryChain Entry, DateTimeOffset Time);

@@ -2,11 +2,15 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>Tells a loss from a head that was read a moment before what it named was collected as garbage.</summary>
+/// <summary>Distinguishes data loss from a read of an outdated head, after the garbage collector deleted that head's blobs.</summary>
+/// <remarks>
+/// Every delete follows a condemnation (rule G1 of <c>GarbageCollector</c>). So if the newest head has the same <see cref="LedgerHead.Condemnations"/> as the
+/// head that was read, the collector did not remove the missing blob.
+/// </remarks>
 internal static class CollectedMeanwhile
 {
-    /// <summary>Something that a head names is not there: is that head still the newest in what it condemned?</summary>
-    /// <exception cref="QuorumUnavailableException">It is not, so nothing is known to be lost: open the ledger again.</exception>
+    /// <summary>Call this when a blob that <paramref name="head"/> references is missing. Returns normally if garbage collection cannot explain that.</summary>
+    /// <exception cref="QuorumUnavailableException">A condemnation followed that head, so no loss is proven. Open the ledger again.</exception>
     /// <exception cref="ReplicationException">The newest head cannot be read.</exception>
     public static async Task ThrowAsync(
         LedgerSettings settings, LedgerKeys keys, LedgerHead head, CorruptReplicasException loss, CancellationToken cancellationToken)

@@ -5,25 +5,31 @@ using OrleansPim.Replication.Ledger.Upkeep;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>Takes the entries of one open ledger to a quorum, one exchange at a time, and tells those who wait.</summary>
+/// <summary>Commits the entries of one open ledger, one quorum round trip at a time, and completes the waiting callers.</summary>
 /// <remarks>
 /// <para>
-/// An exchange commits all entries that wait and have room in the head (group commit), or only asks whether this memory is the newest. Who comes
-/// while one is in flight waits for the next. Memory follows the ledger, never leads it:
+/// A round either commits all pending entries that fit into the head (group commit), or only confirms that <see cref="Head"/> is still the newest. A call that
+/// arrives during a round waits for the next one.
 /// </para>
+/// <para>Invariants:</para>
+/// <para>1. <c>Committed = replay(Head)</c>, and <see cref="Head"/> advances only after a quorum accepted it. Memory is never ahead of the ledger.</para>
+/// <para>2. <c>Decided = Committed + _pending</c>, applied in order, and <c>_decidedChain</c> is the position of its last entry.</para>
+/// <para>3. A confirmation succeeds only in a round that started after the call, once all entries that were decided before the call are committed.</para>
+/// <para>4. <see cref="Dropped"/> is never reset, and no round starts after it is set (rule B5).</para>
 /// <code>
-/// the exchange ends          Committed        the entries that wait    the memory
-/// on a quorum                has the entries  go out with the next     stays
-/// with nothing done          stays            are refused              stays
-/// fenced, unknown, corrupt   stays            are refused              is dropped for good
+/// outcome of the round         Committed          other pending entries   instance
+/// accepted by a quorum         gains the entries  join the next round     stays in use
+/// accepted, then superseded    gains the entries  are rejected            is dropped
+/// unavailable, with no effect  unchanged          are rejected            stays in use
+/// fenced, unknown or corrupt   unchanged          are rejected            is dropped
 /// </code>
-/// <para>Not thread-safe: all calls and continuations on one scheduler (a grain's).</para>
+/// <para>Not thread-safe: all calls and continuations run on one scheduler (a grain's).</para>
 /// </remarks>
 internal sealed class CommitPump<TState>(
     LedgerSettings settings, LedgerBlobs blobs, HeadRegister heads, LedgerUpkeep<TState> upkeep, LedgerHead opened, TState state)
     where TState : class, ILedgerState<TState>
 {
-    /// <summary>The most entries that wait for a commit.</summary>
+    /// <summary>The maximum number of entries that wait for a commit.</summary>
     private const int MaximumPending = 1_000;
 
     private readonly List<PendingEntry> _pending = [];
@@ -31,41 +37,43 @@ internal sealed class CommitPump<TState>(
     private EntryChain _decidedChain = opened.Chain;
     private bool _isUpkeepWaiting;
 
-    /// <summary>The state at the newest entry that is committed.</summary>
+    /// <summary>The state after the newest committed entry.</summary>
     public TState Committed { get; private set; } = state;
 
-    /// <summary>The state after the entries that wait for a commit: decide against it, never answer from it.</summary>
+    /// <summary>The state after the pending entries. Use it to decide the next change, never to answer a read.</summary>
     public TState Decided { get; private set; } = state;
 
     /// <summary>The newest committed head.</summary>
     public LedgerHead Head { get; private set; } = opened;
 
-    /// <summary>Why this memory must not be used any more; <see langword="null"/> while it may.</summary>
+    /// <summary>Why this instance must no longer be used; <see langword="null"/> while it is usable.</summary>
     public ReplicationException? Dropped { get; private set; }
 
-    /// <summary>The timestamp at which the last exchange began that a quorum answered well.</summary>
-    public long HeardAt { get; set; }
+    /// <summary>The timestamp at which the last successful round started.</summary>
+    public long ConfirmedAt { get; set; }
 
-    /// <summary>Completes when nobody waits any more; never fails.</summary>
+    /// <summary>Completes when no caller is waiting. Never faults.</summary>
     public Task Idle { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Commits the results of upkeep when no entry follows that would.</summary>
+    /// <summary>Commits the results of upkeep when no further entry arrives to carry them.</summary>
     public IdleUpkeep IdleUpkeep => field ??= new IdleUpkeep(settings, IsUpkeepDue, FinishUpkeepAsync);
 
     /// <summary>Commits one entry.</summary>
-    /// <param name="draft">Decided against <see cref="Decided"/> without a pause since.</param>
+    /// <param name="draft">A change that was decided against <see cref="Decided"/>, with no await between that decision and this call.</param>
     /// <param name="cancellationToken">Stops the wait, not the commit.</param>
-    /// <returns>The entry: durable on a quorum, and applied to <see cref="Committed"/>.</returns>
-    /// <exception cref="QuorumUnavailableException">Nothing was done.</exception>
-    /// <exception cref="FencedException">Nothing was done; the memory is dropped.</exception>
-    /// <exception cref="OutcomeUnknownException">May or may not be done; the memory is dropped.</exception>
-    /// <exception cref="CorruptReplicasException">The head cannot be trusted; the memory is dropped.</exception>
+    /// <returns>The entry, which is durable on a quorum and applied to <see cref="Committed"/>.</returns>
+    /// <exception cref="QuorumUnavailableException">The entry was not committed.</exception>
+    /// <exception cref="FencedException">The entry was not committed, and the instance is dropped.</exception>
+    /// <exception cref="OutcomeUnknownException">The entry may have been committed, and the instance is dropped.</exception>
+    /// <exception cref="CorruptReplicasException">The head cannot be trusted, and the instance is dropped.</exception>
     public async Task<Entry> AppendAsync(EntryDraft draft, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(draft.Content.Length, Entry.MaximumContentLength);
         OneScheduler.Demand();
         if (Dropped is not null)
             throw new FencedException("The in-memory state of this ledger was discarded.", Dropped);
+
+        // Rule G4 of GarbageCollector.
         if (draft.CondemnationsSeen is { } condemnationsSeen && condemnationsSeen != Head.Condemnations)
             throw new QuorumUnavailableException(
                 "Blobs were condemned by garbage collection after the content of this change was checked; the content must be checked again.");
@@ -79,7 +87,7 @@ internal sealed class CommitPump<TState>(
         return await OneScheduler.WaitAsync(pending.Outcome.Task, cancellationToken) is { } failure ? throw failure : entry;
     }
 
-    /// <summary>Waits until a quorum has said, after this call, that <see cref="Committed"/> is the newest; includes all entries decided before.</summary>
+    /// <summary>Waits until a quorum confirms that <see cref="Committed"/> is current and includes all entries decided so far (invariant 3).</summary>
     /// <inheritdoc cref="AppendAsync"/>
     public async Task ConfirmAsync(CancellationToken cancellationToken)
     {
@@ -94,7 +102,7 @@ internal sealed class CommitPump<TState>(
             throw failure;
     }
 
-    /// <summary>Takes the same state in another form, such as whole instead of partial.</summary>
+    /// <summary>Replaces the state by another representation of the same state, such as a complete one for a partial one.</summary>
     /// <param name="committed">The state at <see cref="Head"/>.</param>
     public void Replace(TState committed)
     {
@@ -106,7 +114,7 @@ internal sealed class CommitPump<TState>(
         }
     }
 
-    /// <summary>Drops the memory. What is in flight is judged by its answers first; what was never sent is not done.</summary>
+    /// <summary>Drops the instance. A round in flight finishes with its real outcome; entries that were never sent are rejected.</summary>
     public async Task CloseAsync()
     {
         var closed = new QuorumUnavailableException("The ledger was closed.");
@@ -115,7 +123,7 @@ internal sealed class CommitPump<TState>(
         Drop(closed);
     }
 
-    // Only as the leader: upkeep is no reason to fence another writer.
+    // Upkeep runs only while this instance is the leader, because it does not justify fencing another writer.
     private bool IsUpkeepDue() =>
         Dropped is null && heads.IsLeader && (upkeep.IsRunning || upkeep.HasResults || heads.IsCompressionDue || upkeep.IsPackingDue(Head));
 
@@ -146,7 +154,7 @@ internal sealed class CommitPump<TState>(
 
     private async Task PumpAsync()
     {
-        // Calls that are queued on the scheduler already get their turn first, and go out in the same commit.
+        // Lets the calls that are already queued on the scheduler run first, so that they join the same commit.
         await Task.Yield();
         while (Dropped is null)
         {
@@ -163,7 +171,7 @@ internal sealed class CommitPump<TState>(
                     await CommitAsync();
                 else
                     await heads.ConfirmAsync(CancellationToken.None);
-                HeardAt = startedAt;
+                ConfirmedAt = startedAt;
             }
             catch (ReplicationException exception)
             {
@@ -171,13 +179,13 @@ internal sealed class CommitPump<TState>(
             }
             catch (Exception exception)
             {
-                // Nobody awaits the pump, so a fault in it is handed to those who wait instead of being lost.
+                // No caller handles a fault of the pump's task, so the waiting callers receive it.
                 Fail(failure = new OutcomeUnknownException($"An unexpected error occurred while committing to ledger {blobs.Keys.Id}.", exception));
             }
 
             foreach (var reader in readers)
             {
-                // A commit may have had no room for all that the reader waits for.
+                // Invariant 3: the head may not have had space for all entries that the reader waits for.
                 if (failure is null && reader.Sequence > Head.Sequence)
                     _readers.Add(reader);
                 else
@@ -192,7 +200,7 @@ internal sealed class CommitPump<TState>(
         blobs.Blobs.Compressor.IsBusy = _pending.Count > 0 && IdleUpkeep.IsBusy;
         var (head, count) = _pending.Count > 0 ? await NextHeadAsync() : (UpkeepHead(), 0);
         if (Head.Condemned.Count > 0)
-            head = await SpareAsync(head, _pending[..count]);
+            head = await RenewCondemnedAsync(head, _pending[..count]);
         var isCurrent = await heads.WriteAsync(head);
         var committed = _pending[..count];
         _pending.RemoveRange(0, count);
@@ -209,39 +217,39 @@ internal sealed class CommitPump<TState>(
 
     private async Task<(LedgerHead Head, int Count)> NextHeadAsync()
     {
-        // Twice at most: a folded head has room for any entry.
-        for (var isFolded = false; ; isFolded = true)
+        // At most two iterations, because any entry fits into a folded head.
+        for (var hasFolded = false; ; hasFolded = true)
         {
             var head = upkeep.Complete(Head);
-            var room = head.CalculateRoom();
+            var freeBytes = head.CalculateRoom();
             var batch = new List<Entry>();
             foreach (var pending in _pending)
             {
                 var length = pending.Entry.Bytes.Length + LedgerHead.EntryOverhead;
-                if (length > room)
+                if (length > freeBytes)
                     break;
-                room -= length;
+                freeBytes -= length;
                 batch.Add(pending.Entry);
             }
 
             if (batch.Count > 0)
-                return (head.With(batch, settings.WriterRelease, Summarize(_pending[batch.Count - 1].After, room)), batch.Count);
-            if (isFolded)
+                return (head.With(batch, settings.WriterRelease, Summarize(_pending[batch.Count - 1].After, freeBytes)), batch.Count);
+            if (hasFolded)
                 throw new InvalidOperationException(
                     $"A folded head of {head.CalculateLength()} bytes has no space for an entry of {_pending[0].Entry.Bytes.Length} bytes.");
             await FoldNowAsync();
         }
     }
 
-    // The last entries may have left no room for a summary.
+    // Adds the summary if the last commit had no space for it.
     private LedgerHead UpkeepHead()
     {
         var head = upkeep.Complete(Head);
         return head.Summary is null ? head.With([], head.WriterRelease, Summarize(Committed, head.CalculateRoom())) : head;
     }
 
-    // Entries come first: a head without a summary only makes the next poll open the ledger.
-    private ByteString? Summarize(TState after, int room) => after.Summarize(LedgerHead.SummaryRoomOf(room, settings.Regions));
+    // Entries take precedence over the summary: without one, the next poll merely opens the ledger (rule S1).
+    private ByteString? Summarize(TState after, int freeBytes) => after.Summarize(LedgerHead.SummaryRoomOf(freeBytes, settings.Regions));
 
     private async Task FoldNowAsync()
     {
@@ -251,22 +259,22 @@ internal sealed class CommitPump<TState>(
         }
         catch (QuorumUnavailableException)
         {
-            // What an older head names may have been collected: then this memory is to be dropped, or it would never fold again.
+            // If the head is outdated, its segments may have been collected, and every fold would fail. The confirmation then drops the instance.
             await heads.ConfirmAsync(CancellationToken.None);
             throw;
         }
     }
 
-    // See GarbageCollector. Only a leader of another ledger object condemns, which fences this one: so what is condemned now was
-    // condemned when this ledger was opened, and nothing else can be condemned before this head is chosen or refused.
-    private async Task<LedgerHead> SpareAsync(LedgerHead head, IReadOnlyList<PendingEntry> entries)
+    // Rule G3 of GarbageCollector: renews the condemned blobs that the next head references, and takes them off its list. Head.Condemned is current, or else
+    // the commit fails: a condemnation is always another leader's head, which fences this instance.
+    private async Task<LedgerHead> RenewCondemnedAsync(LedgerHead head, IReadOnlyList<PendingEntry> entries)
     {
-        var named = upkeep.Names()
+        var toRenew = upkeep.Names()
             .Concat(entries.SelectMany(pending => TState.ContentOf(pending.Entry)).Select(blobs.Keys.Content))
             .Where(Head.Condemned.Contains).ToHashSet();
         try
         {
-            foreach (var blob in named)
+            foreach (var blob in toRenew)
             {
                 if (!await blobs.Blobs.RenewAsync(blob, CancellationToken.None))
                     throw new QuorumUnavailableException($"Blob {blob} was deleted by garbage collection; the operation that references it must be repeated.");
@@ -274,21 +282,21 @@ internal sealed class CommitPump<TState>(
         }
         catch (ReplicationException)
         {
-            // A fold or a snapshot that cannot be named must not keep every later entry from being committed.
+            // Otherwise a fold or snapshot with a deleted blob would fail every later commit too.
             upkeep.Forget();
             throw;
         }
 
-        return named.Count > 0 ? head.Sparing(named) : head;
+        return toRenew.Count > 0 ? head.Sparing(toRenew) : head;
     }
 
     private void Fail(ReplicationException failure)
     {
-        // Only where nothing was done and nobody else wrote is the memory as good as before.
+        // The state remains valid only if the round had no effect and found no other writer.
         if (failure is not QuorumUnavailableException)
             Drop(failure);
         else
-            Forget(failure);
+            RejectPending(failure);
     }
 
     private void Drop(ReplicationException reason)
@@ -296,44 +304,44 @@ internal sealed class CommitPump<TState>(
         if (Dropped is null && reason is FencedException)
             LedgerLog.Superseded(settings.Logger, blobs.Keys.Id, reason);
         Dropped ??= reason;
-        Forget(reason);
-        Refuse(long.MinValue, reason);
+        RejectPending(reason);
+        RejectReaders(long.MinValue, reason);
         IdleUpkeep.Stop();
     }
 
-    private void Forget(ReplicationException reason)
+    private void RejectPending(ReplicationException reason)
     {
-        var forgotten = _pending.ToArray();
+        var rejected = _pending.ToArray();
         _pending.Clear();
         (Decided, _decidedChain) = (Committed, Head.Chain);
-        foreach (var pending in forgotten)
+        foreach (var pending in rejected)
             pending.Outcome.SetResult(reason);
 
-        // Who waited for an entry that is forgotten must not be told by the next exchange that all is well.
-        Refuse(Head.Sequence, reason);
+        // Invariant 3: a reader that waits for a rejected entry must fail, even if the next round succeeds.
+        RejectReaders(Head.Sequence, reason);
     }
 
-    private void Refuse(long above, ReplicationException reason)
+    private void RejectReaders(long above, ReplicationException reason)
     {
-        var refused = _readers.Where(reader => reader.Sequence > above).ToArray();
+        var affected = _readers.Where(reader => reader.Sequence > above).ToArray();
         _readers.RemoveAll(reader => reader.Sequence > above);
-        foreach (var reader in refused)
+        foreach (var reader in affected)
             reader.Outcome.SetResult(reason);
     }
 
     /// <summary>An entry that is decided but not committed yet, and the state after it.</summary>
     private sealed record PendingEntry(Entry Entry, TState After)
     {
-        /// <summary>What the change is part of, for traces; <see langword="null"/> where there are none.</summary>
+        /// <summary>The trace activity of the change; <see langword="null"/> without tracing.</summary>
         public Activity? Cause { get; } = Activity.Current;
 
-        /// <summary>Completes with <see langword="null"/> once the entry is committed, or with why it is not.</summary>
-        /// <remarks>A result instead of a fault: a caller that has gone leaves no unobserved exception behind.</remarks>
+        /// <summary>Completes with <see langword="null"/> once the entry is committed, or with the failure.</summary>
+        /// <remarks>The failure is a result and not a fault, so a caller that stopped waiting leaves no unobserved exception.</remarks>
         public TaskCompletionSource<ReplicationException?> Outcome { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    /// <summary>Somebody who waits until a quorum has said that what was decided before is the newest.</summary>
-    /// <param name="Sequence">The newest entry decided when the wait began: it has to be committed as well.</param>
-    /// <param name="Outcome">What went wrong; <see langword="null"/> if nothing did.</param>
+    /// <summary>A caller of <see cref="ConfirmAsync"/>.</summary>
+    /// <param name="Sequence">The newest entry that was decided before the call. It must be committed before the call succeeds.</param>
+    /// <param name="Outcome">Completes with the failure, or with <see langword="null"/> on success.</param>
     private readonly record struct PendingRead(long Sequence, TaskCompletionSource<ReplicationException?> Outcome);
 }

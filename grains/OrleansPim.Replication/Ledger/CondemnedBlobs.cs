@@ -5,10 +5,10 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>How a head names blobs that may be deleted.</summary>
+/// <summary>Converts between blob keys and the entries of a head's condemned list.</summary>
 internal static class CondemnedBlobs
 {
-    /// <summary>The most of one head: every commit writes them again until they are gone.</summary>
+    /// <summary>The maximum length of the list. It is short because every commit rewrites it until the blobs are deleted.</summary>
     public const int Maximum = 100;
 
     private static readonly (CondemnedKind Kind, string Prefix)[] Kinds =
@@ -19,18 +19,18 @@ internal static class CondemnedBlobs
         (CondemnedKind.Content, LedgerKeys.ContentPrefix),
     ];
 
-    /// <summary>Where blobs lie that can be condemned.</summary>
+    /// <summary>The key prefixes of the blobs that can be condemned.</summary>
     public static IEnumerable<string> Prefixes => Kinds.Select(kind => kind.Prefix);
 
-    /// <summary>As a head says it.</summary>
+    /// <summary>Converts a key to a list entry.</summary>
     public static CondemnedBlob ToStored(BlobKey key) => new()
     {
         Kind = Kinds.Single(kind => key.Value.StartsWith(kind.Prefix, StringComparison.Ordinal)).Kind,
         Sha256 = BlobHash.In(key).ToByteString(),
     };
 
-    /// <summary>What a head says.</summary>
-    /// <exception cref="CorruptReplicasException">A kind that nobody writes, or no hash.</exception>
+    /// <summary>Converts a list entry to a key.</summary>
+    /// <exception cref="CorruptReplicasException">The entry has an unknown kind or an invalid hash.</exception>
     public static BlobKey ToKey(LedgerKeys keys, CondemnedBlob stored)
     {
         var hash = BlobHash.Of(stored.Sha256);

@@ -4,15 +4,25 @@ using OrleansPim.Replication.Register;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>The head register of one ledger: acquires before the first write, and learns what became of a write without an answer.</summary>
+/// <summary>The head register of one ledger. Acquires leadership before the first write, and resolves writes with an unknown outcome.</summary>
 /// <remarks>
-/// That a write was not done is said only of entries that a head lacks which was chosen under a higher ballot (<see cref="UncertainWrite"/>).
-/// One call at a time.
+/// <para>
+/// Invariant: a head commits only directly after the head that this instance last read or wrote (<c>_stamp</c>). A leader's write is fenced by any other leader
+/// (rule B5). After each acquisition, <see cref="WriteAsync"/> distinguishes four cases by the chosen value:
+/// </para>
+/// <para>1. It is an earlier attempt of this write: the write has committed.</para>
+/// <para>2. It is <c>_stamp</c>: no other head has committed, so the write is sent under the new ballot.</para>
+/// <para>
+/// 3. It has a higher version: another writer committed under a higher ballot, so no attempt of this write can be chosen any more (see
+/// <see cref="UncertainWrite"/>). The write's entries are committed if, and only if, that head's history contains them.
+/// </para>
+/// <para>4. Otherwise the register was rolled back, which is reported as corruption.</para>
+/// <para>One call at a time.</para>
 /// </remarks>
 internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, IIdSource ids, ILogger logger)
 {
-    /// <summary>A shorter head is not written again only to compress it, in bytes.</summary>
-    private const int WorthCompressing = 4 * 1024;
+    /// <summary>The length in bytes below which a head is not rewritten merely to compress it.</summary>
+    private const int MinimumRecompressedLength = 4 * 1024;
 
     private HeadStamp _stamp;
 
@@ -22,38 +32,39 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
     /// <summary>Whether the next write needs no acquisition, which would fence another writer.</summary>
     public bool IsLeader => register.IsLeader;
 
-    /// <summary>Reads the head linearizably; acquires the leadership at once when a write is sure to follow.</summary>
+    /// <summary>Reads the head linearizably. With <paramref name="forWriting"/>, it also acquires the leadership.</summary>
     /// <returns>The head; <see langword="null"/> if none was ever written.</returns>
-    /// <exception cref="ReplicationException">Nothing was done.</exception>
+    /// <exception cref="ReplicationException">The head could not be read.</exception>
     public async Task<LedgerHead?> OpenAsync(bool forWriting, CancellationToken cancellationToken) =>
         Read(forWriting ? await register.AcquireAsync(cancellationToken) : await register.ReadAsync(cancellationToken));
 
-    /// <summary>The same for a person who gives up what the regions cannot tell any more: acquires, and goes on from the newest head that is left.</summary>
+    /// <summary>Acquires the leadership and continues from the newest remaining head. Only for an operator's acceptance of data loss.</summary>
     /// <inheritdoc cref="OpenAsync"/>
     public async Task<LedgerHead?> OpenAfterLossAsync(CancellationToken cancellationToken) => Read(await register.AcquireAfterLossAsync(cancellationToken));
 
-    /// <summary>Confirms with a quorum that nobody wrote since.</summary>
-    /// <exception cref="FencedException">Somebody did: drop all memory.</exception>
-    /// <exception cref="QuorumUnavailableException">Cannot be told now; the memory may still be right.</exception>
-    /// <exception cref="CorruptReplicasException">The head is gone, or went back in time.</exception>
+    /// <summary>Confirms with a quorum that the head is unchanged.</summary>
+    /// <exception cref="FencedException">Another writer committed: drop the in-memory state.</exception>
+    /// <exception cref="QuorumUnavailableException">No quorum responded. The in-memory state may still be current.</exception>
+    /// <exception cref="CorruptReplicasException">The head is missing or was rolled back.</exception>
     public async Task ConfirmAsync(CancellationToken cancellationToken)
     {
         var value = await register.ReadAsync(cancellationToken);
         if (!IsCurrent(value))
-            throw new FencedException($"Ledger {blobs.Keys.Id} is at version {value!.Version}, but the in-memory state is based on version {_stamp.Version}.");
+            throw new FencedException(
+                $"Ledger {blobs.Keys.Id} is at version {value!.Version}, but the in-memory state is based on version {_stamp.Version}.");
     }
 
     /// <summary>Commits the next head.</summary>
-    /// <returns><see langword="false"/> if its entries are committed but somebody wrote after them: drop all memory.</returns>
-    /// <exception cref="QuorumUnavailableException">Nothing was done; the memory is still right.</exception>
-    /// <exception cref="FencedException">Nothing was done, because somebody else wrote: drop all memory.</exception>
-    /// <exception cref="OutcomeUnknownException">May or may not be done: drop all memory.</exception>
-    /// <exception cref="CorruptReplicasException">The head is gone, or went back in time.</exception>
+    /// <returns><see langword="false"/> if its entries are committed, but another writer's head is the newest: drop the in-memory state.</returns>
+    /// <exception cref="QuorumUnavailableException">The write had no effect. The in-memory state remains valid.</exception>
+    /// <exception cref="FencedException">The write had no effect, because another writer committed: drop the in-memory state.</exception>
+    /// <exception cref="OutcomeUnknownException">The write may have committed: drop the in-memory state.</exception>
+    /// <exception cref="CorruptReplicasException">The head is missing or was rolled back.</exception>
     public async Task<bool> WriteAsync(LedgerHead next)
     {
         var compressor = blobs.Blobs.Compressor;
         var payload = compressor.IsBusy ? next.Write() : compressor.Compress(next.Write());
-        IsCompressionDue = compressor is { IsEnabled: true, IsBusy: true } && payload.Length >= WorthCompressing;
+        IsCompressionDue = compressor is { IsEnabled: true, IsBusy: true } && payload.Length >= MinimumRecompressedLength;
         var write = new UncertainWrite(register, ids);
         while (true)
         {
@@ -61,18 +72,18 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
             {
                 var value = await write.LeadAsync(CancellationToken.None);
                 if (write.IsIn(value))
-                    return Stand(value);
+                    return Advance(value);
                 if (!IsCurrent(value))
-                    return await YieldAsync(value!, next.Chain, write.MayBeDone);
+                    return await ResolveFencedWriteAsync(value!, next.Chain, write.MayBeDone);
             }
 
             if (await write.TrySendAsync(payload) is { } chosen)
-                return Stand(chosen);
-            LedgerLog.OutcomeUnknown(logger, blobs.Keys.Id, write.Doubt!);
+                return Advance(chosen);
+            LedgerLog.OutcomeUnknown(logger, blobs.Keys.Id, write.LastFailure!);
         }
     }
 
-    private bool Stand(RegisterValue value)
+    private bool Advance(RegisterValue value)
     {
         _stamp = new HeadStamp(value.Version, value.WriteId);
         return true;
@@ -99,8 +110,8 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
         return false;
     }
 
-    // Somebody else wrote under a higher ballot: whatever that value lacks was not done and never will be.
-    private async Task<bool> YieldAsync(RegisterValue value, EntryChain chain, bool mayBeDone)
+    // Case 3. Returns false if the other writer's history contains this write's entries, and throws otherwise.
+    private async Task<bool> ResolveFencedWriteAsync(RegisterValue value, EntryChain chain, bool mayBeDone)
     {
         var foreign = LedgerHead.Read(blobs.Keys.Id, value.Payload);
         if (mayBeDone && await IsContainedAsync(foreign, chain))
@@ -121,7 +132,7 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
     }
 }
 
-/// <summary>Which value of the head register this memory stands on.</summary>
-/// <param name="Version">The register's version; 0 before the first.</param>
-/// <param name="WriteId">The attempt that wrote it.</param>
+/// <summary>Identifies the value of the head register on which the in-memory state is based.</summary>
+/// <param name="Version">The register's version; 0 before the first write.</param>
+/// <param name="WriteId">The id of the write that produced the value.</param>
 internal readonly record struct HeadStamp(long Version, Guid WriteId);

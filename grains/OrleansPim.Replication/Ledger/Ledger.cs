@@ -4,11 +4,12 @@ using OrleansPim.Replication.Register;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>One history of entries, and what they add up to, as of one opening.</summary>
-/// <typeparam name="TState">What the entries add up to.</typeparam>
+/// <summary>An open ledger: one append-only history, and the in-memory state that results from its entries.</summary>
+/// <typeparam name="TState">The state that results from applying the entries.</typeparam>
 /// <remarks>
-/// Opens and reads; its <see cref="CommitPump{TState}"/> writes. Whenever this memory may not be the ledger's newest any more it is dropped for good
-/// (<see cref="IsDropped"/>); whoever needs the ledger opens it again. Not thread-safe: all calls and continuations on one scheduler (a grain's).
+/// This class opens and reads the ledger, and its <see cref="CommitPump{TState}"/> writes. Once the state is known to be outdated, or a commit's outcome is
+/// unknown, the instance is dropped permanently (<see cref="IsDropped"/>; rule B5), and the caller must open the ledger again. Not thread-safe: all calls and
+/// continuations run on one scheduler (a grain's).
 /// </remarks>
 internal sealed class Ledger<TState> : IAsyncDisposable
     where TState : class, ILedgerState<TState>
@@ -18,7 +19,10 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     private readonly LedgerUpkeep<TState> _upkeep;
     private readonly CommitPump<TState> _pump;
 
-    /// <summary>A ledger whose head and state were read; of one that has lost something, with a snapshot of what is left that the first commit names.</summary>
+    /// <summary>
+    /// Wraps a head and state that were already read. After data loss, <paramref name="snapshot"/> holds the salvaged state, and the first commit references
+    /// it.
+    /// </summary>
     public Ledger(
         LedgerSettings settings, LedgerBlobs blobs, QuorumRegister register, HeadRegister heads, LedgerHead head, TState state, WrittenSnapshot? snapshot)
     {
@@ -40,30 +44,33 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <summary>The immutable blobs of this ledger.</summary>
     public LedgerBlobs Blobs { get; }
 
-    /// <summary>Whether this memory must not be used any more.</summary>
+    /// <summary>Whether this instance must no longer be used.</summary>
     public bool IsDropped => _pump.Dropped is not null;
 
     /// <summary>Whether no commit and no confirmation is in flight.</summary>
     public bool IsIdle => _pump.Idle.IsCompleted;
 
-    /// <summary>What it was when somebody else wrote, or an outcome was unknown; <see langword="null"/> if it is the newest, or wrong.</summary>
+    /// <summary>
+    /// The last committed state, if the instance was dropped after fencing or an unknown outcome: that state is still a valid prefix of the history.
+    /// <see langword="null"/> if the instance is in use, or was dropped for another reason.
+    /// </summary>
     public LedgerMemory<TState>? Superseded =>
         _pump.Dropped is FencedException or OutcomeUnknownException ? new LedgerMemory<TState>(Committed, Head.Chain) : null;
 
-    /// <summary>How long ago a quorum last said that this memory is the newest: counted from the beginning of that exchange.</summary>
-    public TimeSpan Age => _settings.Time.GetElapsedTime(_pump.HeardAt);
+    /// <summary>The time since a quorum last confirmed that the state is current, measured from the start of that round trip.</summary>
+    public TimeSpan Age => _settings.Time.GetElapsedTime(_pump.ConfirmedAt);
 
     /// <summary>Opens the ledger.</summary>
-    /// <param name="settings">What all ledgers share.</param>
-    /// <param name="id">Which ledger.</param>
+    /// <param name="settings">The settings of all ledgers.</param>
+    /// <param name="id">The ledger.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>The ledger; <see langword="null"/> if its head was never written.</returns>
-    /// <exception cref="QuorumUnavailableException">It cannot be read now.</exception>
-    /// <exception cref="CorruptReplicasException">Something that the head names is lost, or the history contradicts itself.</exception>
+    /// <exception cref="QuorumUnavailableException">The ledger cannot be read now.</exception>
+    /// <exception cref="CorruptReplicasException">A blob that the head references is lost, or the history is inconsistent.</exception>
     public static Task<Ledger<TState>?> OpenAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken) =>
         OpenAsync(settings, id, new LedgerOpening<TState>(), cancellationToken);
 
-    /// <summary>Opens the ledger in the given way.</summary>
+    /// <summary>Opens the ledger with the given options.</summary>
     /// <inheritdoc cref="OpenAsync(LedgerSettings, LedgerId, CancellationToken)"/>
     public static async Task<Ledger<TState>?> OpenAsync(
         LedgerSettings settings, LedgerId id, LedgerOpening<TState> opening, CancellationToken cancellationToken)
@@ -75,7 +82,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         try
         {
             var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
-            var heardAt = settings.Time.GetTimestamp();
+            var confirmedAt = settings.Time.GetTimestamp();
             var (found, known) = await ReadHeadAsync(settings, blobs, heads, opening, cancellationToken);
             if ((found ?? (opening.MayCreate ? LedgerHead.Empty(id) : null)) is not { } head)
                 return null;
@@ -83,7 +90,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
                 await opening.BeforeLoad(head);
             var state = await LoadAsync(settings, blobs, head, known, opening.MayBePartial, cancellationToken);
             var ledger = new Ledger<TState>(settings, blobs, register, heads, head, state, snapshot: null);
-            ledger._pump.HeardAt = heardAt;
+            ledger._pump.ConfirmedAt = confirmedAt;
             register = null;
             return ledger;
         }
@@ -94,7 +101,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens the ledger for writing; one whose head was never written is empty, and the first commit creates it.</summary>
+    /// <summary>Opens the ledger for writing. A ledger without a head opens as empty, and its first commit creates the head.</summary>
     /// <inheritdoc cref="OpenAsync(LedgerSettings, LedgerId, CancellationToken)"/>
     public static async Task<Ledger<TState>> OpenOrCreateAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken) =>
         (await OpenAsync(settings, id, new LedgerOpening<TState> { Leads = true, MayCreate = true }, cancellationToken))!;
@@ -105,8 +112,8 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <inheritdoc cref="CommitPump{TState}.ConfirmAsync"/>
     public Task ConfirmAsync(CancellationToken cancellationToken) => _pump.ConfirmAsync(cancellationToken);
 
-    /// <summary>Replaces a partial state by the whole one. Commits go on meanwhile.</summary>
-    /// <exception cref="FencedException">The memory is dropped: open the ledger again.</exception>
+    /// <summary>Replaces a partial state by the complete one. Commits continue meanwhile.</summary>
+    /// <exception cref="FencedException">The instance is dropped: open the ledger again.</exception>
     /// <exception cref="ReplicationException">The state cannot be read, or cannot be trusted.</exception>
     public async Task CompleteAsync()
     {
@@ -119,13 +126,13 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         }
         catch (QuorumUnavailableException)
         {
-            // The blobs of a superseded head may have been collected: then this memory has to be dropped, or it would never be whole.
+            // If the head is outdated, its blobs may have been collected, and every retry would fail. The confirmation then drops the instance.
             await ConfirmAsync(CancellationToken.None);
             throw;
         }
     }
 
-    /// <summary>The state as it was after the entry at <paramref name="sequence"/>, read back from the history.</summary>
+    /// <summary>Replays the history, and returns the state after the entry at <paramref name="sequence"/>.</summary>
     /// <exception cref="ReplicationException">The history cannot be read, or cannot be trusted.</exception>
     public Task<TState> ReplayAsync(long sequence, CancellationToken cancellationToken)
     {
@@ -134,7 +141,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
             _settings, Blobs, head, () => new LedgerReplay<TState>(Blobs, head, _settings.Logger).RunAsync(sequence, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Adds up the entries above a sequence, oldest first.</summary>
+    /// <summary>Aggregates the entries after a sequence, oldest first.</summary>
     /// <inheritdoc cref="LedgerHistory.AggregateAsync"/>
     public Task<T> AggregateAsync<T>(long after, DateTimeOffset since, T seed, Func<T, Entry, T> next, CancellationToken cancellationToken)
     {
@@ -143,13 +150,13 @@ internal sealed class Ledger<TState> : IAsyncDisposable
             _settings, Blobs, head, () => LedgerHistory.AggregateAsync(Blobs, head, after, since, seed, next, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Writes a snapshot of <see cref="Committed"/> now, which the next commit names; one that fails is only logged.</summary>
+    /// <summary>Writes a snapshot of <see cref="Committed"/> now, which the next commit references. A failure is only logged.</summary>
     public Task SnapshotAsync() => _upkeep.SnapshotNowAsync(Committed, Head);
 
-    /// <summary>Lets commits, folds and laggards finish, for a bounded time.</summary>
+    /// <summary>Waits for commits, upkeep and lagging replicas, for at most <paramref name="timeout"/> in each step.</summary>
     public Task FlushAsync(TimeSpan timeout) => FlushAsync(Task.WhenAll(_pump.Idle, _upkeep.WhenIdleAsync()), timeout);
 
-    /// <summary>The same before the ledger is closed: also commits the results of upkeep, which would be garbage otherwise.</summary>
+    /// <summary>Flushes before the ledger is closed. Also commits the results of upkeep, which would otherwise become garbage.</summary>
     public Task FinishAsync(TimeSpan timeout)
     {
         return FlushAsync(RunAsync(), timeout);
@@ -164,7 +171,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <inheritdoc cref="IdleUpkeep.Pending"/>
     public Task WhenUpkeepEndsAsync() => _pump.IdleUpkeep.Pending;
 
-    /// <summary>Ends the leadership and drops the memory.</summary>
+    /// <summary>Ends the leadership and drops the instance.</summary>
     public async ValueTask DisposeAsync()
     {
         await _pump.CloseAsync();
@@ -188,8 +195,8 @@ internal sealed class Ledger<TState> : IAsyncDisposable
             settings, blobs, head, () => known is null ? replay.RunAsync(cancellationToken) : replay.RunAsync(known, cancellationToken), cancellationToken);
     }
 
-    // Whatever fails here fails again, with its proper handling, when the current head is replayed.
-    private static async Task<LedgerMemory<TState>?> TryLoadAsync(
+    // Failures are ignored: one that matters recurs, and is handled, when the current head is replayed.
+    private static async Task<LedgerMemory<TState>?> TryPreloadAsync(
         LedgerSettings settings, LedgerBlobs blobs, LedgerHead earlier, bool mayBePartial, CancellationToken cancellationToken)
     {
         try
@@ -209,7 +216,7 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         var reading = heads.OpenAsync(forWriting: opening.Leads, cancellationToken);
         if (opening.Earlier is not { } earlier)
             return (await reading, opening.Known);
-        var loading = TryLoadAsync(settings, blobs, earlier, opening.MayBePartial, cancellationToken);
+        var loading = TryPreloadAsync(settings, blobs, earlier, opening.MayBePartial, cancellationToken);
         await Task.WhenAll(reading, loading);
         return (await reading, await loading);
     }

@@ -6,20 +6,29 @@ using OrleansPim.Replication.Register;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>That one ledger exists, recorded apart from the ledger: tells one that is lost from one that never was.</summary>
+/// <summary>The register that records that a ledger exists. It is stored apart from the ledger, and so distinguishes a lost ledger from a new one.</summary>
+/// <remarks>
+/// <para>Invariants:</para>
+/// <para>1. The stage only advances: None, Provisioning, Active. Each write is made as the leader, after the stage was read.</para>
+/// <para>2. Active is recorded only for a ledger that has, or may have had, a committed entry. So Active without a head means lost, never new.</para>
+/// <para>
+/// 3. A note never replaces a newer one. The <i>note</i> is a small extract of the ledger's state, for scans that do not open each ledger. The writer reads the
+/// ledger after it acquired this register, so any writer that read the ledger earlier is fenced.
+/// </para>
+/// </remarks>
 internal sealed class LedgerExistence(LedgerSettings settings, LedgerId ledger)
 {
-    /// <summary>How often a note is found anew because somebody else wrote the record meanwhile.</summary>
-    private const int MaximumNotes = 3;
+    /// <summary>The maximum number of attempts to write a note while other writers fence this one.</summary>
+    private const int MaximumNoteAttempts = 3;
 
     private readonly RegisterName _name = new LedgerKeys(ledger).Existence;
 
-    /// <summary>What the register holds.</summary>
-    /// <param name="ledger">Which ledger.</param>
-    /// <param name="stage">How far its creation has come.</param>
-    /// <param name="time">A label: since when.</param>
-    /// <param name="writerRelease">The release that says so; empty where nobody could tell.</param>
-    /// <param name="note">See <see cref="NoteAsync"/>; <see langword="null"/> if it is not known.</param>
+    /// <summary>Serializes the register's value.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="stage">The stage of its creation.</param>
+    /// <param name="time">The time of the write, for information only.</param>
+    /// <param name="writerRelease">The writer's software version; empty if it is unknown.</param>
+    /// <param name="note">The note; <see langword="null"/> if it is unknown.</param>
     public static byte[] Write(LedgerId ledger, ExistenceStage stage, DateTimeOffset time, string writerRelease, ByteString? note = null)
     {
         var record = new ExistenceRecord { LedgerId = ledger.Value, Stage = stage, TimeUnixMs = time.ToUnixTimeMilliseconds(), WriterRelease = writerRelease };
@@ -28,16 +37,16 @@ internal sealed class LedgerExistence(LedgerSettings settings, LedgerId ledger)
         return BlobFrame.Write(BlobKind.Existence, record);
     }
 
-    /// <summary>How far the creation of the ledger has come, linearizably.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Reads the stage linearizably.</summary>
+    /// <exception cref="ReplicationException">The stage cannot be determined now.</exception>
     public async Task<ExistenceStage> ReadAsync(CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(_name);
         return StageOf(await register.ReadAsync(cancellationToken));
     }
 
-    /// <summary>The same with the note, which is <see langword="null"/> where only the ledger can tell.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Reads the stage and the note linearizably. If the note is <see langword="null"/>, the caller must open the ledger instead.</summary>
+    /// <exception cref="ReplicationException">The stage cannot be determined now.</exception>
     public async Task<(ExistenceStage Stage, ByteString? Note)> ReadNoteAsync(CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(_name);
@@ -45,11 +54,11 @@ internal sealed class LedgerExistence(LedgerSettings settings, LedgerId ledger)
         return (StageOf(value), NoteOf(value));
     }
 
-    /// <summary>Records that a ledger exists which has its first entry, with what its owner tells those who look at all ledgers without opening them.</summary>
-    /// <param name="find">Reads the ledger linearizably. It is called while this leads the record, so no note takes the place of a newer one.</param>
+    /// <summary>Records the stage Active and the current note, for a ledger that has its first entry.</summary>
+    /// <param name="find">Reads the ledger linearizably and returns the note. It is called while this instance leads the register (invariant 3).</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The note that is recorded.</returns>
-    /// <exception cref="ReplicationException">It is recorded or not; record it again.</exception>
+    /// <returns>The recorded note.</returns>
+    /// <exception cref="ReplicationException">The write may or may not have committed; repeat the call.</exception>
     public async Task<ByteString> NoteAsync(Func<Task<ByteString>> find, CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(_name);
@@ -60,59 +69,59 @@ internal sealed class LedgerExistence(LedgerSettings settings, LedgerId ledger)
             try
             {
                 if (note != recorded)
-                    await WriteAsync(register, ExistenceStage.Active, note, cancellationToken);
+                    await CommitAndFlushAsync(register, ExistenceStage.Active, note, cancellationToken);
                 return note;
             }
-            catch (FencedException) when (attempt < MaximumNotes)
+            catch (FencedException) when (attempt < MaximumNoteAttempts)
             {
-                // Surely not done: whoever came between may have read the ledger earlier or later.
+                // The write had no effect. The other writer's note may be older or newer, so the ledger is read again.
             }
         }
     }
 
-    /// <summary>For whoever makes the ledger.</summary>
+    /// <summary>Returns the object with which the creator of the ledger records both stages.</summary>
     public Creation NewCreation() => new(this, settings.NewRegister(_name));
 
-    /// <summary>Records that the creation has come so far; never takes a stage back.</summary>
-    /// <returns>The stage that it has come to, by this call or before.</returns>
-    /// <exception cref="ReplicationException">It is recorded or not; record it again.</exception>
+    /// <summary>Advances the stage to at least <paramref name="stage"/>.</summary>
+    /// <returns>The resulting stage, which may be higher than the requested one.</returns>
+    /// <exception cref="ReplicationException">The write may or may not have committed; repeat the call.</exception>
     public async Task<ExistenceStage> ReachAsync(ExistenceStage stage, CancellationToken cancellationToken)
     {
         await using var register = settings.NewRegister(_name);
         var reached = StageOf(await AcquireAsync(register, stage, cancellationToken));
         if (reached >= stage)
             return reached;
-        await WriteAsync(register, stage, note: null, cancellationToken);
+        await CommitAndFlushAsync(register, stage, note: null, cancellationToken);
         return stage;
     }
 
-    /// <summary>For a person who gives up what the regions cannot tell any more: what is left says whether the ledger exists.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Decides an undecided register (rule V2e) from its remaining records. Only for an operator's acceptance of data loss.</summary>
+    /// <exception cref="ReplicationException">The register cannot be decided now.</exception>
     public async Task DecideAsync(CancellationToken cancellationToken)
     {
         if (!await IsUndecidedAsync(cancellationToken))
             return;
         await using var register = settings.NewRegister(_name);
 
-        // Where nothing is left, there was something all the same: whose head is gone too is lost, and not new.
+        // No record remains, but an undecided register may have had a value. With Active, a missing head counts as lost and not as new (invariant 2).
         if (await register.AcquireAfterLossAsync(cancellationToken) is null)
-            await WriteAsync(register, ExistenceStage.Active, note: null, cancellationToken);
+            await CommitAndFlushAsync(register, ExistenceStage.Active, note: null, cancellationToken);
     }
 
-    /// <summary>Records once more that a ledger exists which is there, where the regions cannot tell that any more.</summary>
-    /// <remarks>Nobody asks for it while there is a head, so nobody else would notice.</remarks>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Records the stage Active again if the register is undecided. The caller must have found the ledger's head.</summary>
+    /// <remarks>Opening a ledger that has a head does not read this register, so the damage would otherwise go unnoticed.</remarks>
+    /// <exception cref="ReplicationException">The register cannot be read or written now.</exception>
     public async Task KeepAsync(CancellationToken cancellationToken)
     {
         if (await IsUndecidedAsync(cancellationToken))
             await ReachAsync(ExistenceStage.Active, cancellationToken);
     }
 
-    private async Task WriteAsync(QuorumRegister register, ExistenceStage stage, ByteString? note, CancellationToken cancellationToken)
+    private async Task CommitAndFlushAsync(QuorumRegister register, ExistenceStage stage, ByteString? note, CancellationToken cancellationToken)
     {
         await CommitAsync(register, stage, note, cancellationToken);
 
-        // Seldom written, so there is time to bring it to every region before the proposer goes away.
+        // Writes are rare, so the proposer can afford to wait for all regions before it is disposed.
         await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
     }
 
@@ -132,7 +141,7 @@ internal sealed class LedgerExistence(LedgerSettings settings, LedgerId ledger)
         }
     }
 
-    // Where the regions cannot tell what was recorded, nothing is lost with it that says more than the last stage.
+    // A writer of Active may accept the loss of the last value without an operator, because no lost value can have a higher stage.
     private static async Task<RegisterValue?> AcquireAsync(QuorumRegister register, ExistenceStage stage, CancellationToken cancellationToken) =>
         stage == ExistenceStage.Active ? await register.AcquireAfterLossAsync(cancellationToken) : await register.AcquireAsync(cancellationToken);
 
@@ -148,12 +157,12 @@ internal sealed class LedgerExistence(LedgerSettings settings, LedgerId ledger)
             : throw new CorruptReplicasException($"The existence record of ledger {ledger} belongs to another ledger or has no stage.");
     }
 
-    /// <summary>Records both stages of a creation with one proposer, which needs no read and no promise before the second.</summary>
+    /// <summary>Records both stages of a creation under one leadership, so the second write needs no read and no promise.</summary>
     internal sealed class Creation(LedgerExistence existence, QuorumRegister register) : IAsyncDisposable
     {
-        /// <summary>Records that a creation has begun.</summary>
-        /// <returns><see langword="false"/> if the ledger exists already.</returns>
-        /// <exception cref="ReplicationException">It is recorded or not; record it again.</exception>
+        /// <summary>Records the stage Provisioning, unless it was already reached.</summary>
+        /// <returns><see langword="false"/> if the ledger is already Active.</returns>
+        /// <exception cref="ReplicationException">The write may or may not have committed; repeat the call.</exception>
         public async Task<bool> BeginAsync(CancellationToken cancellationToken)
         {
             var reached = existence.StageOf(await register.AcquireAsync(cancellationToken));
@@ -162,27 +171,27 @@ internal sealed class LedgerExistence(LedgerSettings settings, LedgerId ledger)
             return reached <= ExistenceStage.Provisioning;
         }
 
-        /// <summary>Records that the ledger exists, which has its first entry, unless somebody else has done so.</summary>
-        /// <param name="note">What the ledger said after <see cref="BeginAsync"/>.</param>
+        /// <summary>Records the stage Active, unless another writer has done so. The ledger must have its first entry.</summary>
+        /// <param name="note">The note, read from the ledger after <see cref="BeginAsync"/> (invariant 3).</param>
         /// <param name="cancellationToken">Stops the wait.</param>
-        /// <exception cref="ReplicationException">It is recorded or not; record it again.</exception>
+        /// <exception cref="ReplicationException">The write may or may not have committed; repeat the call.</exception>
         public async Task CompleteAsync(ByteString note, CancellationToken cancellationToken)
         {
             try
             {
                 if (register.IsLeader)
                 {
-                    await existence.WriteAsync(register, ExistenceStage.Active, note, cancellationToken);
+                    await existence.CommitAndFlushAsync(register, ExistenceStage.Active, note, cancellationToken);
                     return;
                 }
             }
             catch (FencedException)
             {
-                // Surely not done: what is there now decides.
+                // The write had no effect. Acquire again, and write only below Active, where no note exists that this one could replace.
             }
 
             if (existence.StageOf(await AcquireAsync(register, ExistenceStage.Active, cancellationToken)) < ExistenceStage.Active)
-                await existence.WriteAsync(register, ExistenceStage.Active, note, cancellationToken);
+                await existence.CommitAndFlushAsync(register, ExistenceStage.Active, note, cancellationToken);
         }
 
         /// <inheritdoc/>

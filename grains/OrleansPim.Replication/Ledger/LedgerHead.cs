@@ -8,38 +8,43 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>The value of the head register: where the ledger stands, what it consists of, and its newest entries. Immutable.</summary>
-/// <remarks>Wraps the stored message itself, so that fields of a newer release survive a rewrite by this one.</remarks>
+/// <summary>The value of the head register: the ledger's position, its references to older blobs, and its newest entries. Immutable.</summary>
+/// <remarks>
+/// <para>Invariants, both checked by <see cref="Read"/>:</para>
+/// <para>1. The tail continues the segments without a gap: <c>TailStart = Segments[^1].LastSequence + 1</c>, or 1 without segments.</para>
+/// <para>2. No blob is in both <see cref="DirectNames"/> and <see cref="Condemned"/>. <see cref="Write"/> checks this too.</para>
+/// <para>The class wraps the stored message itself, so fields of a newer software version survive a rewrite by this one.</para>
+/// </remarks>
 internal sealed class LedgerHead
 {
-    /// <summary>The longest head, in bytes: a commit is one conditional write of at most so much per region.</summary>
+    /// <summary>The maximum length of a head, in bytes. It bounds a commit's one conditional write to each region.</summary>
     public const int MaximumLength = 64 * 1024;
 
-    /// <summary>How many snapshots the head names; the newest opens the ledger, the others are its spares and reach into the past.</summary>
+    /// <summary>The maximum number of snapshots. The newest is used to open the ledger; the others are fallbacks, and serve past states.</summary>
     public const int MaximumSnapshots = 8;
 
-    /// <summary>How many single moments before the <see cref="Beginning"/> the head names.</summary>
+    /// <summary>The maximum number of <see cref="Moments"/>.</summary>
     public const int MaximumMoments = 14;
 
-    /// <summary>Room that the fields beside the tail may grow by in one commit, in bytes.</summary>
+    /// <summary>The bytes by which the fields other than the tail may grow in one commit.</summary>
     public const int Reserve = 256;
 
-    /// <summary>What one entry in the tail costs beyond its own bytes.</summary>
+    /// <summary>The bytes that an entry takes in the tail beyond its own length.</summary>
     public const int EntryOverhead = 6;
 
-    /// <summary>The longest summary, in bytes.</summary>
+    /// <summary>The maximum length of a summary, in bytes.</summary>
     public const int MaximumSummaryLength = 8 * 1024;
 
-    /// <summary>The same until the upgrade is finalized: version 0.2 never removes a summary, and must still find room for the longest entry.</summary>
+    /// <summary>The limit until the upgrade is finalized: version 0.2 never removes a summary, and must still find space for the longest entry.</summary>
     public const int MaximumSummaryLengthBeforeFinalizing = 3 * 1024;
 
-    /// <summary>What a summary costs beyond its content, in bytes at most.</summary>
+    /// <summary>An upper bound of the bytes that a summary takes beyond its content.</summary>
     public const int SummaryOverhead = 64;
 
-    /// <summary>No snapshot is longer, in bytes with its chunks: 1 TiB.</summary>
+    /// <summary>The maximum length of a snapshot with its chunks, in bytes: 1 TiB.</summary>
     private const long MaximumSnapshotLength = 1L << 40;
 
-    private static readonly HashSet<BlobKey> Nothing = [];
+    private static readonly HashSet<BlobKey> NoBlobs = [];
 
     private readonly HeadRecord _record;
 
@@ -59,38 +64,36 @@ internal sealed class LedgerHead
 
     public string WriterRelease => _record.WriterRelease;
 
-    /// <summary>Oldest first.</summary>
+    /// <summary>The snapshots, oldest first.</summary>
     public IReadOnlyList<SnapshotReference> Snapshots => _record.Snapshots;
 
-    /// <summary>Oldest first; together with <see cref="Tail"/> without a gap.</summary>
+    /// <summary>The newest segments, oldest first.</summary>
     public IReadOnlyList<SegmentReference> Segments => _record.Segments;
 
-    /// <summary>What the history begins with once its oldest part was given up; <see langword="null"/> if it is whole.</summary>
-    /// <remarks>A release that does not know of it may have dropped the snapshot that was the first; then the history begins with the next.</remarks>
+    /// <summary>The snapshot with which a truncated history begins; <see langword="null"/> if the history is complete.</summary>
+    /// <remarks>A software version that does not know truncation may have dropped that snapshot. The history then begins with the next one.</remarks>
     public SnapshotReference? Beginning => _record.BeginsWithSnapshot ? Snapshots[0] : null;
 
-    /// <summary>States before the <see cref="Beginning"/> that are left of the history which was given up, oldest first.</summary>
+    /// <summary>Snapshots of single states before <see cref="Beginning"/> that a truncation kept, oldest first.</summary>
     public IReadOnlyList<SnapshotReference> Moments => _record.Moments;
 
-    /// <summary>Names segments older than <see cref="Segments"/>; <see langword="null"/> if there are none.</summary>
+    /// <summary>The index of the segments before <see cref="Segments"/>; <see langword="null"/> if there are none.</summary>
     public SegmentIndexReference? Index => _record.Index;
 
     /// <summary>The newest entries, oldest first.</summary>
     public IReadOnlyList<ByteString> Tail => _record.Tail;
 
-    /// <summary>
-    /// Blobs that nothing names and that may be deleted at any moment, late deletions included: whoever names one of them writes it
-    /// anew first, on a quorum, and takes it off this list with the same commit.
-    /// </summary>
+    /// <summary>The blobs that the garbage collector may delete at any moment, also by a delete that arrives late.</summary>
+    /// <remarks>A writer must renew such a blob before it references it (rule G3 of <c>GarbageCollector</c>).</remarks>
     public IReadOnlySet<BlobKey> Condemned { get; }
 
-    /// <summary>How often blobs were condemned: what was seen to be there before the last time may be gone.</summary>
+    /// <summary>The number of condemnations so far. A blob that was seen before the latest one may have been deleted (rule G4).</summary>
     public long Condemnations => _record.Condemnations;
 
-    /// <summary>A label: when those that are condemned were condemned first.</summary>
+    /// <summary>The start of the grace period of <see cref="Condemned"/>. Safety does not depend on it.</summary>
     public DateTimeOffset CondemnedAt => DateTimeOffset.FromUnixTimeMilliseconds(_record.CondemnedUnixMs);
 
-    /// <summary>What the tail adds to the head, in bytes.</summary>
+    /// <summary>The bytes that the tail takes in the head.</summary>
     public int TailLength { get; }
 
     /// <summary>The sequence of the tail's first entry; one above <see cref="Sequence"/> when the tail is empty.</summary>
@@ -106,27 +109,27 @@ internal sealed class LedgerHead
         }
     }
 
-    /// <summary>How many bytes an opening reads, uncompressed: the newest snapshot and the entries after it.</summary>
+    /// <summary>The uncompressed bytes that opening the ledger reads: the newest snapshot and the entries after it.</summary>
     public long LoadLength => (Snapshots.Count > 0 ? Snapshots[^1].Length : 0) + ReplayLength;
 
-    /// <summary>The same for an opening that leaves the deferred records out.</summary>
+    /// <summary><see cref="LoadLength"/> without the snapshot's deferred records.</summary>
     public long PartialLoadLength => LoadLength - (Snapshots is [.., var newest] ? Math.Clamp(newest.DeferredLength, 0, newest.Length) : 0);
 
     /// <summary>The summary of the state at this head; <see langword="null"/> if there is none, or if it belongs to another entry (rule S1).</summary>
     public ByteString? Summary =>
         _record.Summary is { } summary && summary.Sequence == _record.Sequence && summary.LastHash == _record.LastHash ? summary.Content : null;
 
-    /// <summary>Before the first entry.</summary>
+    /// <summary>Creates the head of a ledger without entries.</summary>
     public static LedgerHead Empty(LedgerId ledger) => new(new HeadRecord
     {
         LedgerId = ledger.Value,
         LastHash = Entry.Origin(ledger).ToByteString(),
     });
 
-    /// <summary>After entries that lie in segments already.</summary>
-    /// <param name="ledger">Which ledger.</param>
-    /// <param name="index">Names the older segments; <see langword="null"/> if there are none.</param>
-    /// <param name="segments">The newest ones, oldest first; at least one.</param>
+    /// <summary>Creates a head for entries that are all stored in segments already.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="index">The index of the older segments; <see langword="null"/> if there are none.</param>
+    /// <param name="segments">The newest segments, oldest first; at least one.</param>
     public static LedgerHead After(LedgerId ledger, SegmentIndexReference? index, IReadOnlyList<SegmentReference> segments) => new(new HeadRecord
     {
         LedgerId = ledger.Value,
@@ -136,7 +139,8 @@ internal sealed class LedgerHead
         Segments = { segments },
     });
 
-    /// <exception cref="CorruptReplicasException">Not a head of this ledger, or one that contradicts itself.</exception>
+    /// <summary>Parses and validates a head.</summary>
+    /// <exception cref="CorruptReplicasException">The payload is not a head of this ledger, or is inconsistent.</exception>
     public static LedgerHead Read(LedgerId ledger, ReadOnlyMemory<byte> payload)
     {
         var record = BlobFrame.Read(BlobKind.Head, HeadRecord.Parser, payload);
@@ -152,28 +156,29 @@ internal sealed class LedgerHead
             : throw new CorruptReplicasException($"The tail of ledger {ledger} starts at entry {head.TailStart}, but its segments end at entry {before}.");
     }
 
-    // What is computed from these numbers must not overflow, and a gap between segments is known before they are read.
+    // Bounds the numbers so that sums of them cannot overflow, and finds a gap between segments before they are read.
     private static void EnsureReferences(LedgerId ledger, HeadRecord record)
     {
-        var isRight = record.Sequence >= record.Tail.Count
+        var isValid = record.Sequence >= record.Tail.Count
             && (record.Index is null || record.Index.LastSequence >= 0)
             && (record.Snapshots.Count > 0 || !record.BeginsWithSnapshot)
             && record is { Condemnations: >= 0, Condemned.Count: <= CondemnedBlobs.Maximum, CondemnedUnixMs: >= Entry.EarliestTime and <= Entry.LatestTime }
             && record.Snapshots.Concat(record.Moments).All(snapshot => snapshot.Sequence > 0 && snapshot.Length is >= 0 and <= MaximumSnapshotLength);
-        for (var index = 0; isRight && index < record.Segments.Count; index++)
+        for (var index = 0; isValid && index < record.Segments.Count; index++)
         {
             var segment = record.Segments[index];
-            isRight = segment.FirstSequence > 0
+            isValid = segment.FirstSequence > 0
                 && segment.LastSequence >= segment.FirstSequence
                 && segment.Length is > 0 and <= IRegionStore.MaximumContentLength
                 && (index == 0 || segment.FirstSequence == record.Segments[index - 1].LastSequence + 1);
         }
 
-        if (!isRight)
+        if (!isValid)
             throw new CorruptReplicasException($"The head of ledger {ledger} has invalid segment or snapshot references.");
     }
 
-    /// <exception cref="InvalidOperationException">It names what it condemns.</exception>
+    /// <summary>Serializes the head.</summary>
+    /// <exception cref="InvalidOperationException">The head references a blob that it condemns.</exception>
     public byte[] Write()
     {
         if (Condemned.Count > 0 && DirectNames().FirstOrDefault(Condemned.Contains) is { Value.Length: > 0 } named)
@@ -182,13 +187,13 @@ internal sealed class LedgerHead
             BlobKind.Head, _record, _record.Condemnations > 0 ? BlobFrame.MinimumReaderOfCondemned : BlobFrame.MinimumReader);
     }
 
-    /// <summary>The length that <see cref="Write"/> would have.</summary>
+    /// <summary>The length of the result of <see cref="Write"/>.</summary>
     public int CalculateLength() => BlobFrame.Length + _record.CalculateSize();
 
-    /// <summary>How many bytes of entries and summary the next head has room for.</summary>
+    /// <summary>The bytes of entries and summary that fit into the next head.</summary>
     public int CalculateRoom() => MaximumLength - Reserve - CalculateLength() + (_record.Summary?.Content.Length ?? 0);
 
-    /// <summary>How long a summary may be, given the room that a head has left.</summary>
+    /// <summary>The maximum length of a summary, given the free bytes of a head.</summary>
     public static int SummaryRoomOf(int room, RegionSet regions) =>
         Math.Min(room - SummaryOverhead, regions.IsUpgradeFinalized ? MaximumSummaryLength : MaximumSummaryLengthBeforeFinalizing);
 
@@ -208,7 +213,7 @@ internal sealed class LedgerHead
         return new LedgerHead(next);
     }
 
-    /// <summary>The part of this head that immutable blobs hold: it ends at the newest segment or snapshot. For reading only, never written.</summary>
+    /// <summary>The part of this head that is stored in immutable blobs, up to the newest segment or snapshot. The result must never be committed.</summary>
     /// <returns><see langword="null"/> if all entries are in the tail.</returns>
     public LedgerHead? WithoutTail()
     {
@@ -241,9 +246,9 @@ internal sealed class LedgerHead
         return new LedgerHead(next);
     }
 
-    /// <summary>This head with another list of condemned blobs in place of the one before.</summary>
-    /// <param name="blobs">At most <see cref="CondemnedBlobs.Maximum"/>.</param>
-    /// <param name="since">A label: when they were condemned first.</param>
+    /// <summary>The condemnation that follows this head: it replaces <see cref="Condemned"/> and increments <see cref="Condemnations"/>.</summary>
+    /// <param name="blobs">The new list, of at most <see cref="CondemnedBlobs.Maximum"/> blobs.</param>
+    /// <param name="since">The start of the grace period.</param>
     public LedgerHead Condemning(IEnumerable<BlobKey> blobs, DateTimeOffset since)
     {
         var next = _record.Share();
@@ -254,7 +259,7 @@ internal sealed class LedgerHead
         return new LedgerHead(next);
     }
 
-    /// <summary>This head without condemned blobs that were written anew.</summary>
+    /// <summary>This head with the given blobs, which the caller has renewed, taken off the condemned list (rule G3).</summary>
     public LedgerHead Sparing(IReadOnlySet<BlobKey> blobs)
     {
         var next = _record.Share();
@@ -276,10 +281,10 @@ internal sealed class LedgerHead
     }
 
     /// <summary>This head without the history before a snapshot.</summary>
-    /// <param name="beginning">Of an entry that has left the tail.</param>
-    /// <param name="index">Names the segments after it that are not in the next list.</param>
+    /// <param name="beginning">The snapshot, of an entry that is no longer in the tail.</param>
+    /// <param name="index">The index of the segments between the snapshot and <paramref name="segments"/>.</param>
     /// <param name="segments">The newest segments, up to the tail; at least one.</param>
-    /// <param name="moments">What is left of the history before it, oldest first; only the newest are taken.</param>
+    /// <param name="moments">The earlier states to keep, oldest first. Only the newest <see cref="MaximumMoments"/> are kept.</param>
     public LedgerHead BeginningWith(
         SnapshotReference beginning, SegmentIndexReference? index, IEnumerable<SegmentReference> segments, IEnumerable<SnapshotReference> moments)
     {
@@ -304,7 +309,7 @@ internal sealed class LedgerHead
         return new LedgerHead(next);
     }
 
-    /// <summary>The blobs that the head names itself: without what its index or a snapshot's chunks name.</summary>
+    /// <summary>The blobs that the head references directly, as opposed to through an index, a snapshot or an entry.</summary>
     public IEnumerable<BlobKey> DirectNames()
     {
         var keys = new LedgerKeys(new LedgerId(_record.LedgerId));
@@ -316,7 +321,7 @@ internal sealed class LedgerHead
     private static HashSet<BlobKey> ReadCondemned(HeadRecord record)
     {
         if (record.Condemned.Count == 0)
-            return Nothing;
+            return NoBlobs;
         var keys = new LedgerKeys(new LedgerId(record.LedgerId));
         return [.. record.Condemned.Select(blob => CondemnedBlobs.ToKey(keys, blob))];
     }

@@ -4,7 +4,8 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>What every region holds of one ledger's immutable blobs, with versions.</summary>
+/// <summary>The copies of one ledger's immutable blobs in all N regions, with their versions.</summary>
+/// <remarks>A listing is complete or fails, because the garbage collector's rule G2 takes a blob's absence from it as proof that no copy exists.</remarks>
 internal sealed class LedgerListing
 {
     private readonly Dictionary<Region, Dictionary<BlobKey, BlobInfo>> _regions = [];
@@ -13,15 +14,15 @@ internal sealed class LedgerListing
     {
     }
 
-    /// <summary>Everything that any region holds, with the length of the longest copy.</summary>
+    /// <summary>The blobs that at least one region stores, each with the length of its longest copy.</summary>
     public IReadOnlyDictionary<BlobKey, long> Blobs => _regions.Values.SelectMany(region => region.Values)
         .GroupBy(blob => blob.Key).ToDictionary(blob => blob.Key, blob => blob.Max(copy => copy.Length));
 
-    /// <summary>Each region with what it holds.</summary>
+    /// <summary>The copies in each region.</summary>
     public IEnumerable<KeyValuePair<Region, Dictionary<BlobKey, BlobInfo>>> Regions => _regions;
 
-    /// <summary>Lists all of them.</summary>
-    /// <exception cref="QuorumUnavailableException">A region cannot be listed now, or has no vote: what it holds cannot be told.</exception>
+    /// <summary>Lists all regions.</summary>
+    /// <exception cref="QuorumUnavailableException">A region cannot be listed or has no vote, so its contents are unknown.</exception>
     public static async Task<LedgerListing> ReadAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken)
     {
         var listing = new LedgerListing();
@@ -37,8 +38,8 @@ internal sealed class LedgerListing
         return listing;
     }
 
-    /// <summary>Lists the immutable blobs that one region holds under a prefix, page by page; what else lies there is nobody's.</summary>
-    /// <exception cref="QuorumUnavailableException">It cannot be listed now.</exception>
+    /// <summary>Adds the immutable blobs that one region stores under a prefix to <paramref name="blobs"/>. Other keys are strays, and are ignored.</summary>
+    /// <exception cref="QuorumUnavailableException">The region cannot be listed now.</exception>
     public static async Task ReadAsync(
         LedgerSettings settings, Region region, string prefix, Dictionary<BlobKey, BlobInfo> blobs, CancellationToken cancellationToken)
     {
@@ -53,8 +54,8 @@ internal sealed class LedgerListing
         while (after is not null);
     }
 
-    /// <summary>Lists one page of what a region holds under a prefix.</summary>
-    /// <exception cref="QuorumUnavailableException">It cannot be listed now.</exception>
+    /// <summary>Lists one page of a region's blobs under a prefix.</summary>
+    /// <exception cref="QuorumUnavailableException">The region cannot be listed now.</exception>
     public static async Task<BlobPage> ReadPageAsync(
         LedgerSettings settings, Region region, string prefix, BlobKey? after, CancellationToken cancellationToken)
     {

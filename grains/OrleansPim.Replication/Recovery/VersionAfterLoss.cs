@@ -6,25 +6,29 @@ using OrleansPim.Replication.Repair.Standing;
 
 namespace OrleansPim.Replication.Recovery;
 
-/// <summary>Has whatever follows a loss outrank all that was before it, also what a region holds that is silent now and returns later (rule B6).</summary>
+/// <summary>
+/// Makes every write after a data loss outrank all earlier ones, including those in a region that is unreachable now and returns later (rule B6).
+/// </summary>
 /// <remarks>
-/// The highest ballot wins, and those who knew it may be lost or silent. But every quorum knows the newest version of the configuration, and leaders begin above the
-/// ballots of all versions before the one that followed the last loss. So such a version is chosen first, and whoever leads a register from then on outranks them all.
+/// <para>The highest ballot wins, but the stores that know the highest ballot may be lost or unreachable. The argument therefore uses the configuration:</para>
+/// <para>1. Before a register continues after a loss, this class raises the configuration's version by <see cref="ClusterRecovery.VersionMargin"/>.</para>
+/// <para>2. Every quorum knows the newest version of the configuration.</para>
+/// <para>3. A leader that knows the raised version starts above its <see cref="Ballot.FloorOf"/>, which exceeds the ballots of all earlier versions.</para>
 /// </remarks>
 internal static class VersionAfterLoss
 {
-    /// <summary>Chooses one before a ledger goes on from less than it may have had, or begins anew.</summary>
-    /// <exception cref="ReplicationException">It cannot be told whether one was chosen: nothing may be written yet.</exception>
+    /// <summary>Raises the version. Call this before a ledger continues from a possibly incomplete history, or is created again.</summary>
+    /// <exception cref="ReplicationException">It is unknown whether the version was raised, so the caller must not write yet.</exception>
     public static async Task ChooseAsync(LedgerSettings settings, CancellationToken cancellationToken)
     {
-        // Without a configuration nobody but a test has regions that vote.
+        // Only tests have voting regions without a configuration.
         var (regions, known) = (settings.Regions, settings.Regions.Version);
         if (known == 0)
             return;
         await regions.Losses.TakeAsync(cancellationToken);
         try
         {
-            // Many are given up at once after a disaster: a version that was chosen since this was asked for is as good.
+            // After a disaster, many losses are accepted at once. A raise that happened since this call began serves this caller too.
             if (regions.Version < known + ClusterRecovery.VersionMargin)
                 await ChangeAfterLossAsync(regions, settings.NewContext(), static before => before with { }, cancellationToken);
         }
@@ -34,22 +38,24 @@ internal static class VersionAfterLoss
         }
     }
 
-    /// <summary>Changes the configuration because of a loss.</summary>
-    /// <param name="regions">Of which a quorum votes.</param>
-    /// <param name="context">What the parts of repair share.</param>
-    /// <param name="change">Pure; the same object means that nothing has to be written.</param>
+    /// <summary>Changes the configuration and raises its version by the margin.</summary>
+    /// <param name="regions">The regions, of which a quorum must have a vote.</param>
+    /// <param name="context">The clock, ids and options.</param>
+    /// <param name="change">A pure function from the current configuration to the new one. If it returns its argument, nothing is written.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The configuration as it now is.</returns>
-    /// <exception cref="ReplicationException">It was not changed, or it cannot be told.</exception>
+    /// <returns>The resulting configuration.</returns>
+    /// <exception cref="ReplicationException">The change failed, or its outcome is unknown.</exception>
     public static Task<ClusterConfiguration> ChangeAfterLossAsync(
         RegionSet regions, RepairContext context, Func<ClusterConfiguration, ClusterConfiguration> change, CancellationToken cancellationToken) => ChangeAsync(
         regions,
         context,
-        before => change(before) is var after && ReferenceEquals(before, after) ? before : after with { Version = before.Version + ClusterRecovery.VersionMargin },
+        before => change(before) is var after && ReferenceEquals(before, after)
+            ? before
+            : after with { Version = before.Version + ClusterRecovery.VersionMargin },
         regions.Version + ClusterRecovery.VersionMargin,
         cancellationToken);
 
-    /// <summary>Changes the configuration without a loss.</summary>
+    /// <summary>Changes the configuration without the margin, because no data was lost.</summary>
     /// <inheritdoc cref="ChangeAfterLossAsync"/>
     public static Task<ClusterConfiguration> ChangeAsync(
         RegionSet regions, RepairContext context, Func<ClusterConfiguration, ClusterConfiguration> change, CancellationToken cancellationToken) =>
@@ -63,7 +69,7 @@ internal static class VersionAfterLoss
         var now = await register.ChangeAsync(
             before => before is null ? throw new CorruptReplicasException("The configuration is missing.") : change(before), outranked, cancellationToken);
 
-        // Not only with the next inspection: whoever asked may look, or write, at once.
+        // The caller may read or write at once, so the regions cannot wait for the next inspection to learn of the change.
         regions.Learn(now.Version);
         regions.Learn(now.Recovery);
         return now;

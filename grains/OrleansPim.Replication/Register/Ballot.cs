@@ -6,10 +6,10 @@ namespace OrleansPim.Replication.Register;
 /// <remarks>Source: Lamport, "Paxos Made Simple" (2001), section 2.2.</remarks>
 internal readonly record struct Ballot(long Round, ProposerId Proposer) : IComparable<Ballot>
 {
-    // A new leader in every second of a hundred years.
+    // More rounds than a new leader in every second for a hundred years would use.
     private const long LossMargin = 1L << 32;
 
-    // A loss raises the version of the configuration by a thousand, which is four times that.
+    // A loss raises the configuration's version by 1,000, which raises the floor by about four times LossMargin.
     private const long RoundsInVersion = 1L << 24;
 
     /// <summary>Below every ballot that a proposer may issue.</summary>
@@ -27,9 +27,10 @@ internal readonly record struct Ballot(long Round, ProposerId Proposer) : ICompa
     public static bool operator >=(Ballot left, Ballot right) => left.CompareTo(right) >= 0;
 
     /// <summary>
-    /// Above all that leaders had come to before a version of the configuration that was chosen after a loss: also above what nobody remembers who can be asked.
+    /// The floor for a configuration version that was chosen after a loss (rule B6). It is above all ballots of earlier versions, including those that only
+    /// unreachable stores remember.
     /// </summary>
-    /// <exception cref="OverflowException">No deployment comes to such a version.</exception>
+    /// <exception cref="OverflowException">The version is higher than any deployment can reach.</exception>
     public static Ballot FloorOf(long version) => new(checked(version * RoundsInVersion), default);
 
     /// <summary>The higher of two ballots.</summary>
@@ -39,7 +40,7 @@ internal readonly record struct Ballot(long Round, ProposerId Proposer) : ICompa
     /// <exception cref="OverflowException"><see cref="Round"/> is at its maximum.</exception>
     public Ballot Next(ProposerId proposer) => new(checked(Round + 1), proposer);
 
-    /// <summary>The same far above this one: above whatever leaders had come to of whom no store is left that remembers them.</summary>
+    /// <summary>A ballot of <paramref name="proposer"/> far above this one, and so above any ballot that only lost stores remembered.</summary>
     /// <exception cref="OverflowException"><see cref="Round"/> is near its maximum.</exception>
     public Ballot NextAfterLoss(ProposerId proposer) => new(checked(Round + LossMargin), proposer);
 
@@ -51,7 +52,7 @@ internal readonly record struct Ballot(long Round, ProposerId Proposer) : ICompa
     }
 }
 
-/// <summary>Names one acquisition of leadership: never used for a second one, not even by the same activation.</summary>
+/// <summary>Identifies one acquisition of leadership. It is never reused, not even by the same activation.</summary>
 /// <param name="Value">128 random bits; ordered as <see cref="Guid"/>.</param>
 internal readonly record struct ProposerId(Guid Value) : IComparable<ProposerId>
 {
@@ -60,8 +61,8 @@ internal readonly record struct ProposerId(Guid Value) : IComparable<ProposerId>
 }
 
 /// <summary>Orders the values that replicas have accepted: by ballot, then by version within one leader's run of writes.</summary>
-/// <param name="Ballot">Under which ballot it was accepted; zero for a record that only promises.</param>
-/// <param name="Version">Which value of the register, from 1; 0 for a record that only promises.</param>
+/// <param name="Ballot">The ballot under which the value was accepted; zero for a blank.</param>
+/// <param name="Version">The value's version, from 1; 0 for a blank.</param>
 internal readonly record struct AcceptedAt(Ballot Ballot, long Version) : IComparable<AcceptedAt>
 {
     /// <summary>Nothing accepted.</summary>

@@ -28,14 +28,14 @@ namespace OrleansPim.Replication.Register;
 /// </remarks>
 public sealed class QuorumRegister : IAsyncDisposable
 {
-    /// <summary>How often a read looks whether the others have what only one replica holds, before it brings it to them.</summary>
-    private const int MaximumLooks = 5;
+    /// <summary>The number of times a read checks whether a quorum has caught up with the newest record, before it writes that record itself.</summary>
+    private const int MaximumReadAttempts = 5;
 
-    private readonly AsyncLock _turn = new();
+    private readonly AsyncLock _operationLock = new();
     private readonly RegisterContext _context;
     private Leadership? _leadership;
 
-    // Whoever waited for a write that failed has waited for the stores already: the acquisition that follows it waits for the rest of their time.
+    // When the last write started, if it failed. The next acquisition counts its timeout from then, because the caller has already waited for the stores.
     private long? _failedWriteBegan;
 
     /// <summary>Initializes a new proposer for one register, without accessing any store.</summary>
@@ -61,7 +61,9 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// <summary>Gets the number of replicas that are missing this leader's latest value, or 0 if this instance is not the leader.</summary>
     public int Lagging => _leadership?.Lagging ?? 0;
 
-    /// <summary>What an acquisition waits for between its reads and its promises, so that many registers send theirs together; no order depends on it.</summary>
+    /// <summary>
+    /// Awaited between an acquisition's reads and its promises, so that many registers can send their promises together. Safety does not depend on it.
+    /// </summary>
     internal Func<Task>? BeforePromises { get; init; }
 
     /// <summary>Performs a linearizable read of the register. Nothing is written if the replicas agree.</summary>
@@ -71,7 +73,7 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
     public async ValueTask<RegisterValue?> ReadAsync(CancellationToken cancellationToken)
     {
-        await _turn.TakeAsync(cancellationToken);
+        await _operationLock.TakeAsync(cancellationToken);
         try
         {
             var quorum = _context.Regions.Quorum;
@@ -87,7 +89,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         }
         finally
         {
-            _turn.Release();
+            _operationLock.Release();
         }
     }
 
@@ -98,37 +100,37 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
     public async ValueTask<RegisterValue?> AcquireAsync(CancellationToken cancellationToken)
     {
-        await _turn.TakeAsync(cancellationToken);
+        await _operationLock.TakeAsync(cancellationToken);
         try
         {
             return (await LeadAsync(mustAccept: false, acceptsLoss: false, cancellationToken)).Adopted?.Value;
         }
         finally
         {
-            _turn.Release();
+            _operationLock.Release();
         }
     }
 
-    /// <summary>As <see cref="AcquireAsync"/>, and where the regions cannot tell what was chosen last, from the newest that is left in any of them.</summary>
+    /// <summary>Like <see cref="AcquireAsync"/>, but continues an undecided register (rule V2e) from the newest record that remains in any region.</summary>
     /// <remarks>
-    /// Only where a person gives up what may be missing then. Every region has to answer, since a silent one may know more; and the ballot is far above all that
-    /// is known, so that a record which is found again outranks nothing that follows.
+    /// This may lose the last acknowledged value, so it needs an operator's consent, or a caller that can reconstruct the value. All regions must respond,
+    /// because a silent one may have a newer record. The ballot is far above all known ones, so a record that reappears later cannot outrank new writes.
     /// </remarks>
     /// <inheritdoc cref="AcquireAsync"/>
     internal async ValueTask<RegisterValue?> AcquireAfterLossAsync(CancellationToken cancellationToken)
     {
-        await _turn.TakeAsync(cancellationToken);
+        await _operationLock.TakeAsync(cancellationToken);
         try
         {
             return (await LeadAsync(mustAccept: false, acceptsLoss: true, cancellationToken)).Adopted?.Value;
         }
         finally
         {
-            _turn.Release();
+            _operationLock.Release();
         }
     }
 
-    /// <summary>What <see cref="AcquireAfterLossAsync"/> would go on from; changes nothing.</summary>
+    /// <summary>Returns the value from which <see cref="AcquireAfterLossAsync"/> would continue, without writing.</summary>
     /// <inheritdoc cref="AcquireAfterLossAsync"/>
     internal async ValueTask<RegisterValue?> ReadRemainsAsync(CancellationToken cancellationToken)
     {
@@ -158,10 +160,10 @@ public sealed class QuorumRegister : IAsyncDisposable
     public ValueTask<long> WriteAsync(ReadOnlyMemory<byte> payload, Guid writeId, CancellationToken cancellationToken) =>
         WriteAboveAsync(payload, writeId, atLeast: 0, cancellationToken);
 
-    /// <summary>The same with a version that is not below a given one.</summary>
+    /// <summary>Like <see cref="WriteAsync"/>, with a version of at least <paramref name="atLeast"/>.</summary>
     internal async ValueTask<long> WriteAboveAsync(ReadOnlyMemory<byte> payload, Guid writeId, long atLeast, CancellationToken cancellationToken)
     {
-        await _turn.TakeAsync(cancellationToken);
+        await _operationLock.TakeAsync(cancellationToken);
         try
         {
             if (_leadership is not { IsAlive: true } leadership)
@@ -180,19 +182,19 @@ public sealed class QuorumRegister : IAsyncDisposable
         }
         finally
         {
-            _turn.Release();
+            _operationLock.Release();
         }
     }
 
-    /// <summary>Acquires and accepts the chosen value again under the new ballot, which brings it to laggards.</summary>
-    /// <remarks>A hole that is found only now becomes a blank now, and is filled by the next call (rule B4).</remarks>
+    /// <summary>Acquires the register and has the chosen value accepted again under the new ballot, which updates lagging replicas.</summary>
+    /// <remarks>A hole that this call finds first becomes a blank, and is filled by the next call (rule B4).</remarks>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The value that a quorum now holds, with the ballot under which it holds it; <see langword="null"/> if there is none.</returns>
-    /// <exception cref="QuorumUnavailableException">Too few replicas answer.</exception>
+    /// <returns>The record that a quorum now holds, with the new ballot; <see langword="null"/> if no value was chosen.</returns>
+    /// <exception cref="QuorumUnavailableException">Too few replicas responded.</exception>
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
     internal async ValueTask<RegisterRecord?> RepairAsync(CancellationToken cancellationToken)
     {
-        await _turn.TakeAsync(cancellationToken);
+        await _operationLock.TakeAsync(cancellationToken);
         try
         {
             var won = await LeadAsync(mustAccept: true, acceptsLoss: false, cancellationToken);
@@ -200,17 +202,17 @@ public sealed class QuorumRegister : IAsyncDisposable
         }
         finally
         {
-            _turn.Release();
+            _operationLock.Release();
         }
     }
 
-    /// <summary>Acquires, and accepts the value again only where a quorum of those who promised does not hold it yet.</summary>
-    /// <returns>The value that a quorum now holds, as it holds it, promised under a fresh ballot; <see langword="null"/> if there is none.</returns>
-    /// <exception cref="QuorumUnavailableException">Too few replicas answer.</exception>
+    /// <summary>Acquires the register. Has the value accepted again only if the promising replicas do not include a quorum that holds it.</summary>
+    /// <returns>The record that a quorum now holds, with its accepted ballot and the new promise; <see langword="null"/> if no value was chosen.</returns>
+    /// <exception cref="QuorumUnavailableException">Too few replicas responded.</exception>
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
     internal async ValueTask<RegisterRecord?> FenceAsync(CancellationToken cancellationToken)
     {
-        await _turn.TakeAsync(cancellationToken);
+        await _operationLock.TakeAsync(cancellationToken);
         try
         {
             var won = await LeadAsync(mustAccept: false, acceptsLoss: false, cancellationToken);
@@ -218,22 +220,22 @@ public sealed class QuorumRegister : IAsyncDisposable
         }
         finally
         {
-            _turn.Release();
+            _operationLock.Release();
         }
     }
 
-    /// <summary>As <see cref="RepairAsync"/>, and does what it can for every single replica.</summary>
+    /// <summary>Like <see cref="RepairAsync"/>, but also tries to update every replica beyond the quorum.</summary>
     /// <remarks>
-    /// A hole that was seen only after the value had been sent may be filled only after it was sent once more (rule B4).
+    /// If a replica still lags, the value is written once more: a hole may be filled only after a write that started after it was seen (rule B4).
     /// </remarks>
     /// <returns>Whether all replicas now have the value.</returns>
-    /// <exception cref="QuorumUnavailableException">Too few replicas answer.</exception>
+    /// <exception cref="QuorumUnavailableException">Too few replicas responded.</exception>
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
     internal async ValueTask<bool> HealAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         if (await RepairAsync(cancellationToken) is not { } value || await FlushAsync(patience))
             return true;
-        await _turn.TakeAsync(cancellationToken);
+        await _operationLock.TakeAsync(cancellationToken);
         try
         {
             if (_leadership is { IsAlive: true } leadership)
@@ -241,7 +243,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         }
         finally
         {
-            _turn.Release();
+            _operationLock.Release();
         }
 
         return await FlushAsync(patience);
@@ -265,8 +267,12 @@ public sealed class QuorumRegister : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    // What a quorum agrees on may be old: one store that was put back in time, and one that lags. So it has to be as new as all that was found at the first
-    // look, which a write that is on its way is a moment later. Who may not write cannot settle anything, and waits until those have done so who may.
+    // Reads all replicas. A value on which a quorum agrees may still be stale, because one store may be rolled back and another may lag (rule V2d). So the
+    // result must be at least as new as the newest record of the first attempt. The cases:
+    // 1. A quorum agrees on such a value, or the result is "absent" or a failure: return it.
+    // 2. A quorum agrees on an older value: read again, because the newer record is usually a write in flight. After MaximumReadAttempts, settle.
+    // 3. No quorum agrees: settle at once in the first attempt; in later attempts, continue as in case 2.
+    // 4. This process lacks the integrity key, and so cannot settle: it returns any agreed value, and otherwise waits for another process to settle.
     private async Task<(ReplicaAnswer[] Answers, ReadDecision Decision)> ReadAgreedAsync(Quorum quorum, CancellationToken cancellationToken)
     {
         AcceptedAt? newest = null;
@@ -277,10 +283,10 @@ public sealed class QuorumRegister : IAsyncDisposable
             var decision = new Votes(answers, quorum).Read;
             var mayWrite = _context.Regions.Seals.MayWrite;
             newest ??= answers.Max(answer => answer.Record?.Accepted ?? AcceptedAt.Nothing);
-            var isOld = decision == ReadDecision.Chosen && mayWrite && AgreedRecord(answers, quorum).Accepted < newest;
-            if (!isOld && (decision != ReadDecision.Settle || (mayWrite && attempt == 1)))
+            var isStale = decision == ReadDecision.Chosen && mayWrite && AgreedRecord(answers, quorum).Accepted < newest;
+            if (!isStale && (decision != ReadDecision.Settle || (mayWrite && attempt == 1)))
                 return (answers, decision);
-            if (mayWrite && attempt == MaximumLooks)
+            if (mayWrite && attempt == MaximumReadAttempts)
                 return (answers, ReadDecision.Settle);
             if (!mayWrite && attempt >= _context.Options.MaximumAcquireAttempts)
                 throw new QuorumUnavailableException($"The replicas of register {Name} currently disagree. {RecordSeals.NoKey}");
@@ -289,7 +295,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         }
     }
 
-    // With at most one group that a quorum shares, its first member will do.
+    // Two quorums intersect, so at most one accepted value has a quorum, and any of its records will do.
     private static RegisterRecord AgreedRecord(ReplicaAnswer[] answers, Quorum quorum) => answers.First(answer => answer.Record is { } record
         && answers.Count(other => other.Record?.Accepted == record.Accepted) >= quorum.Size).Record!;
 
@@ -320,19 +326,19 @@ public sealed class QuorumRegister : IAsyncDisposable
                 return won;
             }
 
-            // A lost race is tried again; where stores do not answer, every further try would cost another replica timeout.
-            if (acquisition.Unanswered is { } description && _context.Clock.HasTimedOutSince(start))
+            // A lost race is retried. Stores that do not respond are not, once the timeout has passed: each further attempt would cost another replica timeout.
+            if (acquisition.QuorumFailure is { } description && _context.Clock.HasTimedOutSince(start))
                 throw new QuorumUnavailableException(description);
             await BackOffAsync(attempt, cancellationToken);
         }
 
-        if (acquisition.Unanswered is { } unanswered)
-            throw new QuorumUnavailableException(unanswered);
+        if (acquisition.QuorumFailure is { } quorumFailure)
+            throw new QuorumUnavailableException(quorumFailure);
         throw new QuorumUnavailableException(
             $"Register {Name} could not be acquired: other proposers won the race {_context.Options.MaximumAcquireAttempts} times.");
     }
 
-    // What is returned must be chosen: a value that only a minority holds could vanish after somebody has seen it.
+    // An acquisition may return only a chosen value, because a value that only a minority holds could vanish after a caller has seen it.
     private static async Task<bool> SettleAsync(AcquiredLeadership won, bool mustAccept)
     {
         if (won.Adopted is not { } adopted || (won.IsChosen && !mustAccept))
@@ -346,9 +352,9 @@ public sealed class QuorumRegister : IAsyncDisposable
 
     private Task BackOffAsync(int attempt, CancellationToken cancellationToken)
     {
-        // Random, so that two proposers that fence each other do not stay in step; from the id source, so that it can be replayed.
+        // The jitter keeps two proposers from fencing each other in lockstep. It comes from the id source, so a simulation can replay it.
         var longest = _context.Options.LaneDelay * attempt;
-        var share = BitConverter.ToUInt16(_context.Ids.NextId().ToByteArray()) / (double)ushort.MaxValue;
-        return _context.Clock.DelayAsync(longest * share, cancellationToken);
+        var fraction = BitConverter.ToUInt16(_context.Ids.NextId().ToByteArray()) / (double)ushort.MaxValue;
+        return _context.Clock.DelayAsync(longest * fraction, cancellationToken);
     }
 }

@@ -2,14 +2,14 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>What one replica holds for one register.</summary>
+/// <summary>One replica's state of one register: the promise and the accepted value of a Paxos acceptor.</summary>
 /// <param name="Name">The register; a record found under another register's key is damaged.</param>
 /// <param name="ConfigurationId">The regions and quorum size under which it was written.</param>
 /// <param name="Incarnation">The store's incarnation in which it was written.</param>
-/// <param name="Promised">No proposal below this ballot may be accepted any more.</param>
-/// <param name="Accepted">What was accepted last, and under which ballot.</param>
-/// <param name="WriteId">Whose attempt the accepted value is.</param>
-/// <param name="Payload">The accepted value; while nothing is accepted, empty or what an undecided blank keeps (<see cref="RegisterRemains"/>).</param>
+/// <param name="Promised">The replica accepts no proposal below this ballot.</param>
+/// <param name="Accepted">The ballot and version of the last accepted value.</param>
+/// <param name="WriteId">The id of the attempt that proposed the accepted value.</param>
+/// <param name="Payload">The accepted value. In a blank it is empty, or the copy that an undecided blank keeps (<see cref="RegisterRemains"/>).</param>
 internal sealed record RegisterRecord(
     RegisterName Name,
     long ConfigurationId,
@@ -22,37 +22,37 @@ internal sealed record RegisterRecord(
     /// <summary>The longest payload, in bytes: the ledger's head is at most 64 KiB, other registers may use up to 1 MiB.</summary>
     public const int MaximumPayloadLength = 1024 * 1024;
 
-    /// <summary>Whether it is a blank in the place of a record that is lost, and that nobody could tell (rule V2e): that nothing is there proves nothing.</summary>
+    /// <summary>Whether this blank replaces a lost record that could not be determined. It does not prove absence (rule V2e).</summary>
     public bool IsUndecided { get; init; }
 
-    /// <summary>Whether it only promises.</summary>
+    /// <summary>Whether the record has only a promise, and no accepted value.</summary>
     public bool IsBlank => Accepted == AcceptedAt.Nothing;
 
     /// <summary>The accepted value; <see langword="null"/> for a blank.</summary>
     public RegisterValue? Value => IsBlank ? null : new RegisterValue(Accepted.Version, WriteId, Payload);
 }
 
-/// <summary>What is wrong with the bytes found under a register's key.</summary>
+/// <summary>The defect of the bytes under a register's key, which prevents them from being a vote (rules V1 and V1a).</summary>
 internal enum RecordDamage
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>The record is intact.</summary>
     None,
 
-    /// <summary>Too short, another kind of blob, or inconsistent in itself.</summary>
+    /// <summary>The bytes are too short, another kind of blob, or inconsistent.</summary>
     NotARecord,
 
-    /// <summary>The checksum does not fit the bytes.</summary>
+    /// <summary>The checksum does not match the bytes.</summary>
     Checksum,
 
-    /// <summary>A whole record of another register.</summary>
+    /// <summary>An intact record of another register.</summary>
     WrongName,
 
-    /// <summary>It has no seal where one is demanded, or a wrong one: somebody without the record key wrote it.</summary>
+    /// <summary>A required seal (MAC) is missing, or the seal is wrong: the writer lacked the integrity key.</summary>
     Seal,
 
     /// <summary>It is sealed with a key that this process does not have.</summary>
     UnknownKey,
 
-    /// <summary>Written by a newer release that says older ones must not read it.</summary>
+    /// <summary>A newer software version wrote the record, and marked it as unreadable for older ones.</summary>
     TooNew,
 }

@@ -2,17 +2,17 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>What one replica said of one register.</summary>
-/// <param name="Kind">What kind of answer it is; the other parts are there only where the kind has them.</param>
+/// <summary>The response of one replica of a register.</summary>
+/// <param name="Kind">The kind of response, which determines the fields that are set.</param>
 /// <param name="Record">The record, for <see cref="AnswerKind.Record"/>, <see cref="AnswerKind.Blank"/> and <see cref="AnswerKind.Undecided"/>.</param>
-/// <param name="Version">The token to write under; <see langword="null"/> when nothing lies there.</param>
-/// <param name="Failure">What is wrong, for people.</param>
+/// <param name="Version">The version token for the next conditional write; <see langword="null"/> if no blob exists.</param>
+/// <param name="Failure">The reason why the response is not a vote, for error messages.</param>
 internal sealed record ReplicaAnswer(AnswerKind Kind, RegisterRecord? Record, BlobVersion? Version, string Failure)
 {
-    /// <summary>Whether the store is being rebuilt: that it holds nothing is no news.</summary>
+    /// <summary>Whether the store is being rebuilt, so that a hole in it proves nothing (rule V3).</summary>
     public bool IsForgetful { get; init; }
 
-    /// <summary>Whether others may read what is no vote here: a process of a newer release, or one that has another record key.</summary>
+    /// <summary>Whether another process might be able to read the record, because it has a newer software version or another integrity key.</summary>
     public bool IsForOthers { get; init; }
 
     /// <summary>Whether the store is working, and is unavailable only because this record is in an offline tier.</summary>
@@ -34,42 +34,41 @@ internal sealed record ReplicaAnswer(AnswerKind Kind, RegisterRecord? Record, Bl
     public static ReplicaAnswer Unavailable(string failure) => new(AnswerKind.Unavailable, null, null, failure);
 }
 
-/// <summary>What one replica said of one register.</summary>
+/// <summary>The kinds of <see cref="ReplicaAnswer"/>.</summary>
 internal enum AnswerKind
 {
-    /// <summary>It has not answered yet.</summary>
+    /// <summary>The replica has not responded yet.</summary>
     Pending,
 
-    /// <summary>A good record that has accepted a value: a vote (rule V1).</summary>
+    /// <summary>A valid record with an accepted value: a vote (rule V1).</summary>
     Record,
 
     /// <summary>
-    /// A good record that only promises. It is what a must-not-exist write leaves behind, and such a write may land at any time:
-    /// so it is a hole that knows a promise, and no vote.
+    /// A valid record with only a promise. A must-not-exist write creates it and may arrive at any time, so it is a hole and not a vote (rule V2a).
     /// </summary>
     Blank,
 
-    /// <summary>The store works, is the right one, and holds nothing under this key. Never outvotes a record (rule V2).</summary>
+    /// <summary>The store works, has the right marker, and has no blob under the key. This never outvotes a record (rule V2).</summary>
     Absent,
 
-    /// <summary>Bytes that nobody can take for a vote: a fault to repair, once it is known what belongs there.</summary>
+    /// <summary>A blob that no process can count as a vote. It is overwritten once the chosen value is known.</summary>
     Damaged,
 
     /// <summary>
-    /// A whole record of another configuration, incarnation or newer release. No vote for us, but perhaps one for somebody
-    /// who knows more: never overwritten.
+    /// An intact record of another configuration, incarnation or newer software version. It is not a vote here, but may be one for a better informed process,
+    /// so it is never overwritten.
     /// </summary>
     Foreign,
 
     /// <summary>
-    /// The store held a record once, lost it, and nobody could tell what it was (rule V2e). Neither a vote nor an absence: only a quorum of records decides beside
-    /// it, or a person. Filled as any hole then.
+    /// A rebuild could not determine the record that the store had lost (rule V2e). This is neither a vote nor an absence. Only a quorum of records, or an
+    /// operator, decides the register; the replica is then filled like any hole.
     /// </summary>
     Undecided,
 
-    /// <summary>No answer, or a store without a vote.</summary>
+    /// <summary>The store did not respond, or has no vote.</summary>
     Unavailable,
 
-    /// <summary>It was written by somebody else between our reading and our writing: read again.</summary>
+    /// <summary>Another proposer wrote the replica between this proposer's read and its write. It must be read again.</summary>
     Changed,
 }

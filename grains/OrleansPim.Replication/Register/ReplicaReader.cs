@@ -4,11 +4,11 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>Reads one replica of one register and judges what it says by rules V1 and V2.</summary>
+/// <summary>Reads one replica of a register, and classifies its response by rules V1, V1a and V3.</summary>
 internal static class ReplicaReader
 {
-    /// <summary>Reads one replica within the replica timeout; failures of the store come back as answers.</summary>
-    /// <exception cref="OperationCanceledException">The caller stopped the wait.</exception>
+    /// <summary>Reads one replica within the replica timeout. Failures of the store are returned as responses.</summary>
+    /// <exception cref="OperationCanceledException">The caller canceled the wait.</exception>
     public static async Task<ReplicaAnswer> ReadAsync(
         Region region, RegisterName name, long configurationId, ReplicaClock clock, CancellationToken cancellationToken)
     {
@@ -21,10 +21,10 @@ internal static class ReplicaReader
         try
         {
             var blob = await region.Store.ReadAsync(name.Key, deadline.Token);
-            var took = clock.ElapsedSince(began);
-            region.Figures.Reads.Learn(took > clock.Promptly);
-            region.Figures.Latency.Add(took);
-            var answer = blob is { } found ? Judge(region, found, name, configurationId, standing) : ReplicaAnswer.Absent;
+            var elapsed = clock.ElapsedSince(began);
+            region.Figures.Reads.Learn(elapsed > clock.Promptly);
+            region.Figures.Latency.Add(elapsed);
+            var answer = blob is { } found ? Classify(region, found, name, configurationId, standing) : ReplicaAnswer.Absent;
             if (answer.Kind is AnswerKind.Absent or AnswerKind.Blank or AnswerKind.Damaged)
                 answer = await ConfirmHoleAsync(region, standing, answer, deadline.Token);
             return standing.IsSameVote(region.Standing)
@@ -47,8 +47,8 @@ internal static class ReplicaReader
         }
     }
 
-    /// <summary>Tells whether the store still carries the marker of the incarnation that has the vote.</summary>
-    /// <exception cref="RegionUnavailableException">The store could not tell.</exception>
+    /// <summary>Returns whether the store still has the marker of the incarnation that has the vote.</summary>
+    /// <exception cref="RegionUnavailableException">The marker could not be read.</exception>
     public static async ValueTask<bool> HasMarkerAsync(Region region, RegionStanding standing, CancellationToken cancellationToken)
     {
         var blob = await region.MarkerReads.ReadAsync(cancellationToken);
@@ -58,7 +58,7 @@ internal static class ReplicaReader
             && marker.Incarnation == standing.Incarnation;
     }
 
-    private static ReplicaAnswer Judge(Region region, Blob blob, RegisterName name, long configurationId, RegionStanding standing)
+    private static ReplicaAnswer Classify(Region region, Blob blob, RegisterName name, long configurationId, RegionStanding standing)
     {
         var damage = RegisterRecordCodec.TryRead(blob.Content, name, region.Seals, out var record);
         if (damage == RecordDamage.TooNew)
@@ -75,8 +75,10 @@ internal static class ReplicaReader
             return new ReplicaAnswer(AnswerKind.Foreign, null, blob.Version, $"has a record from configuration {record.ConfigurationId}");
         if (record.Incarnation != standing.Incarnation)
         {
-            // Blanks of a former incarnation land late in the next one, and whether the store is in this one is asked afterwards. A whole
-            // record never lands late, so where one is, somebody may know more.
+            // A record of another incarnation is damage, and may be overwritten, in two cases:
+            // 1. It is a blank. A late must-not-exist write can put one into the next incarnation, and ConfirmHoleAsync checks the marker afterwards.
+            // 2. The store is read under the incarnation in its own marker (IsRenewed), so the record is a leftover from before a rebuild.
+            // Otherwise it is foreign: a record with a value never arrives late, so this process's knowledge of the incarnation may be outdated.
             var kind = standing.IsRenewed || record.IsBlank ? AnswerKind.Damaged : AnswerKind.Foreign;
             return new ReplicaAnswer(kind, null, blob.Version, $"has a record from incarnation {record.Incarnation}");
         }
@@ -84,9 +86,8 @@ internal static class ReplicaReader
         return ReplicaAnswer.Of(record, blob.Version);
     }
 
-    // A store that was wiped says "absent" of everything until somebody looks at its marker, and a must-not-exist write that was
-    // on its way lands in it and leaves a blank of the incarnation that is over. Looking after the absence was
-    // read makes the answer true of the incarnation that has the vote (rule V3); it costs a read only where no vote was found.
+    // Rule V3. A wiped store reports every key as absent, or shows a blank that a late must-not-exist write left in it. Only its marker reveals the wipe.
+    // Reading the marker after the hole proves that the hole belongs to the voting incarnation. The extra read is needed only if no vote was found.
     private static async Task<ReplicaAnswer> ConfirmHoleAsync(
         Region region, RegionStanding standing, ReplicaAnswer answer, CancellationToken cancellationToken)
     {

@@ -3,39 +3,45 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Replication.Register;
 
-/// <summary>One value on its way into a register: the one place that decides about a write whose outcome is unknown (rule B1).</summary>
+/// <summary>One value to be written to a register, over several attempts. The only place that handles a write with an unknown outcome (rule B1).</summary>
 /// <remarks>
-/// Such a write is sent again under a higher ballot, as long as nobody else wrote since: either it had won, then it is found by its write id or chosen again,
-/// or it had not, then it is chosen now. Until a higher ballot has chosen something else, nothing that fails later proves that it was not done: a minority
-/// that holds it could still bring it back. One call at a time.
+/// <para>
+/// Invariant: once an attempt may have reached a replica (<see cref="MayBeDone"/>), every failure is reported as an unknown outcome. A minority that holds the
+/// attempt can still get it chosen, until a higher ballot chooses another value.
+/// </para>
+/// <para>After such an attempt the caller acquires a higher ballot with <see cref="LeadAsync"/>, and distinguishes three cases by the chosen value:</para>
+/// <para>1. It has the write id of an attempt (<see cref="IsIn"/>): the write has succeeded.</para>
+/// <para>2. It is still the previous value: the caller sends the value again, which supersedes the earlier attempts.</para>
+/// <para>3. It is another proposer's value: no attempt can be chosen any more, and only that value's content can show whether one was chosen before.</para>
+/// <para>One call at a time.</para>
 /// </remarks>
 internal sealed class UncertainWrite(QuorumRegister register, IIdSource ids)
 {
-    /// <summary>How often one value is sent before its outcome is left unknown.</summary>
+    /// <summary>The maximum number of attempts before the outcome is reported as unknown.</summary>
     public const int MaximumAttempts = 3;
 
-    private readonly List<Guid> _sent = new(1);
+    private readonly List<Guid> _writeIds = new(1);
 
-    /// <summary>How often it was sent and may have been done.</summary>
-    public int Attempts => _sent.Count;
+    /// <summary>The number of attempts that may have taken effect.</summary>
+    public int Attempts => _writeIds.Count;
 
-    /// <summary>Whether it may have been done already, or may be later.</summary>
-    public bool MayBeDone => _sent.Count > 0;
+    /// <summary>Whether an attempt may have been chosen, or may still be chosen.</summary>
+    public bool MayBeDone => _writeIds.Count > 0;
 
-    /// <summary>The lowest version that the value may get.</summary>
+    /// <summary>The lowest version that the value may receive.</summary>
     public long AtLeast { get; init; }
 
-    /// <summary>Why the outcome of the last attempt is unknown.</summary>
-    public ReplicationException? Doubt { get; private set; }
+    /// <summary>The failure of the last attempt that left the outcome unknown.</summary>
+    public ReplicationException? LastFailure { get; private set; }
 
-    /// <summary>Whether this is the value that was sent.</summary>
-    public bool IsIn([NotNullWhen(true)] RegisterValue? value) => value is not null && _sent.Contains(value.WriteId);
+    /// <summary>Whether <paramref name="value"/> was written by one of the attempts.</summary>
+    public bool IsIn([NotNullWhen(true)] RegisterValue? value) => value is not null && _writeIds.Contains(value.WriteId);
 
     /// <summary>Acquires the register.</summary>
-    /// <param name="cancellationToken">Stops it before anything is sent.</param>
-    /// <returns>What is chosen now; <see langword="null"/> if there is nothing.</returns>
-    /// <exception cref="OutcomeUnknownException">May or may not be done.</exception>
-    /// <exception cref="ReplicationException">Nothing was sent.</exception>
+    /// <param name="cancellationToken">Cancels the wait, but only while no attempt may have taken effect.</param>
+    /// <returns>The chosen value; <see langword="null"/> if there is none.</returns>
+    /// <exception cref="OutcomeUnknownException">The acquisition failed, and an earlier attempt may have taken effect.</exception>
+    /// <exception cref="ReplicationException">The acquisition failed, and nothing was sent.</exception>
     public async Task<RegisterValue?> LeadAsync(CancellationToken cancellationToken)
     {
         try
@@ -48,33 +54,33 @@ internal sealed class UncertainWrite(QuorumRegister register, IIdSource ids)
         }
     }
 
-    /// <summary>Sends it once.</summary>
-    /// <param name="payload">The value, the same each time; not to be changed afterwards.</param>
-    /// <returns>What was chosen; <see langword="null"/> if that is unknown: lead, look, and send it again.</returns>
-    /// <exception cref="OutcomeUnknownException">May or may not be done, after the last attempt.</exception>
-    /// <exception cref="ReplicationException">Surely not done.</exception>
+    /// <summary>Makes one attempt.</summary>
+    /// <param name="payload">The value, identical in each attempt. The caller must not modify it afterwards.</param>
+    /// <returns>The chosen value; <see langword="null"/> if the outcome is unknown, in which case the caller continues with <see cref="LeadAsync"/>.</returns>
+    /// <exception cref="OutcomeUnknownException">The outcome is still unknown after the last attempt.</exception>
+    /// <exception cref="ReplicationException">The first attempt definitely had no effect.</exception>
     public async Task<RegisterValue?> TrySendAsync(ReadOnlyMemory<byte> payload)
     {
         var writeId = ids.NextId();
-        _sent.Add(writeId);
+        _writeIds.Add(writeId);
         try
         {
             return new RegisterValue(await register.WriteAboveAsync(payload, writeId, AtLeast, CancellationToken.None), writeId, payload);
         }
-        catch (ReplicationException exception) when (exception is OutcomeUnknownException || _sent.Count > 1)
+        catch (ReplicationException exception) when (exception is OutcomeUnknownException || _writeIds.Count > 1)
         {
-            // The first attempt may still win, so a refusal of a later one proves nothing.
-            Doubt = exception;
-            return _sent.Count < MaximumAttempts ? null : throw Unknown(exception);
+            // The first attempt may still be chosen, so the rejection of a later one proves nothing.
+            LastFailure = exception;
+            return _writeIds.Count < MaximumAttempts ? null : throw Unknown(exception);
         }
         catch (ReplicationException)
         {
-            _sent.Clear();
+            _writeIds.Clear();
             throw;
         }
     }
 
-    /// <summary>Says that it may or may not be done.</summary>
+    /// <summary>Wraps a failure as an unknown outcome.</summary>
     public OutcomeUnknownException Unknown(ReplicationException exception) =>
-        new($"A write of register {register.Name} was sent {_sent.Count} times. {exception.Message}", exception);
+        new($"A write of register {register.Name} was sent {_writeIds.Count} times. {exception.Message}", exception);
 }

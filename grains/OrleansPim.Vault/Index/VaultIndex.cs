@@ -6,8 +6,17 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Index;
 
-/// <summary>What a vault has, from the ends of all its packs.</summary>
-/// <remarks>Not thread-safe.</remarks>
+/// <summary>The contents of a vault, built from the footers of all its packs.</summary>
+/// <remarks>
+/// <para>
+/// Invariant: only usable packs contribute to a subscriber's history, in the order of writing. A pack is usable if its footer is intact, belongs to this
+/// deployment, and is authenticated where the vault has seals. The other packs are reported:
+/// </para>
+/// <para>1. <see cref="Damaged"/>: the pack exists, but is unusable.</para>
+/// <para>2. <see cref="Unsealed"/>: the pack is intact, but the vault process did not write it.</para>
+/// <para>3. <see cref="Missing"/>: the pack does not exist, but a usable pack names it as its predecessor.</para>
+/// <para>A pack in <see cref="Replaced"/> is no longer needed, so it counts as neither damaged nor missing. Not thread-safe.</para>
+/// </remarks>
 internal sealed class VaultIndex
 {
     /// <summary>The bytes of packs that are opened together. Half of a pack may be its footer, which is in memory several times.</summary>
@@ -23,60 +32,60 @@ internal sealed class VaultIndex
 
     private readonly IndexScope _scope;
 
-    // How many of the first packs have their ends in lists.
-    private int _listed;
+    // The number of leading packs with their footers in pack lists.
+    private int _listedCount;
 
     private VaultIndex(VaultIdentity identity, VaultSeals seals, IndexScope scope) => (Identity, Seals, _scope) = (identity, seals, scope);
 
-    /// <summary>Whose vault it is.</summary>
+    /// <summary>The deployment to which the vault belongs.</summary>
     public VaultIdentity Identity { get; }
 
-    /// <summary>What told which packs count.</summary>
+    /// <summary>The seals (MACs) against which the packs were authenticated.</summary>
     public VaultSeals Seals { get; }
 
-    /// <summary>Packs that cannot be used, with who is in them. What they held is in no history here.</summary>
+    /// <summary>The unusable packs, each with its subscribers. No history in this index includes their data.</summary>
     public IReadOnlyList<DamagedPackException> Damaged { get; private set; } = [];
 
-    /// <summary>Packs that are whole and that the vault's own process did not write: what they say does not count.</summary>
+    /// <summary>The names of intact packs that the vault process did not write. Their contents are ignored.</summary>
     public IReadOnlyList<string> Unsealed { get; private set; } = [];
 
-    /// <summary>The names of packs that others name and that are gone.</summary>
+    /// <summary>The names of absent packs that other packs name as their predecessor.</summary>
     public IReadOnlyList<string> Missing { get; private set; } = [];
 
-    /// <summary>The names of packs that others hold all of that is needed: a pruner may delete them.</summary>
+    /// <summary>The names of packs that a pruner may delete, because other packs hold all their data that is still needed.</summary>
     public IReadOnlySet<string> Replaced => _replaced;
 
-    /// <summary>The packs that can be used, in the order of writing.</summary>
+    /// <summary>The usable packs, in the order of writing.</summary>
     public IReadOnlyList<Pack> Packs => _packs;
 
-    /// <summary>The newest of them; <see langword="null"/> if there is none.</summary>
+    /// <summary>The newest usable pack; <see langword="null"/> if there is none.</summary>
     public Pack? Newest => _packs is [.., var newest] ? newest : null;
 
-    /// <summary>The bytes of the packs that can be used.</summary>
+    /// <summary>The total length of the usable packs, in bytes.</summary>
     public long Length { get; private set; }
 
-    /// <summary>Everybody whom the vault knows, by id.</summary>
+    /// <summary>The history of each subscriber in the vault, by id.</summary>
     public IReadOnlyDictionary<string, VaultHistory> Subscribers => _subscribers;
 
     /// <summary>The tips of all subscribers. Only the vault process's index has them, in place of <see cref="Subscribers"/>.</summary>
     public VaultTips Tips => _scope.Tips ?? throw new InvalidOperationException("The index was read without tips.");
 
-    /// <summary>Reads the ends of all packs.</summary>
-    /// <exception cref="VaultRefusedException">There is no vault, or it cannot be read by this release.</exception>
+    /// <summary>Reads the footers of all packs.</summary>
+    /// <exception cref="VaultRefusedException">There is no vault, or this software version cannot read it.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public static Task<VaultIndex> ReadAsync(IVaultStore store, CancellationToken cancellationToken) => ReadAsync(store, [], only: null, cancellationToken);
 
-    /// <summary>The same without packs of which it is known that what is in them is damaged, whatever their ends say.</summary>
-    /// <param name="store">Where the vault lies.</param>
+    /// <summary>Reads the footers of all packs, except those that are known to be damaged even if their footers are intact.</summary>
+    /// <param name="store">The vault's storage.</param>
     /// <param name="known">The damaged packs.</param>
-    /// <param name="only">Whose histories are wanted; <see langword="null"/> for everybody's.</param>
+    /// <param name="only">The subscribers for which histories are kept; <see langword="null"/> for all.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <inheritdoc cref="ReadAsync(IVaultStore, CancellationToken)"/>
     public static Task<VaultIndex> ReadAsync(
         IVaultStore store, IReadOnlyCollection<DamagedPackException> known, IReadOnlySet<string>? only, CancellationToken cancellationToken) =>
         ReadScopeAsync(store, known, new IndexScope { Only = only }, cancellationToken);
 
-    /// <summary>Reads the ends of all packs but those that are known to be damaged, and keeps what the scope selects.</summary>
+    /// <summary>Reads the footers of all packs except those that are known to be damaged, and keeps what the scope selects.</summary>
     /// <inheritdoc cref="ReadAsync(IVaultStore, CancellationToken)"/>
     public static async Task<VaultIndex> ReadScopeAsync(
         IVaultStore store, IReadOnlyCollection<DamagedPackException> known, IndexScope scope, CancellationToken cancellationToken)
@@ -88,7 +97,7 @@ internal sealed class VaultIndex
         var excluded = known.Select(damage => $"{PackName.Folder}/{damage.Pack}").ToHashSet(StringComparer.Ordinal);
         await index.AddAsync(scope.Via ?? store, files, excluded, damaged, cancellationToken);
 
-        // What was replaced may be gone, and nobody misses it.
+        // A replaced pack may be damaged or deleted without any loss.
         index.Damaged = [.. damaged.Where(damage => damage.Claims is null && !index.Replaced.Contains(damage.Pack))];
         index.Unsealed = [.. damaged.Where(damage => damage.Claims is not null).Select(damage => damage.Pack)];
         var absent = index._gaps.Except(index.Replaced, StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
@@ -97,13 +106,13 @@ internal sealed class VaultIndex
         return index;
     }
 
-    /// <summary>The keys of all that counts no longer, since its account was deleted for good.</summary>
+    /// <summary>The ids of the keys of permanently deleted accounts. Data under these keys is ignored.</summary>
     public IEnumerable<string> EndedKeys => _subscribers.Values.SelectMany(history => history.EndedKeys);
 
     /// <summary>Whether the vault process has named a damaged pack, which proves that it existed: an attacker can add garbage under any other name.</summary>
     public bool Names(string pack) => !Seals.AreThere || Seals.Lists($"{PackName.Folder}/{pack}") || _gaps.Contains(pack);
 
-    /// <summary>What the vault has of somebody, possibly nothing yet.</summary>
+    /// <summary>Returns a subscriber's history, and adds an empty one if the index has none.</summary>
     public VaultHistory Of(LedgerId subscriber)
     {
         if (!_subscribers.TryGetValue(subscriber.Value, out var history))
@@ -126,18 +135,18 @@ internal sealed class VaultIndex
         Length += pack.Length;
     }
 
-    /// <summary>Writes down the ends of packs together once there are enough, so that the next reader need not open each of them.</summary>
+    /// <summary>Writes pack lists, which combine many footers, once enough packs are unlisted. The next reader then need not open each pack.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task ListAsync(IVaultStore store, CancellationToken cancellationToken)
     {
         try
         {
-            while (await PackLists.ExtendAsync(store, Seals, [.. _packs.Skip(_listed)], cancellationToken) is > 0 and var listed)
-                _listed += listed;
+            while (await PackLists.ExtendAsync(store, Seals, [.. _packs.Skip(_listedCount)], cancellationToken) is > 0 and var listed)
+                _listedCount += listed;
         }
         catch (DamagedPackException)
         {
-            // Whoever reads all packs whole finds it, too, and has it written anew.
+            // The verification of all packs finds the damage too, and has the data written again.
         }
     }
 
@@ -145,21 +154,21 @@ internal sealed class VaultIndex
         IVaultStore store, IReadOnlyList<VaultFile> files, HashSet<string> excluded, List<DamagedPackException> damaged, CancellationToken cancellationToken)
     {
         var reader = new PackReader(store);
-        var twins = files.GroupBy(file => SealFiles.PlaceOf(file.Name), StringComparer.Ordinal).Where(same => same.Count() > 1).SelectMany(same => same)
+        var sameTimeFiles = files.GroupBy(file => SealFiles.PlaceOf(file.Name), StringComparer.Ordinal).Where(same => same.Count() > 1).SelectMany(same => same)
             .ToLookup(file => SealFiles.PlaceOf(file.Name), StringComparer.Ordinal);
         var lists = await PackLists.OpenAsync(new CheckedReads(store), Seals, _scope.Only, cancellationToken);
         var uncovered = _scope.Tips is null ? lists : lists.For(only: null);
         foreach (var group in VaultFile.InGroups(files.Where(file => !excluded.Contains(file.Name)), ReadLength))
         {
             var opened = await Task.WhenAll(group.Select(
-                file => TryOpenAsync(IsCovered(file.Name) ? lists : uncovered, reader, file, twins[SealFiles.PlaceOf(file.Name)], cancellationToken)));
+                file => TryOpenAsync(IsCovered(file.Name) ? lists : uncovered, reader, file, sameTimeFiles[SealFiles.PlaceOf(file.Name)], cancellationToken)));
             foreach (var (pack, isListed, damage) in opened)
             {
                 if (pack is not null)
                     Add(IsCovered(pack.Name.Path) ? pack with { Footer = pack.Footer with { Pieces = [] } } : pack);
                 else
                     damaged.Add(damage!);
-                _listed = isListed ? _packs.Count : _listed;
+                _listedCount = isListed ? _packs.Count : _listedCount;
             }
         }
     }

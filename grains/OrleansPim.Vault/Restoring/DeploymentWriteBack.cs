@@ -8,26 +8,37 @@ using OrleansPim.Vault.Sorted;
 
 namespace OrleansPim.Vault.Restoring;
 
-/// <summary>Runs one phase of a full restore for a range of subscribers. Doing a range twice is harmless. Thread-safe.</summary>
+/// <summary>Runs one phase of a full restore for a range of subscribers. Restoring a range twice is harmless. Thread-safe.</summary>
+/// <remarks>
+/// <para>Invariant: the first phase skips no subscriber silently. Each subscriber that has data or a key in the vault ends in one of these cases:</para>
+/// <para>1. It is restored from its base and the later entries.</para>
+/// <para>2. It has no usable base, and is restored by replaying its history. Any gap is reported.</para>
+/// <para>3. It has a key that has not ended, but no data: it is reported as missing all data.</para>
+/// <para>4. It has neither data nor such a key, because the account was deleted: nothing is restored.</para>
+/// <para>5. Its ledger in the new regions is damaged: it is reported, and stays on hold.</para>
+/// <para>Any other failure fails the whole range, which must then be run again.</para>
+/// </remarks>
 /// <param name="settings">The new regions.</param>
 /// <param name="vault">The vault.</param>
 /// <param name="attempt">The restore.</param>
-/// <param name="report">Hears what the restore finds.</param>
+/// <param name="report">Receives the restore's findings.</param>
 internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader vault, RestoreAttempt attempt, RestoreListener report)
 {
-    /// <summary>A subscriber with more bytes to replay or copy takes megabytes of memory, so few are restored at a time.</summary>
+    /// <summary>
+    /// The most bytes that a <i>light</i> subscriber has to replay or copy. A heavier one takes megabytes of memory, so few are restored at a time.
+    /// </summary>
     private const long LightLength = 256 * 1024;
 
     /// <summary>The bytes of backups that are parsed at a time. They take about four times as much memory.</summary>
     private const long ParsedLength = 5 * 1024 * 1024;
 
-    private const int MaximumLanes = 64;
+    private const int MaximumParallelism = 64;
     private const int MaximumAttempts = 4;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly SubscriberWriteBack _current = new(settings, vault.Packs, attempt) { Report = report.Closes };
     private readonly HistoryWriteBack _history = new(settings, vault.Packs, attempt);
-    private readonly Lock _telling = new();
+    private readonly Lock _reportLock = new();
 
     /// <summary>How much of the vault a phase reads.</summary>
     public static ReadDepth DepthOf(RestorePhase phase) => phase == RestorePhase.Current ? ReadDepth.Recent : ReadDepth.Whole;
@@ -35,19 +46,20 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
     /// <summary>Restores a range.</summary>
     /// <param name="phase">What to restore.</param>
     /// <param name="range">The subscribers, read to the phase's depth.</param>
-    /// <param name="expected">The ids in the range that have a key in the vault, and so must have data unless they have ended.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <exception cref="ReplicationException">The regions failed; run it again.</exception>
-    /// <exception cref="Storage.VaultUnavailableException">The vault failed; run it again.</exception>
+    /// <param name="expected">The ids in the range that have a key in the vault. Each must have data, unless its account was deleted.</param>
+    /// <param name="cancellationToken">Stops the restore.</param>
+    /// <exception cref="ReplicationException">The regions failed; run the range again.</exception>
+    /// <exception cref="Storage.VaultUnavailableException">The vault failed; run the range again.</exception>
     public async Task<RestoredRange> RunAsync(RestorePhase phase, BackupRange range, IEnumerable<string> expected, CancellationToken cancellationToken)
     {
         var (outcomes, heavy) = (new ConcurrentDictionary<string, Outcome>(StringComparer.Ordinal), new ConcurrentQueue<SubscriberBackup>());
-        var lanes = (int)Math.Clamp(ParsedLength * range.Subscribers.Count / (1 + range.Subscribers.Sum(backup => backup.Length)), 2, MaximumLanes);
+        var parallelism = (int)Math.Clamp(
+            ParsedLength * range.Subscribers.Count / (1 + range.Subscribers.Sum(backup => backup.Length)), 2, MaximumParallelism);
 
-        // The first phase may have restored a subscriber from a base whose packs are all gone.
+        // The first phase may have restored a subscriber from a base although all its packs are gone.
         var absent = phase == RestorePhase.Current ? [] : expected.Except(range.Subscribers.Select(backup => backup.Subscriber.Value), StringComparer.Ordinal)
             .Select(id => new SubscriberBackup(new LedgerId(id), IdRange.PositionOf(id), [], vault.View.Listing));
-        await Parallel.ForEachAsync(range.Subscribers.Concat(absent), Among(lanes, cancellationToken), async (backup, stop) =>
+        await Parallel.ForEachAsync(range.Subscribers.Concat(absent), ParallelOptionsFor(parallelism, cancellationToken), async (backup, stop) =>
         {
             if (backup.Length <= ParsedLength / 4 && await RetryAsync(phase, backup, isLight: true, stop) is { } outcome)
                 outcomes[backup.Subscriber.Value] = outcome;
@@ -55,24 +67,24 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
                 heavy.Enqueue(backup);
         });
 
-        // Two ranges overlap, and the replay of a year's history takes some 20 MB.
-        await Parallel.ForEachAsync(heavy, Among(phase == RestorePhase.Current ? 1 : 4, cancellationToken), async (backup, stop) =>
+        // Two ranges are in progress at once, and the replay of a year's history takes about 20 MB.
+        await Parallel.ForEachAsync(heavy, ParallelOptionsFor(phase == RestorePhase.Current ? 1 : 4, cancellationToken), async (backup, stop) =>
             outcomes[backup.Subscriber.Value] = (await RetryAsync(phase, backup, isLight: false, stop))!.Value);
 
         foreach (var id in phase == RestorePhase.Current ? expected.Where(id => !outcomes.ContainsKey(id)) : [])
-            outcomes[id] = TellAbsent(id, isEnded: false);
+            outcomes[id] = ReportAbsent(id, isEnded: false);
         return new RestoredRange(range.Range, outcomes.Values.Count(outcome => outcome.IsRestored), outcomes.Values.Count(outcome => outcome.Lacks));
     }
 
-    private static ParallelOptions Among(int lanes, CancellationToken cancellationToken) =>
-        new() { MaxDegreeOfParallelism = lanes, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
+    private static ParallelOptions ParallelOptionsFor(int parallelism, CancellationToken cancellationToken) =>
+        new() { MaxDegreeOfParallelism = parallelism, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
 
     private static long LengthOf(VaultHistory history) => history.Pieces.Concat(history.Detached).Sum(stored => (long)stored.Piece.Length);
 
-    // Silos, and other lanes that restore the same subscriber, may take the leadership of a register in between.
+    // A silo, or another task that restores the same subscriber, may fence this one by acquiring a register.
     private async Task<Outcome?> RetryAsync(RestorePhase phase, SubscriberBackup backup, bool isLight, CancellationToken cancellationToken)
     {
-        for (var number = 1; ; number++)
+        for (var attemptNumber = 1; ; attemptNumber++)
         {
             try
             {
@@ -80,21 +92,22 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
                     ? await TryRestoreAsync(backup, isLight, cancellationToken)
                     : await TryCompleteAsync(backup.TryLoad()!, isLight, cancellationToken);
             }
-            catch (ReplicationException) when (number < MaximumAttempts)
+            catch (ReplicationException) when (attemptNumber < MaximumAttempts)
             {
-                await Task.Delay(RetryDelay * number, settings.Time, cancellationToken);
+                await Task.Delay(RetryDelay * attemptNumber, settings.Time, cancellationToken);
             }
             catch (CorruptReplicasException exception) when (!exception.IsTooNew)
             {
-                // It would stop the shard again at every resume. Silos find the same damage, and keep the subscriber on hold.
-                Tell($"{backup.Subscriber.Value} is missing data, because its ledger in the new regions is damaged: {exception.Message.TrimEnd('.')}. "
+                // Case 5. Throwing would stop the shard again at every resume. Silos find the same damage, and keep the subscriber on hold.
+                ReportMissingData(
+                    $"{backup.Subscriber.Value} is missing data, because its ledger in the new regions is damaged: {exception.Message.TrimEnd('.')}. "
                     + "Restore it with pim vault restore and its id.");
                 return new Outcome(IsRestored: false, Lacks: true);
             }
         }
     }
 
-    // Returns null if the subscriber is too heavy for a light lane.
+    // The first phase. Returns null if isLight is set and the subscriber is heavy.
     private async Task<Outcome?> TryRestoreAsync(SubscriberBackup backup, bool isLight, CancellationToken cancellationToken)
     {
         var history = backup.TryLoad();
@@ -103,10 +116,10 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
         if (history is { Base: not null } && await BaseImage.TryOpenAsync(history, vault.Keys, mayBePartial: true, cancellationToken) is { } image
             && await _current.TryRunAsync(history, image, cancellationToken))
         {
-            return Tell(history, []);
+            return ReportRestored(history, []);
         }
 
-        // Only an account that has ended needs nothing from before its base.
+        // Without a usable base, the whole history is needed, unless the account was deleted.
         if (history is null || (backup.Base is not null && !history.IsEnded))
         {
             if (isLight)
@@ -115,9 +128,10 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
         }
 
         if (history.HasData)
-            return Tell(history, await _current.RunAsync(history, cancellationToken) is { } lack ? [await ExplainAsync(history, lack, cancellationToken)] : []);
+            return ReportRestored(
+                history, await _current.RunAsync(history, cancellationToken) is { } lack ? [await ExplainAsync(history, lack, cancellationToken)] : []);
         var hasKey = vault.Keys.IdsOf(backup.Subscriber.Value).Except(history.EndedKeys, StringComparer.Ordinal).Any();
-        return hasKey ? TellAbsent(backup.Subscriber.Value, history.IsEnded) : default(Outcome);
+        return hasKey ? ReportAbsent(backup.Subscriber.Value, history.IsEnded) : default(Outcome);
     }
 
     private async Task<Outcome?> TryCompleteAsync(VaultHistory history, bool isLight, CancellationToken cancellationToken)
@@ -126,7 +140,7 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
             return null;
         var lacks = await _history.RunAsync(history, cancellationToken);
         foreach (var lack in lacks)
-            Tell($"{history.Subscriber.Value} is missing {lack}.");
+            ReportMissingData($"{history.Subscriber.Value} is missing {lack}.");
         return new Outcome(IsRestored: history.HasData || lacks.Count > 0, lacks.Count > 0);
     }
 
@@ -141,18 +155,18 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
         return lack;
     }
 
-    private Outcome Tell(VaultHistory history, IReadOnlyList<string> lacks)
+    private Outcome ReportRestored(VaultHistory history, IReadOnlyList<string> lacks)
     {
         if (history.Acceptance is not null)
             report.HasAcceptedFork?.Invoke(history.Subscriber.Value);
         foreach (var lack in lacks)
-            Tell($"{history.Subscriber.Value} is missing {lack}.");
+            ReportMissingData($"{history.Subscriber.Value} is missing {lack}.");
         return new Outcome(IsRestored: true, lacks.Count > 0);
     }
 
-    private Outcome TellAbsent(string subscriber, bool isEnded)
+    private Outcome ReportAbsent(string subscriber, bool isEnded)
     {
-        Tell(isEnded
+        ReportMissingData(isEnded
             ? $"{subscriber} is missing all data: a pack marks the account as deleted, but its key still exists. "
                 + "If the account was not deleted, that pack is forged: move it away, and restore into new regions."
             : $"{subscriber} is missing all data: no remaining pack contains this subscriber. "
@@ -160,28 +174,28 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
         return new Outcome(IsRestored: false, Lacks: true);
     }
 
-    private void Tell(string lack)
+    private void ReportMissingData(string lack)
     {
-        lock (_telling)
+        lock (_reportLock)
             report.Lacks(lack);
     }
 
     private readonly record struct Outcome(bool IsRestored, bool Lacks);
 }
 
-/// <summary>Hears what a full restore finds. A subscriber that is restored twice is reported twice.</summary>
-/// <param name="Lacks">Receives a sentence for each subscriber that is not restored whole. Called once at a time.</param>
+/// <summary>Receives the findings of a full restore. A subscriber that is restored twice is reported twice.</summary>
+/// <param name="Lacks">Receives a sentence for each subscriber that is not restored completely. Calls do not overlap.</param>
 internal sealed record RestoreListener(Action<string> Lacks)
 {
     /// <summary>Receives the shares, links and accounts of one subscriber that the restore closes. Called concurrently.</summary>
     public Action<IReadOnlyList<AccessEffect>>? Closes { get; init; }
 
-    /// <summary>Receives each subscriber whose history includes an accepted fork. Called concurrently.</summary>
+    /// <summary>Receives the id of each subscriber with an accepted fork in its history. Called concurrently.</summary>
     public Action<string>? HasAcceptedFork { get; init; }
 }
 
 /// <summary>A range for which a phase is done.</summary>
 /// <param name="Range">The range.</param>
 /// <param name="Subscribers">The number of its subscribers that were restored.</param>
-/// <param name="Incomplete">The number of its subscribers that lack something.</param>
+/// <param name="Incomplete">The number of its subscribers that are missing data.</param>
 internal readonly record struct RestoredRange(IdRange Range, long Subscribers, long Incomplete);

@@ -8,23 +8,27 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Silo.Subscribers;
 
-/// <summary>Looks at many subscribers while the deployment recovers, or releases them.</summary>
+/// <summary>Inspects many subscribers during a forced recovery, or lifts their holds.</summary>
 /// <remarks>
-/// Thread-safe. Who was released says so in the own ledger, so a round that broke off is simply made again, and two at once do the same.
+/// Lifting a hold is recorded in the subscriber's own ledger. So an interrupted round can simply be repeated, and two concurrent rounds have the same effect as
+/// one. Thread-safe.
 /// </remarks>
 internal sealed class RecoveryRound(SubscriberListing subscribers, PimClient client, SubscriberRound round, RegionSet regions)
 {
-    /// <summary>How many are opened at a time: there is hardly any traffic to go beside, and commits that are under way together share a disk's time.</summary>
+    /// <summary>
+    /// Many subscribers are opened at once, because there is little other traffic during a recovery, and concurrent commits share disk writes.
+    /// </summary>
     private static readonly RoundPace Pace = new(Parallel: 128, Patience: TimeSpan.FromMinutes(1));
 
-    // What the regions lack themselves may still be brought back, and no release gives it up.
-    private static readonly string[] Damaged = [.. new[] { HeldReason.Lost, HeldReason.Corrupt }.Select(reason => JsonNamingPolicy.CamelCase.ConvertName($"{reason}"))];
+    // Holds for lost or corrupt data. That data may still be restored, so lifting the recovery's hold never gives it up.
+    private static readonly string[] DamageReasons =
+        [.. new[] { HeldReason.Lost, HeldReason.Corrupt }.Select(reason => JsonNamingPolicy.CamelCase.ConvertName($"{reason}"))];
 
     private readonly ReleasedPages _released = new();
 
-    /// <summary>Does it for the named ones, or for one page of all.</summary>
-    /// <exception cref="InvalidException">The request asks for too many, or for what is no id.</exception>
-    /// <exception cref="UnavailableException">Too few regions answered to know who exists.</exception>
+    /// <summary>Processes the subscribers that the request lists, or else one page of all subscribers.</summary>
+    /// <exception cref="InvalidException">The request covers too many subscribers, or contains an invalid id.</exception>
+    /// <exception cref="UnavailableException">Too few regions responded to list the subscribers.</exception>
     public async Task<RecoveryPage> RunAsync(RecoveryRequest request, CancellationToken cancellationToken)
     {
         if (request.Limit is < 1 or > RecoveryRequest.MaximumLimit || request.Subscribers.Count > RecoveryRequest.MaximumLimit)
@@ -33,13 +37,15 @@ internal sealed class RecoveryRound(SubscriberListing subscribers, PimClient cli
         string? after = null;
         if (ids.Count == 0)
         {
-            var start = string.IsNullOrEmpty(request.After) ? default(Replication.Stores.BlobKey?) : SubscriberListing.Key(SubscriberId.Parse(request.After).Value);
+            var start = string.IsNullOrEmpty(request.After)
+                ? default(Replication.Stores.BlobKey?)
+                : SubscriberListing.Key(SubscriberId.Parse(request.After).Value);
             var page = await subscribers.ListAsync(start, request.Limit, cancellationToken);
             (ids, after) = ([.. page.Subscribers], page.After);
         }
 
         var found = await round.AskAsync(
-            ids, Pace, (id, stop) => LookAsync(id, request.Release, stop),
+            ids, Pace, (id, stop) => InspectAsync(id, request.Release, stop),
             static (id, detail) => new Finding(ImpactSurvey.New(id, AffectedSubscriber.Unknown, [], detail)), cancellationToken);
         var result = new RecoveryPage(
             found.Length,
@@ -48,33 +54,34 @@ internal sealed class RecoveryRound(SubscriberListing subscribers, PimClient cli
             found.Count(one => one is { IsServed: false, Affected: null }),
             [.. found.Select(one => one.Affected).OfType<AffectedSubscriber>()],
             after);
-        if (request.Subscribers.Count == 0 && regions.Recovery is { } recovery && !WaitsIn(result))
+        if (request.Subscribers.Count == 0 && regions.Recovery is { } recovery && !BlocksRecoveryEnd(result))
             _released.Add(recovery.Id, request.After, after);
         return result;
     }
 
-    /// <summary>Finds out whether anybody still waits to be released.</summary>
-    /// <param name="recovery">In which recovery.</param>
-    /// <param name="cancellationToken">Stops it; the next call goes on from there.</param>
-    /// <returns>Who, for people; <see langword="null"/> if nobody does.</returns>
-    /// <exception cref="UnavailableException">Too few regions answered to know who exists.</exception>
+    /// <summary>Checks whether any subscriber still blocks the end of the recovery.</summary>
+    /// <param name="recovery">The recovery's id.</param>
+    /// <param name="cancellationToken">Stops the check. The next call resumes it.</param>
+    /// <returns>A description of the first page with such a subscriber, for an error message; <see langword="null"/> if there is none.</returns>
+    /// <exception cref="UnavailableException">Too few regions responded to list the subscribers.</exception>
     public async Task<string?> FindHeldAsync(Guid recovery, CancellationToken cancellationToken)
     {
         while (regions.Recovery?.Id == recovery && _released.FindNext(recovery) is { } after)
         {
             var page = await RunAsync(new RecoveryRequest { After = after }, cancellationToken);
-            if (WaitsIn(page))
+            if (BlocksRecoveryEnd(page))
                 return $"of the {page.Checked} subscribers after '{after}' only {page.Served} are served.";
         }
 
         return null;
     }
 
-    // Whom no release can help keeps nobody else from being served.
-    private static bool WaitsIn(RecoveryPage page) => page.Waiting > 0 || page.Affected.Any(static one =>
-        one.State == AffectedSubscriber.Unknown || (one is { State: AffectedSubscriber.Held, Sequence: > 0 } && !Damaged.Contains(one.Reason)));
+    // A subscriber blocks the end if its state is unknown, or lifting its hold could help. Subscribers with lost or corrupt data stay on hold, but do not block
+    // it.
+    private static bool BlocksRecoveryEnd(RecoveryPage page) => page.Waiting > 0 || page.Affected.Any(static one =>
+        one.State == AffectedSubscriber.Unknown || (one is { State: AffectedSubscriber.Held, Sequence: > 0 } && !DamageReasons.Contains(one.Reason)));
 
-    private async Task<Finding> LookAsync(string id, bool releases, CancellationToken cancellationToken)
+    private async Task<Finding> InspectAsync(string id, bool releases, CancellationToken cancellationToken)
     {
         var subscriber = client.Subscriber(SubscriberId.Parse(id));
         if (releases)
@@ -86,17 +93,17 @@ internal sealed class RecoveryRound(SubscriberListing subscribers, PimClient cli
             }
             catch (InvalidException exception) when (exception.Reason == InvalidReason.NotHeld)
             {
-                // Served already, or held for what nobody can accept.
+                // The subscriber is already served, or is on hold for a reason that an operator cannot accept.
             }
         }
 
         var standing = await subscriber.GetStandingAsync(cancellationToken);
         return standing.Hold switch
         {
-            // A creation that broke off was promised to nobody.
+            // This includes an interrupted creation, which was never acknowledged.
             null => new Finding(null) { IsServed = true },
 
-            // Without a sequence, there is no ledger yet: the subscriber is on the way back from the vault.
+            // Without a sequence there is no ledger yet: the subscriber is still being restored from the vault.
             { Reason: HeldReason.Recovering, Witnessed: null } or { Reason: HeldReason.Recovering, Sequence: null } => new Finding(null),
             var hold => new Finding(ImpactSurvey.Of(id, hold, [])),
         };
@@ -110,30 +117,34 @@ internal sealed class RecoveryRound(SubscriberListing subscribers, PimClient cli
     }
 }
 
-/// <summary>Up to which subscriber nobody waits to be released any more: whoever has just released a million is not made to wait until they are looked at again.</summary>
-/// <remarks>Thread-safe. Who was released stays so, whoever goes through the others meanwhile.</remarks>
+/// <summary>Remembers how far the subscribers no longer block the recovery, so that its end need not inspect a million of them again.</summary>
+/// <remarks>
+/// Invariant: no subscriber with an id up to <c>_next</c> blocks <c>_recovery</c>; <see langword="null"/> covers all. It stays true because a lifted hold stays
+/// lifted. A page advances <c>_next</c> only if it begins at or before <c>_next</c>, so no id is skipped. Thread-safe.
+/// </remarks>
 internal sealed class ReleasedPages
 {
     private readonly Lock _gate = new();
     private Guid _recovery;
     private string? _next = string.Empty;
 
-    /// <summary>Nobody waits on a page.</summary>
-    /// <param name="recovery">In which recovery.</param>
-    /// <param name="after">The page has everybody above this id; <see langword="null"/> from the beginning.</param>
-    /// <param name="next">After whom the next page begins; <see langword="null"/> if this was the last.</param>
+    /// <summary>Records a page on which no subscriber blocks the recovery.</summary>
+    /// <param name="recovery">The recovery's id.</param>
+    /// <param name="after">The id after which the page begins; <see langword="null"/> for the first page.</param>
+    /// <param name="next">The id after which the next page begins; <see langword="null"/> if this page is the last.</param>
     public void Add(Guid recovery, string? after, string? next)
     {
         lock (_gate)
         {
             if (_recovery != recovery)
                 (_recovery, _next) = (recovery, string.Empty);
-            if (_next is { } reached && string.CompareOrdinal(after ?? string.Empty, reached) <= 0 && (next is null || string.CompareOrdinal(next, reached) > 0))
+            if (_next is { } reached && string.CompareOrdinal(after ?? string.Empty, reached) <= 0
+                && (next is null || string.CompareOrdinal(next, reached) > 0))
                 _next = next;
         }
     }
 
-    /// <summary>After whom somebody may still wait; <see langword="null"/> if nobody does.</summary>
+    /// <summary>Returns the id after which subscribers may still block the recovery; <see langword="null"/> if none does.</summary>
     public string? FindNext(Guid recovery)
     {
         lock (_gate)

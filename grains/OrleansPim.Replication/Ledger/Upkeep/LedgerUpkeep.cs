@@ -4,7 +4,7 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger.Upkeep;
 
-/// <summary>What a ledger does beside its commits: folds the tail, writes snapshots. One of each at a time; the next head names the result.</summary>
+/// <summary>Folds the tail into segments and writes snapshots in the background, at most one of each at a time. The next head references the results.</summary>
 /// <remarks>Not thread-safe: all calls and continuations on one scheduler.</remarks>
 internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings settings)
     where TState : class, ILedgerState<TState>
@@ -21,7 +21,7 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     /// <summary>Whether a fold or a snapshot is being written.</summary>
     public bool IsRunning => !_folding.IsCompleted || !_snapshotting.IsCompleted;
 
-    /// <summary>The head with everything that was finished since; call <see cref="Settle"/> once it is committed.</summary>
+    /// <summary>Adds the finished fold and snapshot to a head. Call <see cref="Settle"/> once that head is committed.</summary>
     public LedgerHead Complete(LedgerHead head)
     {
         if (_fold is not null)
@@ -29,10 +29,10 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
         return _snapshot is null ? head : head.With(_snapshot.Reference);
     }
 
-    /// <summary>Takes a snapshot that was written elsewhere.</summary>
+    /// <summary>Takes over a snapshot that the caller wrote.</summary>
     public void Adopt(WrittenSnapshot? snapshot) => _snapshot = snapshot;
 
-    /// <summary>What <see cref="Complete"/> makes a head name that named it not before.</summary>
+    /// <summary>The blobs to which <see cref="Complete"/> adds references. The garbage collector's rule G3 applies to each.</summary>
     public IEnumerable<BlobKey> Names()
     {
         if (_fold is not null)
@@ -43,10 +43,10 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
             yield return blob;
     }
 
-    /// <summary>What was finished is not there any more: do it again.</summary>
+    /// <summary>Discards the finished results, because their blobs may have been deleted. The work is repeated when it is next due.</summary>
     public void Forget() => (_fold, _snapshot) = (null, null);
 
-    /// <summary>A head from <see cref="Complete"/> is committed; begins what is due now.</summary>
+    /// <summary>Clears the results that a committed head references, and starts the work that is now due.</summary>
     public void Settle(LedgerHead head, TState state)
     {
         if (_fold is not null && head.TailStart > _fold.Segment.LastSequence)
@@ -59,24 +59,24 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
             BeginSnapshot(head, state);
     }
 
-    /// <summary>Whether the ledger is to write a packed snapshot once it is idle.</summary>
+    /// <summary>Whether the ledger should write a packed snapshot once it is idle.</summary>
     public bool IsPackingDue(LedgerHead head) => blobs.Blobs.Compressor.IsEnabled && SnapshotSchedule.IsPackingDue(head, settings.Options);
 
-    /// <summary>Begins a snapshot of the state at <paramref name="head"/>, unless one is under way or waits for its reference.</summary>
+    /// <summary>Starts a snapshot of the state at <paramref name="head"/>, unless one is being written or is not referenced yet.</summary>
     public void BeginSnapshot(LedgerHead head, TState state)
     {
         if (_snapshot is null && _snapshotting.IsCompleted)
             _snapshotting = SnapshotAsync(state, head);
     }
 
-    /// <summary>Folds the tail of <paramref name="head"/> now: it is full.</summary>
-    /// <exception cref="ReplicationException">Nothing was done.</exception>
+    /// <summary>Folds the full tail of <paramref name="head"/>, and waits for the result.</summary>
+    /// <exception cref="ReplicationException">The fold failed; the ledger is unchanged.</exception>
     public async Task FoldNowAsync(LedgerHead head)
     {
         BeginFold(head);
         await _folding;
 
-        // One that began earlier leaves what came since in the tail, which may be nearly all of it.
+        // A fold that started at an earlier head leaves the later entries in the tail, which may then still be nearly full.
         if (_fold is { } older && older.Segment.LastSequence < head.Sequence)
         {
             _fold = null;
@@ -88,7 +88,7 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
             throw new QuorumUnavailableException($"The tail of ledger {blobs.Keys.Id} is full and could not be folded.", _foldFailure);
     }
 
-    /// <summary>Writes a snapshot now, due or not.</summary>
+    /// <summary>Writes a snapshot now, even if none is due.</summary>
     public async Task SnapshotNowAsync(TState state, LedgerHead head)
     {
         await _snapshotting;
@@ -96,7 +96,7 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
         await _snapshotting;
     }
 
-    /// <summary>Waits until nothing is under way.</summary>
+    /// <summary>Waits until no fold or snapshot is being written.</summary>
     public Task WhenIdleAsync() => Task.WhenAll(_folding, _snapshotting);
 
     private void BeginFold(LedgerHead head)
@@ -109,7 +109,7 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     {
         try
         {
-            // What the next snapshot covers need not be merged, nor be there.
+            // Segments that the finished snapshot covers are not merged, so they need not be readable.
             _fold = await SegmentFolding.FoldAsync(blobs, _snapshot is null ? head : head.With(_snapshot.Reference), CancellationToken.None);
         }
         catch (ReplicationException exception)

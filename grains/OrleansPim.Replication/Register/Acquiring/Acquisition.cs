@@ -3,24 +3,34 @@ using OrleansPim.Replication.Register.Leading;
 
 namespace OrleansPim.Replication.Register.Acquiring;
 
-/// <summary>One attempt to become the leader of a register.</summary>
+/// <summary>One attempt to become the leader of a register: phase 1 of Paxos.</summary>
 /// <param name="context">The register.</param>
-/// <param name="beforePromises">Waited for once all is known that promises are asked under; <see langword="null"/> for nothing.</param>
+/// <param name="beforePromises">Awaited between the reads and the promises; may be <see langword="null"/>.</param>
 /// <remarks>
-/// A quorum decides, but whoever answers is heard before (rule V2d): of the quorum one store may have been put back in time, and the others may lag.
+/// <para>
+/// 1. Read all replicas, and wait for every one that responds in time (rule V2d): the first quorum may consist of a rolled-back store and lagging ones.
+/// <see cref="Votes"/> then decides whether to continue the register, create it, or finish its creation.
+/// </para>
+/// <para>2. Choose a ballot above all promises that were read, and above the floor (rule B6).</para>
+/// <para>3. Write the promise to each eligible replica, conditional on the version that was read.</para>
+/// <para>4. Read again each replica on which the promise lost a race. Give up if it has accepted a higher ballot, or has any value during a creation.</para>
+/// <para>
+/// 5. Adopt the highest accepted value among all records seen. The promising quorum intersects every earlier accepting quorum, so that value is at least as new
+/// as every chosen one.
+/// </para>
 /// </remarks>
 internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePromises = null)
 {
-    /// <summary>Whether a person has given up what cannot be told any more.</summary>
+    /// <summary>Whether the caller accepts that an undecided register may lose its last value (rule V2e).</summary>
     public bool AcceptsLoss { get; init; }
 
-    /// <summary>That the last attempt failed for want of answers, described; <see langword="null"/> if it lost a race.</summary>
-    public string? Unanswered { get; private set; }
+    /// <summary>The error message if the last attempt failed because too few replicas responded; <see langword="null"/> if it lost a race.</summary>
+    public string? QuorumFailure { get; private set; }
 
-    /// <summary>Reads, promises, and adopts the highest accepted value of the promising quorum.</summary>
+    /// <summary>Runs the five steps once.</summary>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The leadership; <see langword="null"/> if the race was lost, or promises were not answered.</returns>
-    /// <exception cref="QuorumUnavailableException">Too few replicas answer.</exception>
+    /// <returns>The leadership; <see langword="null"/> if the attempt lost a race, or too few promises were answered.</returns>
+    /// <exception cref="QuorumUnavailableException">Too few replicas responded to the reads.</exception>
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
     public async Task<AcquiredLeadership?> TryAsync(CancellationToken cancellationToken)
     {
@@ -43,24 +53,25 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
             await beforePromises();
         if (await PromiseAsync(ballot, answers, decision, cancellationToken) is not { } promises)
             return null;
-        var changed = await LookAgainAsync(promises.Snapshot(), cancellationToken);
+        var changed = await RereadChangedAsync(promises.Snapshot(), cancellationToken);
         return changed.Any(record => decision != AcquireDecision.Promise || record.Accepted.Ballot > ballot)
             ? null
             : Lead(ballot, promises, reads, answers, isLossAccepted ? [.. changed, .. Remains(answers)] : changed, decision);
     }
 
     private static IEnumerable<RegisterRecord> Remains(ReplicaAnswer[] answers) =>
-        RegisterRemains.FindNewest(answers.Select(answer => answer.Record)) is { } left ? [left] : [];
+        RegisterRemains.FindNewest(answers.Select(answer => answer.Record)) is { } newest ? [newest] : [];
 
     private async Task<AnswerCollector?> PromiseAsync(
         Ballot ballot, ReplicaAnswer[] answers, AcquireDecision decision, CancellationToken cancellationToken)
     {
-        var asker = new Promises(context, ballot);
+        var promiser = new Promises(context, ballot);
 
-        // Rule V2b rests on replicas that remember nothing, so nothing else may happen to any of them meanwhile: a promise that
-        // another proposer got from one that forgot it would not be noticed, unless that one's record is fenced here. What a store that is
-        // rebuilt promises replaces nothing that it forgot (V3): a quorum has to promise without it, or the last write of a creation that
-        // it took part in lands where nobody promised, and is acknowledged beside another.
+        // The number of promises needed:
+        // 1. Finish: all N (rule V2b). A replica that lost its record may have promised another proposer, and only a promise on that replica fences it.
+        // 2. Create: a quorum without the stores that are being rebuilt (rule V3). Their promises do not replace those that they lost. If they counted, the
+        //    last write of an earlier creation could land on a replica without a promise, and two first values would be acknowledged.
+        // 3. Otherwise: a quorum.
         var needed = decision switch
         {
             AcquireDecision.Finish => answers.Length,
@@ -69,27 +80,27 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
         };
         var promises = new AnswerCollector(
             answers.Length,
-            index => MayAsk(answers[index], decision)
-                ? asker.AskAsync(index, answers[index], cancellationToken)
+            index => MayRequestPromise(answers[index], decision)
+                ? promiser.AskAsync(index, answers[index], cancellationToken)
                 : Task.FromResult(ReplicaAnswer.Unavailable("was not contacted")),
-            given => Granted(given) >= needed || Refused(given) > answers.Length - needed);
-        var said = await RegisterReads.WaitForAllAsync(context, promises, static region => region.Figures.Promises, cancellationToken);
-        if (Granted(said) >= needed)
+            received => CountGranted(received) >= needed || CountRefused(received) > answers.Length - needed);
+        var responses = await RegisterReads.WaitForAllAsync(context, promises, static region => region.Figures.Promises, cancellationToken);
+        if (CountGranted(responses) >= needed)
             return promises;
 
-        Unanswered = Unavailable(said) > answers.Length - needed ? RegisterReads.Describe(context, said) : null;
+        QuorumFailure = CountUnavailable(responses) > answers.Length - needed ? RegisterReads.Describe(context, responses) : null;
         return null;
     }
 
-    // Who promised nothing because somebody wrote there since it was read may hold what a quorum took, of which the rest lags or lies.
-    private async Task<List<RegisterRecord>> LookAgainAsync(ReplicaAnswer[] said, CancellationToken cancellationToken)
+    // Step 4. A replica that changed since it was read may now hold a chosen value, while the rest of that value's quorum lags or was rolled back.
+    private async Task<List<RegisterRecord>> RereadChangedAsync(ReplicaAnswer[] responses, CancellationToken cancellationToken)
     {
-        if (!Array.Exists(said, static answer => answer.Kind == AnswerKind.Changed))
+        if (!Array.Exists(responses, static answer => answer.Kind == AnswerKind.Changed))
             return [];
         var regions = context.Regions;
         var reads = new AnswerCollector(
-            said.Length,
-            index => said[index].Kind == AnswerKind.Changed
+            responses.Length,
+            index => responses[index].Kind == AnswerKind.Changed
                 ? ReplicaReader.ReadAsync(regions.Regions[index], context.Name, regions.ConfigurationId, context.Clock, cancellationToken)
                 : Task.FromResult(ReplicaAnswer.Absent),
             static answers => true);
@@ -106,34 +117,34 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
         if (decision == AcquireDecision.Finish && adopted.Accepted.Version > 1)
             RegisterLog.RecoveredFromMinority(context.Logger, context.Name, adopted.Accepted.Version);
 
-        // A replica that was asked is known by its promise, now or soon; one that was not, by the read that came too late.
+        // Each lane starts from its replica's response to the promise, which may still be pending. If no promise was requested, it starts from the read.
         var firstAnswers = new Task<ReplicaAnswer>[granted.Length];
         for (var index = 0; index < granted.Length; index++)
-            firstAnswers[index] = MayAsk(answers[index], decision) ? promises.AnswerOf(index) : reads.AnswerOf(index);
-        var leadership = new Leadership(context, ballot, adopted.Accepted, isMaking: decision != AcquireDecision.Promise, firstAnswers);
+            firstAnswers[index] = MayRequestPromise(answers[index], decision) ? promises.AnswerOf(index) : reads.AnswerOf(index);
+        var leadership = new Leadership(context, ballot, adopted.Accepted, isCreating: decision != AcquireDecision.Promise, firstAnswers);
         return new AcquiredLeadership(leadership, adopted.IsBlank ? null : adopted, sameAccepted >= context.Regions.Quorum.Size);
     }
 
-    private static bool MayAsk(ReplicaAnswer answer, AcquireDecision decision) => answer.Kind switch
+    private static bool MayRequestPromise(ReplicaAnswer answer, AcquireDecision decision) => answer.Kind switch
     {
         AnswerKind.Record => true,
         AnswerKind.Absent or AnswerKind.Blank or AnswerKind.Damaged => decision is AcquireDecision.Create or AcquireDecision.Finish,
 
-        // Beside it nobody creates or finishes anything, but for a person who has given it up.
+        // An undecided replica prevents both Create and Finish (rule V2e), so Finish means here that the caller has accepted the loss.
         AnswerKind.Undecided => decision is AcquireDecision.Finish,
         _ => false,
     };
 
-    private static int Granted(ReplicaAnswer[] answers) => answers.Count(answer => answer.Record is not null);
+    private static int CountGranted(ReplicaAnswer[] answers) => answers.Count(answer => answer.Record is not null);
 
-    private static int Unavailable(ReplicaAnswer[] answers) => answers.Count(answer => answer.Kind == AnswerKind.Unavailable);
+    private static int CountUnavailable(ReplicaAnswer[] answers) => answers.Count(answer => answer.Kind == AnswerKind.Unavailable);
 
-    private static int Refused(ReplicaAnswer[] answers) =>
+    private static int CountRefused(ReplicaAnswer[] answers) =>
         answers.Count(answer => answer.Record is null && answer.Kind != AnswerKind.Pending);
 }
 
-/// <summary>A leadership just won.</summary>
+/// <summary>The result of a successful acquisition.</summary>
 /// <param name="Leadership">The leadership.</param>
-/// <param name="Adopted">The record to continue from; <see langword="null"/> if nothing was ever accepted.</param>
-/// <param name="IsChosen">Whether a quorum is known to hold it as it is.</param>
+/// <param name="Adopted">The record to continue from; <see langword="null"/> if no value was accepted.</param>
+/// <param name="IsChosen">Whether a quorum is known to hold that record's value under the same ballot.</param>
 internal sealed record AcquiredLeadership(Leadership Leadership, RegisterRecord? Adopted, bool IsChosen);

@@ -4,20 +4,18 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Register.Acquiring;
 
-/// <summary>Asks replicas to promise a ballot: the first half of an acquisition.</summary>
+/// <summary>Writes the promises of one ballot to replicas.</summary>
 /// <remarks>
-/// Each promise goes out once, under the token that was read before the first of them was sent. One that lost its race is not
-/// sent again under this ballot: with a record lost and filled in between, that would lose a write (model gap-promise-retried).
+/// Invariant: an acquisition sends each promise once, conditional on a version that was read before its first promise was sent. A promise that lost its race is
+/// not retried under the same ballot: if the record was lost and refilled in between, a retry would lose a write (model <c>gap-promise-retried</c>).
 /// </remarks>
 internal sealed class Promises(RegisterContext context, Ballot ballot)
 {
-    /// <summary>Writes the promise to one replica under the version just read.</summary>
-    /// <param name="index">Which replica.</param>
-    /// <param name="answer">What it said: a record, a blank, or absent. Where nothing is, a blank is made.</param>
+    /// <summary>Writes the promise to one replica, conditional on the version in <paramref name="answer"/>.</summary>
+    /// <param name="index">The replica's index.</param>
+    /// <param name="answer">The result of reading the replica. If it has no usable record, a blank is written.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>
-    /// The record as it now is, or why there is none; <see cref="ReplicaAnswer.Changed"/> if the race was lost.
-    /// </returns>
+    /// <returns>The record with the promise, or the failure; <see cref="ReplicaAnswer.Changed"/> if the write lost a race.</returns>
     public async Task<ReplicaAnswer> AskAsync(int index, ReplicaAnswer answer, CancellationToken cancellationToken)
     {
         var region = context.Regions.Regions[index];
@@ -27,7 +25,8 @@ internal sealed class Promises(RegisterContext context, Ballot ballot)
         if (!region.Seals.MayWrite)
             return ReplicaAnswer.Unavailable($"cannot be written. {RecordSeals.NoKey}");
 
-        // Who promises in the place of an undecided record was told by a person to do without it. The copy that it may keep stays until a value is accepted.
+        // An undecided record receives a promise only if the loss was accepted. If it keeps a copy of the newest remaining record, it stays undecided until a
+        // value is accepted, so that the copy survives.
         var promised = answer.Record is { } record
             ? record with { Promised = ballot, IsUndecided = record.IsUndecided && !record.Payload.IsEmpty }
             : new RegisterRecord(
@@ -42,12 +41,12 @@ internal sealed class Promises(RegisterContext context, Ballot ballot)
                 return ReplicaAnswer.Changed;
             if (answer.Record is null && !await ReplicaReader.HasMarkerAsync(region, standing, deadline.Token))
             {
-                // Rule V2c: the promise may lie in a store that was wiped between our reading and our writing.
+                // Rule V2c: the store may have been wiped between the read and this write.
                 region.Quarantine(standing.Incarnation, "Its marker is missing or belongs to another incarnation.");
                 return ReplicaAnswer.Unavailable("lost its marker");
             }
 
-            // A store that was taken out meanwhile may have been put back in time before it wrote.
+            // Rule V3: a store that lost its vote during the request may have been rolled back before the write.
             return standing.IsSameVote(region.Standing)
                 ? ReplicaAnswer.Of(promised, written)
                 : ReplicaAnswer.Unavailable("lost its vote during the request");
@@ -70,7 +69,7 @@ internal sealed class Promises(RegisterContext context, Ballot ballot)
         var length = RegisterRecordCodec.Write(record, buffer, sealer);
         var version = await region.Store.TryWriteAsync(context.Name.Key, buffer.AsMemory(0, length), expected, cancellationToken);
 
-        // Returned only after an answer: a store that failed or was given up may still read the buffer.
+        // Not in a finally block: after a failure or cancellation, the store may still be reading the buffer.
         RecordBuffers.Return(buffer);
         return version;
     }

@@ -3,12 +3,12 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Register.Acquiring;
 
-/// <summary>Reads all replicas of one register at once.</summary>
+/// <summary>Reads all replicas of one register in parallel.</summary>
 internal static class RegisterReads
 {
     /// <summary>Starts the reads.</summary>
     /// <param name="context">The register.</param>
-    /// <param name="decides">Pure; whether these answers suffice.</param>
+    /// <param name="decides">A pure function that returns whether the responses so far suffice.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     public static AnswerCollector Start(RegisterContext context, Func<ReplicaAnswer[], bool> decides, CancellationToken cancellationToken)
     {
@@ -19,40 +19,43 @@ internal static class RegisterReads
             decides);
     }
 
-    /// <summary>Waits until the answers decide, and then for a while for all others: a quorum alone may be one store that was put back in time, and one that lags.</summary>
+    /// <summary>
+    /// Waits until the responses suffice, and then for a bounded time for the others (rule V2d): the first quorum may consist of a rolled-back store and a
+    /// lagging one. A region that is known to be slow is not awaited.
+    /// </summary>
     /// <param name="context">The register.</param>
-    /// <param name="asked">Who was asked.</param>
-    /// <param name="promptness">Of a region, how fast it answers such questions.</param>
-    /// <param name="cancellationToken">Stops the wait for the others.</param>
+    /// <param name="collector">The requests.</param>
+    /// <param name="promptness">Selects a region's latency history for this kind of request.</param>
+    /// <param name="cancellationToken">Stops the wait for the remaining responses.</param>
     public static async Task<ReplicaAnswer[]> WaitForAllAsync(
-        RegisterContext context, AnswerCollector asked, Func<Region, Promptness> promptness, CancellationToken cancellationToken)
+        RegisterContext context, AnswerCollector collector, Func<Region, Promptness> promptness, CancellationToken cancellationToken)
     {
-        var answers = await asked.WaitAsync();
+        var answers = await collector.WaitAsync();
         var regions = context.Regions.Regions;
         var late = Enumerable.Range(0, answers.Length)
             .Where(index => answers[index].Kind == AnswerKind.Pending && !promptness(regions[index]).IsLate).ToList();
         if (late.Count == 0)
             return answers;
-        await context.Clock.TryWaitAsync(Task.WhenAll(late.Select(asked.AnswerOf)), context.Clock.Patience, cancellationToken);
-        answers = asked.Snapshot();
+        await context.Clock.TryWaitAsync(Task.WhenAll(late.Select(collector.AnswerOf)), context.Clock.Patience, cancellationToken);
+        answers = collector.Snapshot();
         foreach (var index in late)
             promptness(regions[index]).Learn(answers[index].Kind == AnswerKind.Pending);
         return answers;
     }
 
-    /// <summary>What was needed and what each region said, for people.</summary>
+    /// <summary>Builds an error message with the required quorum and each region's response.</summary>
     public static string Describe(RegisterContext context, ReplicaAnswer[] answers)
     {
-        var said = answers.Select((answer, index) => answer.Kind == AnswerKind.Record
+        var descriptions = answers.Select((answer, index) => answer.Kind == AnswerKind.Record
             ? $"{context.Regions.Regions[index].Name} is good"
             : $"{context.Regions.Regions[index].Name} {answer.Failure.TrimEnd('.')}");
         var quorum = context.Regions.Quorum;
-        return $"Register {context.Name} needs {quorum.Size} good replicas of {quorum.Replicas}: {string.Join("; ", said)}.";
+        return $"Register {context.Name} needs {quorum.Size} good replicas of {quorum.Replicas}: {string.Join("; ", descriptions)}.";
     }
 }
 
-/// <summary>Asks all replicas at once and stops waiting as soon as the answers decide.</summary>
-/// <remarks>Thread-safe. The answers that come later go on being collected, so that lanes can use them.</remarks>
+/// <summary>Sends a request to all replicas in parallel, and signals as soon as the responses suffice.</summary>
+/// <remarks>Thread-safe. Later responses are still collected, so that the lanes can use them.</remarks>
 internal sealed class AnswerCollector
 {
     private readonly Lock _gate = new();
@@ -61,10 +64,10 @@ internal sealed class AnswerCollector
     private readonly Task<ReplicaAnswer>[] _tasks;
     private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Asks all replicas.</summary>
-    /// <param name="count">How many replicas there are.</param>
-    /// <param name="ask">Asks one of them.</param>
-    /// <param name="decides">Pure; whether these answers suffice. Called under a lock.</param>
+    /// <summary>Starts the requests.</summary>
+    /// <param name="count">The number of replicas.</param>
+    /// <param name="ask">Sends the request to one replica.</param>
+    /// <param name="decides">A pure function that returns whether the responses so far suffice. It is called under a lock.</param>
     public AnswerCollector(int count, Func<int, Task<ReplicaAnswer>> ask, Func<ReplicaAnswer[], bool> decides)
     {
         _decides = decides;
@@ -75,23 +78,23 @@ internal sealed class AnswerCollector
             _tasks[index] = CollectAsync(index, ask);
     }
 
-    /// <summary>Waits until the answers decide.</summary>
-    /// <returns>The answers at that moment, one for each replica.</returns>
-    /// <exception cref="OperationCanceledException">The caller stopped the wait.</exception>
+    /// <summary>Waits until the responses suffice.</summary>
+    /// <returns>The responses at that moment, one for each replica.</returns>
+    /// <exception cref="OperationCanceledException">The caller canceled the wait.</exception>
     public async Task<ReplicaAnswer[]> WaitAsync()
     {
         await _decided.Task;
         return Snapshot();
     }
 
-    /// <summary>The answers so far, one for each replica.</summary>
+    /// <summary>The responses so far, one for each replica.</summary>
     public ReplicaAnswer[] Snapshot()
     {
         lock (_gate)
             return [.. _answers];
     }
 
-    /// <summary>The answer of one replica, there or still to come; never fails.</summary>
+    /// <summary>The response of one replica, which may still be pending. The task never faults.</summary>
     public Task<ReplicaAnswer> AnswerOf(int index) => _tasks[index];
 
     private async Task<ReplicaAnswer> CollectAsync(int index, Func<int, Task<ReplicaAnswer>> ask)
@@ -112,7 +115,7 @@ internal sealed class AnswerCollector
         }
         catch (Exception exception)
         {
-            // Not swallowed: whoever waits for the decision gets it; after the decision nobody is left whom it concerns.
+            // WaitAsync throws the exception. If the responses have already sufficed, it no longer affects any caller.
             _decided.TrySetException(exception);
             return ReplicaAnswer.Unavailable(exception.Message);
         }

@@ -1,21 +1,21 @@
 namespace OrleansPim.Replication.Register.Acquiring;
 
-/// <summary>Counts the answers of all replicas and decides; pure.</summary>
-/// <param name="answers">One for each configured replica, those that have not answered included.</param>
-/// <param name="quorum">Of the configured number of replicas.</param>
+/// <summary>Decides from the replicas' responses what a read or an acquisition may do (rules V2 to V2e and V3). Pure.</summary>
+/// <param name="answers">One response for each configured replica, including those that are pending.</param>
+/// <param name="quorum">The quorum of the N configured replicas.</param>
 internal readonly struct Votes(ReadOnlySpan<ReplicaAnswer> answers, Quorum quorum)
 {
     private readonly int _records = Count(answers, AnswerKind.Record);
     private readonly int _holes = Count(answers, AnswerKind.Absent) + Count(answers, AnswerKind.Blank);
-    private readonly int _forgetful = CountForgetful(answers);
+    private readonly int _holesInRebuild = CountForgetful(answers);
     private readonly int _damaged = Count(answers, AnswerKind.Damaged);
     private readonly int _undecided = Count(answers, AnswerKind.Undecided);
-    private readonly int _forOthers = CountForOthers(answers);
+    private readonly int _readableByOthers = CountReadableByOthers(answers);
     private readonly int _pending = Count(answers, AnswerKind.Pending);
     private readonly int _unavailable = Count(answers, AnswerKind.Unavailable);
-    private readonly bool _agreed = Agreed(answers, quorum);
+    private readonly bool _agreed = HasAgreedQuorum(answers, quorum);
 
-    /// <summary>What a read may answer.</summary>
+    /// <summary>The result of a read. Without an agreeing quorum, it follows from <see cref="Acquire"/>.</summary>
     public ReadDecision Read
     {
         get
@@ -34,7 +34,20 @@ internal readonly struct Votes(ReadOnlySpan<ReplicaAnswer> answers, Quorum quoru
         }
     }
 
-    /// <summary>How to acquire.</summary>
+    /// <summary>The way to acquire the register. The first case that applies decides:</summary>
+    /// <remarks>
+    /// <para>1. A quorum has records: Promise.</para>
+    /// <para>2. A response is pending: Wait. It might be a record, which absence never outvotes (rule V2).</para>
+    /// <para>3. All reachable replicas are holes, and at least a quorum of them are in stores that are not being rebuilt: Create (rules V2a and V3).</para>
+    /// <para>
+    /// 4. All N replicas are records, holes or damaged, and <c>damaged + holes in a rebuild</c> is at most <c>N - quorum</c>: Finish, or Create if there is no
+    /// record (rule V2b). The quorum of any chosen value then includes a replica that is neither damaged nor being rebuilt.
+    /// </para>
+    /// <para>
+    /// 5. Otherwise a chosen value might be missed: Unavailable if a replica is unreachable, or else Corrupt. An undecided or foreign replica excludes cases 3
+    /// and 4 (rule V2e).
+    /// </para>
+    /// </remarks>
     public AcquireDecision Acquire
     {
         get
@@ -44,26 +57,30 @@ internal readonly struct Votes(ReadOnlySpan<ReplicaAnswer> answers, Quorum quoru
             if (_pending > 0)
                 return AcquireDecision.Wait;
 
-            // From here on everybody has answered or failed. Absence proves something only when nobody who can be reached
-            // contradicts it (V2a), and a minority of records counts only when nobody is left who might know more (V2b). The absence
-            // of what a store has forgotten proves nothing at all (V3).
-            if (_records == 0 && _holes - _forgetful >= quorum.Size && _holes + _unavailable == quorum.Replicas)
+            // Case 3.
+            if (_records == 0 && _holes - _holesInRebuild >= quorum.Size && _holes + _unavailable == quorum.Replicas)
                 return AcquireDecision.Create;
 
-            // Damage is one of the faults that a quorum tolerates, if all others answered: whatever was chosen lies on one of those.
-            if (_damaged + _forgetful <= quorum.Tolerated && _records + _holes + _damaged == quorum.Replicas)
+            // Case 4.
+            if (_damaged + _holesInRebuild <= quorum.Tolerated && _records + _holes + _damaged == quorum.Replicas)
                 return _records > 0 ? AcquireDecision.Finish : AcquireDecision.Create;
             return _unavailable > 0 ? AcquireDecision.Unavailable : AcquireDecision.Corrupt;
         }
     }
 
-    /// <summary>The same for a person who gives up what cannot be told any more: where every replica answered, what is left of them decides.</summary>
-    /// <remarks>What nobody here can read in several regions is not lost: it is this process that lacks a key, or is too old.</remarks>
+    /// <summary>
+    /// Like <see cref="Acquire"/>, for a caller that accepts data loss: if all N replicas responded and none is foreign, the remaining records decide.
+    /// </summary>
+    /// <remarks>
+    /// Records that this process cannot read in several regions are not lost: the process lacks a key or is too old. The result then stays Corrupt.
+    /// </remarks>
     public AcquireDecision AcquireAfterLoss =>
-        Acquire == AcquireDecision.Corrupt && _forOthers <= 1 && _records + _holes + _damaged + _undecided == quorum.Replicas ? AcquireDecision.Finish : Acquire;
+        Acquire == AcquireDecision.Corrupt && _readableByOthers <= 1 && _records + _holes + _damaged + _undecided == quorum.Replicas
+            ? AcquireDecision.Finish
+            : Acquire;
 
-    /// <summary>Whether a quorum of records has accepted the same.</summary>
-    private static bool Agreed(ReadOnlySpan<ReplicaAnswer> answers, Quorum quorum)
+    /// <summary>Whether a quorum of records has accepted the same ballot and version.</summary>
+    private static bool HasAgreedQuorum(ReadOnlySpan<ReplicaAnswer> answers, Quorum quorum)
     {
         foreach (var candidate in answers)
         {
@@ -79,7 +96,7 @@ internal readonly struct Votes(ReadOnlySpan<ReplicaAnswer> answers, Quorum quoru
         return false;
     }
 
-    /// <summary>How many of them are holes of a store that is rebuilt.</summary>
+    /// <summary>Counts the holes in stores that are being rebuilt.</summary>
     public static int CountForgetful(ReadOnlySpan<ReplicaAnswer> answers)
     {
         var count = 0;
@@ -88,7 +105,7 @@ internal readonly struct Votes(ReadOnlySpan<ReplicaAnswer> answers, Quorum quoru
         return count;
     }
 
-    private static int CountForOthers(ReadOnlySpan<ReplicaAnswer> answers)
+    private static int CountReadableByOthers(ReadOnlySpan<ReplicaAnswer> answers)
     {
         var count = 0;
         foreach (var answer in answers)
@@ -105,46 +122,46 @@ internal readonly struct Votes(ReadOnlySpan<ReplicaAnswer> answers, Quorum quoru
     }
 }
 
-/// <summary>What the answers to a read amount to.</summary>
+/// <summary>What a read may conclude from the responses.</summary>
 internal enum ReadDecision
 {
-    /// <summary>An answer that is still to come may change it.</summary>
+    /// <summary>A pending response may change the decision.</summary>
     Wait,
 
-    /// <summary>A quorum carries the same accepted value: it is chosen.</summary>
+    /// <summary>A quorum has accepted the same value, so that value is chosen.</summary>
     Chosen,
 
     /// <summary>No value was ever chosen.</summary>
     Nothing,
 
-    /// <summary>There are values, but none on a quorum yet: acquire and accept again before anything is answered.</summary>
+    /// <summary>Values exist, but no quorum agrees on one. The reader must acquire the register and have a value accepted before it returns.</summary>
     Settle,
 
-    /// <summary>Too few answers.</summary>
+    /// <summary>Too few replicas responded.</summary>
     Unavailable,
 
-    /// <summary>Enough answers, but too few that can be trusted.</summary>
+    /// <summary>Enough replicas responded, but too few can be trusted.</summary>
     Corrupt,
 }
 
-/// <summary>How a leadership can be acquired after what the replicas said.</summary>
+/// <summary>How leadership can be acquired, given the responses.</summary>
 internal enum AcquireDecision
 {
-    /// <summary>An answer that is still to come may change it.</summary>
+    /// <summary>A pending response may change the decision.</summary>
     Wait,
 
-    /// <summary>A quorum holds records: promise on those.</summary>
+    /// <summary>A quorum has records: request promises from those replicas.</summary>
     Promise,
 
-    /// <summary>Every reachable replica, a quorum at least, says absent: promise by must-not-exist writes (rule V2a).</summary>
+    /// <summary>No replica has a value: promise by writing blanks (rule V2a).</summary>
     Create,
 
-    /// <summary>All replicas answered and fewer than a quorum hold a record: promise on those and on the others (rule V2b).</summary>
+    /// <summary>All N replicas responded, and fewer than a quorum have a record: request promises from all N (rule V2b).</summary>
     Finish,
 
-    /// <summary>Too few answers.</summary>
+    /// <summary>Too few replicas responded.</summary>
     Unavailable,
 
-    /// <summary>Enough answers, but too few that can be trusted.</summary>
+    /// <summary>Enough replicas responded, but too few can be trusted.</summary>
     Corrupt,
 }

@@ -1,37 +1,37 @@
 namespace OrleansPim.Replication.Register.Leading;
 
-/// <summary>What a lane does now.</summary>
+/// <summary>The state of a <see cref="ReplicaLane"/>, which has the diagram.</summary>
 internal enum LaneState
 {
-    /// <summary>Nothing: its replica has the newest value, or a hole that may not be filled before the next write.</summary>
-    Resting,
+    /// <summary>The replica has the newest value or a hole that may not be filled yet, or the leadership has ended.</summary>
+    Idle,
 
-    /// <summary>Carries a value to its replica.</summary>
-    Carrying,
+    /// <summary>A delivery is in progress.</summary>
+    Delivering,
 
-    /// <summary>Sends nothing for a while, since the last value did not arrive.</summary>
-    Waiting,
+    /// <summary>The last delivery failed, and the lane waits before it retries.</summary>
+    BackingOff,
 
-    /// <summary>Sends nothing any more, since a higher ballot owns the replica, and tells so.</summary>
+    /// <summary>The replica has promised a higher ballot. The lane sends nothing more, and is reporting that.</summary>
     Closing,
 
-    /// <summary>Has ended for good.</summary>
+    /// <summary>The lane has ended permanently.</summary>
     Closed,
 }
 
-/// <summary>What one step of a lane came to.</summary>
+/// <summary>The result of one delivery.</summary>
 internal enum LaneStep
 {
     /// <summary>The replica has the target.</summary>
     Accepted,
 
-    /// <summary>A higher ballot owns the replica: this leadership is over.</summary>
+    /// <summary>The replica has promised a higher ballot, which ends the leadership (rule B5).</summary>
     Fenced,
 
     /// <summary>As <see cref="Fenced"/>, but the replica had accepted the target before.</summary>
     AcceptedThenFenced,
 
-    /// <summary>The replica holds no usable record and may not be given one yet (rule B4).</summary>
+    /// <summary>The replica has no usable record, and may not be filled yet (rule B4).</summary>
     Hole,
 
     /// <summary>The replica could not be reached, or has no vote.</summary>

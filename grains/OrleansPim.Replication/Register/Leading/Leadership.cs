@@ -1,9 +1,16 @@
 namespace OrleansPim.Replication.Register.Leading;
 
-/// <summary>One proposer's time under one ballot: at most one value in flight, a lane for each replica.</summary>
+/// <summary>One proposer's leadership under one ballot: phase 2 of Paxos, with one <see cref="ReplicaLane"/> for each replica.</summary>
 /// <remarks>
-/// Ends for good with the first write that a quorum does not acknowledge (rule B1): no second value ever goes out under the
-/// ballot after an unknown outcome. Thread-safe; the lock is never held while a store is called.
+/// <para>Invariants:</para>
+/// <para>1. At most one write is in flight: <c>_startedIndex - _chosenIndex</c> is 0 or 1.</para>
+/// <para>
+/// 2. The first write that a quorum does not acknowledge ends the leadership permanently, so no other value follows it under this ballot (rule B1).
+/// </para>
+/// <para>
+/// 3. A lane sends a value only after <see cref="Send"/> has registered that under the lock. So a write that was reported as having no effect is never sent.
+/// </para>
+/// <para>Thread-safe. The lock is never held during a call to a store.</para>
 /// </remarks>
 internal sealed class Leadership : IDisposable
 {
@@ -15,18 +22,18 @@ internal sealed class Leadership : IDisposable
     private int _startedIndex;
     private int _chosenIndex;
     private bool _isFenced;
-    private bool _isOver;
+    private bool _hasEnded;
 
     /// <summary>Begins a leadership.</summary>
     /// <param name="context">The register.</param>
-    /// <param name="ballot">Promised by a quorum.</param>
-    /// <param name="adopted">The highest value that a replica of that quorum had accepted.</param>
-    /// <param name="isMaking">Whether the register is being created, so that a blank with this ballot's promise may be written over.</param>
-    /// <param name="firstAnswers">For each replica what is known of it, or will be known soon.</param>
-    public Leadership(RegisterContext context, Ballot ballot, AcceptedAt adopted, bool isMaking, IReadOnlyList<Task<ReplicaAnswer>> firstAnswers)
+    /// <param name="ballot">The ballot, which a quorum has promised.</param>
+    /// <param name="adopted">The highest accepted value that the acquisition found.</param>
+    /// <param name="isCreating">See <see cref="IsCreating"/>.</param>
+    /// <param name="firstAnswers">Each replica's response during the acquisition, which may still be pending.</param>
+    public Leadership(RegisterContext context, Ballot ballot, AcceptedAt adopted, bool isCreating, IReadOnlyList<Task<ReplicaAnswer>> firstAnswers)
     {
         _context = context;
-        IsMaking = isMaking;
+        IsCreating = isCreating;
         Ballot = ballot;
         Adopted = adopted;
         Version = adopted.Version;
@@ -35,28 +42,28 @@ internal sealed class Leadership : IDisposable
             _lanes[index] = new ReplicaLane(this, context, index, firstAnswers[index]);
     }
 
-    /// <summary>The ballot, never used for another leadership.</summary>
+    /// <summary>The ballot, which no other leadership uses.</summary>
     public Ballot Ballot { get; }
 
-    /// <summary>What this leadership continues from.</summary>
+    /// <summary>The accepted value from which this leadership continues.</summary>
     public AcceptedAt Adopted { get; }
 
-    /// <summary>Whether the register is being created.</summary>
-    public bool IsMaking { get; }
+    /// <summary>Whether the acquisition created the register or finished its creation. Its own blanks may then be overwritten at once.</summary>
+    public bool IsCreating { get; }
 
-    /// <summary>The newest version that is chosen or on its way.</summary>
+    /// <summary>The newest version that is chosen or in flight.</summary>
     public long Version { get; private set; }
 
     /// <summary>Cancelled when the leadership ends.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Whether a write may go out: not ended, and no store was rebuilt since its promise was counted.</summary>
-    public bool IsAlive => !_isOver && Array.TrueForAll(_lanes, lane => lane.IsSameIncarnation);
+    /// <summary>Whether a write may be sent: the leadership has not ended, and no store has changed its incarnation since the acquisition (rule V3).</summary>
+    public bool IsAlive => !_hasEnded && Array.TrueForAll(_lanes, lane => lane.IsSameIncarnation);
 
     /// <summary>Whether a higher ballot was seen.</summary>
     public bool IsFenced => _isFenced;
 
-    /// <summary>How many writes were begun: a hole observed now may be filled once a later one is chosen (rule B4).</summary>
+    /// <summary>The number of writes started. A hole that is observed now may be filled once a write with a higher index is chosen (rule B4).</summary>
     public int StartedIndex
     {
         get
@@ -66,7 +73,7 @@ internal sealed class Leadership : IDisposable
         }
     }
 
-    /// <summary>The newest write that a quorum has.</summary>
+    /// <summary>The index of the newest write that a quorum has accepted.</summary>
     public int ChosenIndex
     {
         get
@@ -76,18 +83,18 @@ internal sealed class Leadership : IDisposable
         }
     }
 
-    /// <summary>How many replicas lack the newest value.</summary>
+    /// <summary>The number of replicas that lack the newest value.</summary>
     public int Lagging => _lanes.Count(lane => lane.IsLagging);
 
     /// <summary>Sends one value to all replicas and waits for a quorum.</summary>
-    /// <returns>What became of it, and a description of what failed.</returns>
+    /// <returns>The outcome, and an error message unless the value was chosen.</returns>
     public async ValueTask<(WriteOutcome Outcome, string Description)> WriteAsync(long version, Guid writeId, ReadOnlyMemory<byte> payload)
     {
         PendingWrite pending;
         lock (_gate)
         {
-            // It may have ended since the caller looked; the lanes of an ended leadership report nothing any more.
-            if (_isOver)
+            // The leadership may have ended since the caller checked. Its lanes would then never report, and the write would wait forever.
+            if (_hasEnded)
                 return (WriteOutcome.Fenced, "The leadership has ended.");
             if (_pending is not null)
                 throw new InvalidOperationException("A register has at most one write in flight.");
@@ -101,7 +108,7 @@ internal sealed class Leadership : IDisposable
         var outcome = await pending.Outcome;
         lock (_gate)
         {
-            // A write that failed stays, and with it the ban on sending it.
+            // A failed write stays in _pending, where Send finds it and blocks it (invariant 3).
             if (outcome == WriteOutcome.Chosen)
             {
                 _pending = null;
@@ -119,72 +126,72 @@ internal sealed class Leadership : IDisposable
     /// <summary>Waits until every lane has delivered the newest value or given up.</summary>
     public Task FlushAsync() => Task.WhenAll(_lanes.Select(lane => lane.Idle));
 
-    /// <summary>Ends the leadership; writes already sent may still land, no further one is sent.</summary>
+    /// <summary>Ends the leadership. Writes that were already sent may still land; no further one is sent.</summary>
     public void End()
     {
         lock (_gate)
         {
-            if (_isOver)
+            if (_hasEnded)
                 return;
-            _isOver = true;
+            _hasEnded = true;
             _pending?.Conclude();
         }
 
-        // Outside the lock, since the lanes that wake up take their own locks.
+        // Outside the lock, because the lanes that the cancellation wakes take their own locks.
         _ended.Cancel();
-        GiveUp();
+        ReportLag();
     }
 
-    /// <summary>It has ended, and so has one more lane: tells of what its replicas lack.</summary>
+    /// <summary>Records the lagging replicas for repair. Called when the leadership ends, and again as each lane stops.</summary>
     /// <remarks>
-    /// Of all of them once more with every lane that ends. A store that refuses at once lacks the value before the others have it, and a
-    /// comparison that begins in between finds it nowhere, so nothing is missing; it is missing as soon as it arrived elsewhere.
+    /// Each call covers all lanes. A store that fails at once records its missed write before the other stores have the value. A scrub that starts in between
+    /// finds no difference, and clears that record.
     /// </remarks>
-    public void GiveUp()
+    public void ReportLag()
     {
         foreach (var lane in _lanes)
-            lane.GiveUp();
+            lane.ReportLag();
     }
 
     /// <inheritdoc/>
     public void Dispose() => End();
 
-    /// <summary>A lane is about to send the target.</summary>
-    /// <returns><see langword="false"/> if the leadership has ended and nothing may be sent.</returns>
+    /// <summary>Registers that a lane is about to send the target.</summary>
+    /// <returns><see langword="false"/> if the lane must not send it, because the leadership has ended or the write has failed.</returns>
     public bool Send(int replica, LaneTarget target)
     {
         lock (_gate)
         {
-            // Judged before this lane sent anything, the write may have been reported as not done.
-            if (_isOver || _pending is { IsLost: true })
+            // Invariant 3: the write may have been reported as having no effect before this lane got to it.
+            if (_hasEnded || _pending is { IsLost: true })
                 return false;
             PendingOf(target)?.Send(replica);
             return true;
         }
     }
 
-    /// <summary>The replica surely did not take the target.</summary>
+    /// <summary>Registers that the replica definitely did not store the target.</summary>
     public void Withdraw(int replica, LaneTarget target)
     {
         lock (_gate)
             PendingOf(target)?.Withdraw(replica);
     }
 
-    /// <summary>The replica has the target.</summary>
+    /// <summary>Registers that the replica has accepted the target.</summary>
     public void Accept(int replica, LaneTarget target)
     {
         lock (_gate)
             PendingOf(target)?.Accept(replica);
     }
 
-    /// <summary>The replica did not take the target now.</summary>
+    /// <summary>Registers that the delivery of the target to the replica failed for now.</summary>
     public void Fail(int replica, LaneTarget target, string failure)
     {
         lock (_gate)
             PendingOf(target)?.Fail(replica, failure, fenced: false);
     }
 
-    /// <summary>A higher ballot was seen: nothing more is sent.</summary>
+    /// <summary>Registers that the replica has promised a higher ballot (rule B5).</summary>
     public void Fence(int replica, LaneTarget target, string failure)
     {
         bool isIdle;
@@ -195,12 +202,12 @@ internal sealed class Leadership : IDisposable
             isIdle = _pending is null;
         }
 
-        // A value in flight may still be chosen by the other replicas, so it is judged by their answers; idle, all is over now.
+        // The other replicas may still choose a value that is in flight, so WriteAsync ends the leadership after its outcome. Otherwise it ends now.
         if (isIdle)
             End();
     }
 
-    /// <summary>A fault of ours in a lane: ends the leadership, and the waiting writer gets the exception.</summary>
+    /// <summary>Handles an unexpected exception in a lane: ends the leadership, and passes the exception to the waiting writer.</summary>
     public void Break(Exception exception)
     {
         RegisterLog.LaneBroke(_context.Logger, exception, _context.Name);
@@ -215,6 +222,6 @@ internal sealed class Leadership : IDisposable
     private void FillHoles()
     {
         foreach (var lane in _lanes)
-            lane.Nudge();
+            lane.ResumeIfFillable();
     }
 }

@@ -3,20 +3,22 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Register.Leading;
 
-/// <summary>Carries the newest value of one leadership to one replica, however long that takes (rule B3).</summary>
+/// <summary>Delivers the newest value of one leadership to one replica, and retries until the leadership ends (rule B3).</summary>
 /// <remarks>
-/// One operation at a time, and only the newest target waits behind it: a slow region neither delays a commit nor queues without
-/// bound. A failure is reported at once, so that the commit can be judged, and tried again later until the leadership ends.
+/// <para>Invariants:</para>
+/// <para>1. At most one delivery is in flight, and only the newest target waits behind it. So a slow region neither delays commits nor builds a queue.</para>
+/// <para>2. A commit never waits for a lane that will not send. A failure is reported at once, and so is a target that is pushed in BackingOff, Closing or
+/// Closed.</para>
+/// <para>3. The loop runs in every state except Idle and Closed.</para>
 /// <code>
-///            a new value, or a hole may be filled              no answer, or no vote
-///   Resting ────────────────────────────────────► Carrying ─────────────────────────► Waiting
-///           ◄────────────────────────────────────    │     ◄─────────────────────────
-///            delivered, a hole, or leadership over   │      after a delay that doubles
-///                                                    │ a higher ballot
-///                                                    ▼
-///                                                 Closing ──► Closed
+///          a new value, or a hole may be filled                 no response, or no vote
+///   Idle ─────────────────────────────────────────► Delivering ─────────────────────────► BackingOff
+///        ◄─────────────────────────────────────────     │      ◄─────────────────────────
+///          delivered, a hole, or leadership ended       │       after a delay that doubles
+///                                                       │ a higher ballot
+///                                                       ▼
+///                                                    Closing ──► Closed
 /// </code>
-/// A value that is handed over in Waiting, Closing or Closed has failed at once. Only in Resting and Closed is nothing on its way.
 /// </remarks>
 internal sealed class ReplicaLane
 {
@@ -39,10 +41,10 @@ internal sealed class ReplicaLane
         _writer = new ReplicaWriter(leadership, context, index, firstAnswer);
     }
 
-    /// <summary>Whether the store still has the incarnation in which its promise was counted.</summary>
+    /// <summary>Whether the store still has the incarnation that it had when the leadership began.</summary>
     public bool IsSameIncarnation => _writer.IsSameIncarnation;
 
-    /// <summary>Completes when there is nothing to do now; never fails.</summary>
+    /// <summary>Completes when the lane's loop stops. Never faults.</summary>
     public Task Idle
     {
         get
@@ -62,29 +64,30 @@ internal sealed class ReplicaLane
         }
     }
 
-    // What a fenced leader did not get chosen was acknowledged to nobody, and its successor writes over it: the register is checked, and nothing is missing.
-    private bool IsOvertaken => _leadership.IsFenced && _leadership.ChosenIndex <= (Volatile.Read(ref _delivered)?.Index ?? 0);
+    // Whether the replica lacks only a value that the fenced leader did not get chosen. That value was not acknowledged, and the next leader overwrites it. So
+    // the register needs a check, but does not count as under-replicated.
+    private bool IsSuperseded => _leadership.IsFenced && _leadership.ChosenIndex <= (Volatile.Read(ref _delivered)?.Index ?? 0);
 
     private Region Region => _context.Regions.Regions[_index];
 
-    /// <summary>Hands over the newest value.</summary>
+    /// <summary>Sets the newest value as the target.</summary>
     public void Push(LaneTarget target)
     {
         bool willNotSend;
         lock (_gate)
         {
             _target = target;
-            willNotSend = _state is LaneState.Waiting or LaneState.Closing or LaneState.Closed;
+            willNotSend = _state is LaneState.BackingOff or LaneState.Closing or LaneState.Closed;
             StartIfIdle();
         }
 
-        // A lane that waits after a failure sends nothing for a while, so the commit must not count on it.
+        // Invariant 2.
         if (willNotSend)
             _leadership.Fail(_index, target, $"{Region.Name} {_writer.Failure}");
     }
 
-    /// <summary>A write was chosen: a hole that was waiting for it may be filled now.</summary>
-    public void Nudge()
+    /// <summary>Called after a write was chosen: restarts the lane if its hole may now be filled (rule B4).</summary>
+    public void ResumeIfFillable()
     {
         lock (_gate)
         {
@@ -93,17 +96,17 @@ internal sealed class ReplicaLane
         }
     }
 
-    /// <summary>The leadership has ended: what the replica lacks now, no lane carries any more, so the scrubber has to check the register.</summary>
-    public void GiveUp()
+    /// <summary>Called after the leadership has ended: if the replica still lags, queues the register for repair, because no lane will update it.</summary>
+    public void ReportLag()
     {
-        // One that is still on its way may arrive; it is asked again when its loop ends.
+        // A delivery in flight may still succeed. This method is called again when the loop stops.
         lock (_gate)
         {
-            if (_state is not (LaneState.Resting or LaneState.Closed) || ReferenceEquals(_target, _delivered))
+            if (_state is not (LaneState.Idle or LaneState.Closed) || ReferenceEquals(_target, _delivered))
                 return;
         }
 
-        if (IsOvertaken)
+        if (IsSuperseded)
             Region.Repairs.Add(_context.Name.Key);
         else
             Region.MissWrite(_context.Name.Key, _context.Clock.Timestamp);
@@ -111,9 +114,9 @@ internal sealed class ReplicaLane
 
     private void StartIfIdle()
     {
-        if (_state != LaneState.Resting)
+        if (_state != LaneState.Idle)
             return;
-        _state = LaneState.Carrying;
+        _state = LaneState.Delivering;
         _loop = RunAsync();
     }
 
@@ -133,13 +136,13 @@ internal sealed class ReplicaLane
 
                 if (step is LaneStep.Unavailable)
                 {
-                    await WaitAsync(delay);
+                    await BackOffAsync(delay);
                     delay = delay * 2 < _context.Options.LaneMaximumDelay ? delay * 2 : _context.Options.LaneMaximumDelay;
                 }
             }
 
             if (_leadership.Ended.IsCancellationRequested)
-                _leadership.GiveUp();
+                _leadership.ReportLag();
         }
         catch (OperationCanceledException) when (_leadership.Ended.IsCancellationRequested)
         {
@@ -147,7 +150,7 @@ internal sealed class ReplicaLane
         }
         catch (Exception exception)
         {
-            // Nobody awaits a lane, so a fault in it is handed to the writer instead of being lost.
+            // No caller handles a fault of the lane's task, so the waiting writer receives it.
             Stop();
             _leadership.Break(exception);
         }
@@ -163,12 +166,12 @@ internal sealed class ReplicaLane
     {
         lock (_gate)
         {
-            var mustRest = _state == LaneState.Closing || _leadership.Ended.IsCancellationRequested
+            var mustStop = _state == LaneState.Closing || _leadership.Ended.IsCancellationRequested
                 || ReferenceEquals(_target, _delivered)
                 || (_writer.IsHole && !_writer.MayFill && _writer.HasReportedHole(_target!));
-            if (!mustRest)
+            if (!mustStop)
                 return _target;
-            End();
+            LeaveLoop();
             return null;
         }
     }
@@ -179,34 +182,34 @@ internal sealed class ReplicaLane
         {
             lock (_gate)
                 _delivered = target;
-            CatchUp();
+            ClearLag();
             _leadership.Accept(_index, target);
         }
 
         if (step is LaneStep.Unavailable or LaneStep.Hole)
-            FallBehind(step);
+            RecordLag(step);
         if (step is LaneStep.Fenced or LaneStep.AcceptedThenFenced)
-            _leadership.Fence(_index, Rest(isForGood: true), $"{Region.Name} {_writer.Failure}");
+            _leadership.Fence(_index, SuspendSending(isPermanent: true), $"{Region.Name} {_writer.Failure}");
         else if (step is LaneStep.Unavailable)
-            _leadership.Fail(_index, Rest(isForGood: false), $"{Region.Name} {_writer.Failure}");
+            _leadership.Fail(_index, SuspendSending(isPermanent: false), $"{Region.Name} {_writer.Failure}");
         else if (step is LaneStep.Hole)
             _leadership.Fail(_index, target, $"{Region.Name} {_writer.Failure}");
 
         return step is LaneStep.Accepted;
     }
 
-    // Sends nothing from here on. A newer value may have been handed over while the last one was on its way: it counts on this
-    // lane, so it is the one that has failed; what is handed over later is refused where it is handed over.
-    private LaneTarget Rest(bool isForGood)
+    // Stops sending, and returns the target to report as failed (invariant 2). That is the newest target: it may have been pushed during the failed delivery,
+    // and its commit counts on this lane. Push itself reports any later target.
+    private LaneTarget SuspendSending(bool isPermanent)
     {
         lock (_gate)
         {
-            _state = isForGood ? LaneState.Closing : LaneState.Waiting;
+            _state = isPermanent ? LaneState.Closing : LaneState.BackingOff;
             return _target!;
         }
     }
 
-    private async Task WaitAsync(TimeSpan delay)
+    private async Task BackOffAsync(TimeSpan delay)
     {
         try
         {
@@ -215,23 +218,23 @@ internal sealed class ReplicaLane
         finally
         {
             lock (_gate)
-                _state = LaneState.Carrying;
+                _state = LaneState.Delivering;
         }
     }
 
-    // Counted from the first failure on, since a replica that is merely slower than the others lacks every value for a moment. A hole rests
-    // until the next write, which may never come: where it is one because the store took nothing, nobody else would look for it either.
-    private void FallBehind(LaneStep step)
+    // Lag counts only from the first failure, because a replica that is merely the slowest lacks every value for a moment. A hole waits for the next write,
+    // which may never come. So a hole that follows a failed delivery is also queued for repair, since nothing else would find it.
+    private void RecordLag(LaneStep step)
     {
         if (step is LaneStep.Hole && _lag == Lag.Failed)
             Region.MissWrite(_context.Name.Key, _context.Clock.Timestamp);
-        else if (!IsOvertaken)
+        else if (!IsSuperseded)
             Region.Figures.Missed.Add(_context.Name.Key, _context.Clock.Timestamp);
         if (_lag != Lag.Failed)
             _lag = step is LaneStep.Unavailable ? Lag.Failed : Lag.Hole;
     }
 
-    private void CatchUp()
+    private void ClearLag()
     {
         Region.Figures.Missed.Remove(_context.Name.Key);
         if (_lag != Lag.None)
@@ -242,23 +245,23 @@ internal sealed class ReplicaLane
     private void Stop()
     {
         lock (_gate)
-            End();
-        _leadership.GiveUp();
+            LeaveLoop();
+        _leadership.ReportLag();
     }
 
-    // Under the lock.
-    private void End() => _state = _state == LaneState.Closing ? LaneState.Closed : LaneState.Resting;
+    // The caller holds the lock.
+    private void LeaveLoop() => _state = _state == LaneState.Closing ? LaneState.Closed : LaneState.Idle;
 
     /// <summary>Why the replica lacks the newest value.</summary>
     private enum Lag
     {
-        /// <summary>It does not, or is merely slower than the others.</summary>
+        /// <summary>The replica is current, or merely slower than the others.</summary>
         None,
 
-        /// <summary>It had no usable record.</summary>
+        /// <summary>The replica had no usable record.</summary>
         Hole,
 
-        /// <summary>It could not be reached, or refused.</summary>
+        /// <summary>The replica was unreachable, or rejected the write.</summary>
         Failed,
     }
 }

@@ -5,42 +5,51 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Register.Leading;
 
-/// <summary>Gets a value of one leadership to one replica, by what it knows of it: its <see cref="ReplicaView"/>.</summary>
-/// <remarks>Used by one lane at a time.</remarks>
+/// <summary>Writes a leadership's values to one replica, based on its <see cref="ReplicaView"/>.</summary>
+/// <remarks>
+/// <para>Invariant: every write of a value is conditional on a version at which the replica showed no higher promise. The action depends on the view:</para>
+/// <para>1. Unknown, such as after a failed write: read the replica first (rule B2).</para>
+/// <para>2. A record, or the blank of this leadership's own creation: write the value.</para>
+/// <para>
+/// 3. A hole without a blob: write a blank. A must-not-exist write never carries a value, because it may arrive late, after the record was lost a second time,
+/// and would then resurrect an old value (rule B4).
+/// </para>
+/// <para>4. A hole with a blank or a damaged blob: write the value over that blob once <see cref="MayFill"/> is true.</para>
+/// <para>Used by one lane, one call at a time.</para>
+/// </remarks>
 internal sealed class ReplicaWriter(Leadership leadership, RegisterContext context, int index, Task<ReplicaAnswer> firstAnswer)
 {
-    /// <summary>How many lost races one delivery takes before it counts as a failure.</summary>
+    /// <summary>The number of lost races after which a delivery fails.</summary>
     private const int MaximumRaces = 4;
 
     private readonly StoreIncarnation _incarnation = context.Regions.Regions[index].Standing.Incarnation;
 
-    // An answer that was there before the leadership began was observed before its first write.
+    // A response that was complete when the leadership began was observed before its first write.
     private readonly bool _wasAnsweredBefore = firstAnswer.IsCompleted;
     private Task<ReplicaAnswer>? _firstAnswer = firstAnswer;
     private ReplicaView _view;
 
-    /// <summary>Why the last delivery failed, for people.</summary>
+    /// <summary>The reason why the last delivery failed, for error messages.</summary>
     public string Failure { get; private set; } = "has not responded";
 
-    /// <summary>Whether the replica holds no usable record.</summary>
+    /// <summary>Whether the replica has no usable record.</summary>
     public bool IsHole => _view.Content == ReplicaContent.Hole;
 
     /// <summary>
-    /// Whether the hole may be filled: only after its observation was followed by an accept on a quorum of other replicas, so
-    /// that no quorum with this replica in it can miss what was chosen (rule B4). Always under the token that was observed: a
-    /// must-not-exist write makes a blank and nothing more, for it may land late, after the record was lost a second time.
+    /// Whether the hole may be filled: a quorum of other replicas has accepted a write that started after the hole was observed (rule B4). After that, no
+    /// quorum that includes this replica can miss a chosen value.
     /// </summary>
     public bool MayFill => leadership.ChosenIndex > _view.HoleObservedAt;
 
-    /// <summary>Whether the store still has the incarnation in which its promise was counted.</summary>
+    /// <summary>Whether the store still has the incarnation that it had when the leadership began.</summary>
     public bool IsSameIncarnation => Region.Standing.Incarnation == _incarnation;
 
     private Region Region => context.Regions.Regions[index];
 
-    /// <summary>Whether the hole was reported for this target already.</summary>
+    /// <summary>Whether the hole was already reported for this target.</summary>
     public bool HasReportedHole(LaneTarget target) => ReferenceEquals(_view.ReportedHole, target);
 
-    /// <summary>Gets the target to the replica, or says why not.</summary>
+    /// <summary>Delivers the target to the replica. If that fails, <see cref="Failure"/> has the reason.</summary>
     /// <exception cref="OperationCanceledException">The leadership ended.</exception>
     public async ValueTask<LaneStep> DeliverAsync(LaneTarget target)
     {
@@ -49,7 +58,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
             var standing = Region.Standing;
             if (!standing.HasVote || standing.Incarnation != _incarnation)
                 return Fail(standing.HasVote ? "was rebuilt in the meantime" : $"has no vote: {standing.Reason}");
-            if (!_view.IsKnown && await LookAsync(target) is { } seen)
+            if (!_view.IsKnown && await RefreshViewAsync(target) is { } seen)
                 return seen;
             if (IsHole && _view.Token is null)
             {
@@ -71,7 +80,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
         return Fail($"changed {MaximumRaces} times during the write");
     }
 
-    private async ValueTask<LaneStep?> LookAsync(LaneTarget target)
+    private async ValueTask<LaneStep?> RefreshViewAsync(LaneTarget target)
     {
         var isFirst = _firstAnswer is not null;
         var answer = await TakeFirstAnswerAsync();
@@ -85,9 +94,9 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
             case AnswerKind.Blank or AnswerKind.Undecided when answer.Record!.Promised > leadership.Ballot:
                 Failure = $"has promised round {answer.Record.Promised.Round}";
                 return LaneStep.Fenced;
-            // Only as the answer to the promise itself, whose token tells that nothing happened since. Found later, the blank may lie
-            // in the place of a record that was lost, and with it a promise to somebody else: then it is a hole (rule B4).
-            case AnswerKind.Blank or AnswerKind.Undecided when isFirst && leadership.IsMaking && answer.Record!.Promised == leadership.Ballot:
+            // A blank counts as this creation's own only in the response to the promise, because that version proves that nothing happened since. A blank that
+            // is read later may have replaced a lost record with a promise to another proposer, so it is a hole (rule B4).
+            case AnswerKind.Blank or AnswerKind.Undecided when isFirst && leadership.IsCreating && answer.Record!.Promised == leadership.Ballot:
                 _view = _view.OfBlank(answer.Version);
                 return null;
             case AnswerKind.Blank or AnswerKind.Undecided or AnswerKind.Absent or AnswerKind.Damaged:
@@ -107,15 +116,15 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
         return answer.Kind == AnswerKind.Changed ? null : answer;
     }
 
-    /// <summary>Rule B2: a replica that is not as expected is a question.</summary>
-    /// <returns>The answer; <see langword="null"/> if the target may be sent under the version just read.</returns>
+    /// <summary>Rule B2: determines from the replica's record whether it was rolled back, has fenced this leader, or already has the target.</summary>
+    /// <returns>The result of the delivery; <see langword="null"/> if the target may be sent under the version just read.</returns>
     private LaneStep? Examine(RegisterRecord record, BlobVersion version, LaneTarget target)
     {
         if (record.Promised < _view.Promised || record.Accepted < _view.Accepted)
         {
-            var what = $"{record.Accepted} after {_view.Accepted}";
+            var description = $"{record.Accepted} after {_view.Accepted}";
             Region.Figures.Violations.Add(IntegrityViolation.Rollback);
-            RegisterLog.WentBack(context.Logger, Region.Name, context.Name, what);
+            RegisterLog.WentBack(context.Logger, Region.Name, context.Name, description);
             Region.QuarantineForGoingBack(_incarnation, $"It was rolled back, as detected at register {context.Name}.");
             return Fail("was rolled back");
         }
@@ -134,7 +143,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
 
     private void ObserveHole(ReplicaAnswer answer, int observedAt)
     {
-        // A laggard's absence is no news; one where a record was seen before, or damage, is.
+        // Absence is normal for a lagging replica. Damage, or the loss of a record that was seen before, is logged.
         if (answer.Kind == AnswerKind.Damaged || !_view.Promised.IsZero)
             RegisterLog.Hole(context.Logger, Region.Name, context.Name, answer.Failure);
         Failure = answer.Failure;
@@ -152,7 +161,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
     {
         if (!leadership.Send(index, target))
         {
-            // Judged as lost, it ends the leadership in a moment; that is no fault of the lane.
+            // The write has already failed, and the leadership is about to end. This is not a fault of the replica.
             leadership.Ended.ThrowIfCancellationRequested();
             return Fail("was skipped because the write was abandoned");
         }
@@ -165,14 +174,14 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
                 return LoseRace(target);
             if ((IsHole || _view.Content == ReplicaContent.Blank) && !await ReplicaReader.HasMarkerAsync(Region, standing, deadline.Token))
             {
-                // Rule V2c: what was made where nothing was may lie in a store that was wiped before.
+                // Rule V2c: the store may have been wiped before this write replaced the blank or hole.
                 Region.Quarantine(_incarnation, "Its marker is missing or belongs to another incarnation.");
-                return BeUnsure(target, "lost its marker");
+                return FailWithUnknownOutcome(target, "lost its marker");
             }
 
-            // A store that was taken out meanwhile may have been put back in time before it wrote.
+            // Rule V3: a store that lost its vote during the request may have been rolled back before the write.
             if (!standing.IsSameVote(Region.Standing))
-                return BeUnsure(target, "lost its vote during the request");
+                return FailWithUnknownOutcome(target, "lost its vote during the request");
             if (IsHole)
                 RegisterLog.Filled(context.Logger, Region.Name, context.Name);
             _view = _view.OfRecord(version, leadership.Ballot, target.Accepted);
@@ -180,11 +189,11 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
         }
         catch (RegionUnavailableException exception)
         {
-            return BeUnsure(target, $"{exception.Reason}: {exception.Message}");
+            return FailWithUnknownOutcome(target, $"{exception.Reason}: {exception.Message}");
         }
         catch (OperationCanceledException)
         {
-            return BeUnsure(target, "did not respond within the replica timeout");
+            return FailWithUnknownOutcome(target, "did not respond within the replica timeout");
         }
     }
 
@@ -197,7 +206,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
         var length = RegisterRecordCodec.Write(record, buffer, sealer, sealer is null ? default : target.Digest);
         var version = await Region.Store.TryWriteAsync(context.Name.Key, buffer.AsMemory(0, length), _view.Token, cancellationToken);
 
-        // Returned only after an answer: a store that failed or was given up may still read the buffer.
+        // Not in a finally block: after a failure or cancellation, the store may still be reading the buffer.
         RecordBuffers.Return(buffer);
         return version;
     }
@@ -210,7 +219,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
         return null;
     }
 
-    private LaneStep BeUnsure(LaneTarget target, string failure)
+    private LaneStep FailWithUnknownOutcome(LaneTarget target, string failure)
     {
         _view = _view with { IsKnown = false, UnsureIndex = target.Index };
         return Fail(failure);

@@ -1,63 +1,69 @@
 namespace OrleansPim.Replication.Repair.Rebuild;
 
-/// <summary>How many blobs of a rebuild a store is asked for together, and how long it is left alone after that.</summary>
+/// <summary>Throttles a rebuild: chooses how many requests are sent to a store as one group, and the pause after each group.</summary>
 /// <remarks>
-/// A few at a time without a rest cost a store a commit for every few of them, and whoever else committed always waited for one or two of those.
-/// Many together share a commit or two, and then the store is left alone for a while. The slowest percent of commits beside them is as slow as one that meets a
-/// whole group, however many meet one, so the length of groups counts for more than that of rests. A group is as large as a commit beside it may wait for: what it
-/// takes is judged by what a small one takes, so it is larger where the store is far away, and no smaller where the disk is slow. One caller at a time.
+/// <para>
+/// A steady trickle of requests costs the store one transaction for every few of them, and each ledger commit waits for one or two of those. A large group
+/// shares one or two transactions, and then leaves the store idle.
+/// </para>
+/// <para>
+/// The 99th percentile of commit latency is that of a commit which waits for a whole group, so the group's duration matters more than the pause. The size
+/// therefore adapts to keep <c>duration</c> within <c>tolerance * baseline</c>, where the baseline is the duration of a group of <see cref="Minimum"/> size.
+/// Because the bound is relative, groups are larger for a distant store, and no smaller for a slow disk.
+/// </para>
+/// <para>One caller at a time.</para>
 /// </remarks>
 internal sealed class GroupPace
 {
-    /// <summary>The smallest group: a rebuild that never ends is the worse danger.</summary>
+    /// <summary>The smallest group size. A rebuild that never finishes is worse than slow commits.</summary>
     public const int Minimum = 8;
 
-    /// <summary>The largest group.</summary>
+    /// <summary>The largest group size.</summary>
     public const int Maximum = 192;
 
-    // So many times as long as a small group a group may take, and so many times as long as it took the store rests: without urgency, and with all of it.
+    // The tolerated ratio of a group's duration to the baseline, and the ratio of the pause to that duration; each at urgency 0 and at urgency 1.
     private const double Tolerance = 1.2;
     private const double UrgentTolerance = 2;
-    private const double RestShare = 1;
-    private const double UrgentRestShare = 0.25;
+    private const double PauseRatio = 1;
+    private const double UrgentPauseRatio = 0.25;
 
-    /// <summary>So long a group may always take, in milliseconds: what is shorter vanishes in what a commit takes by itself.</summary>
-    private const double Patience = 0.8;
+    /// <summary>A group this short is always tolerated, because it is negligible beside the duration of a commit.</summary>
+    private const double AlwaysToleratedMilliseconds = 0.8;
 
     private const double Growth = 1.1;
-    private const double Decline = 0.9;
+    private const double Shrinkage = 0.9;
 
-    /// <summary>The longest rest: a group that takes longer than this is on its way for most of the time, and not in the store.</summary>
-    private static readonly TimeSpan MaximumRest = TimeSpan.FromMilliseconds(10);
+    /// <summary>The longest pause. A group that takes longer than this spends most of its time in the network, and not in the store.</summary>
+    private static readonly TimeSpan MaximumPause = TimeSpan.FromMilliseconds(10);
 
     private double _size = 4 * Minimum;
-    private double? _smallOne;
+    private double? _baselineMilliseconds;
 
-    /// <summary>How many belong into the next group.</summary>
-    public int Size => _smallOne is null ? Minimum : (int)_size;
+    /// <summary>The size of the next group.</summary>
+    public int Size => _baselineMilliseconds is null ? Minimum : (int)_size;
 
-    /// <summary>Has the next group be a small one, by whose time those after it are judged: stores become slower, and quicker again.</summary>
-    public void Measure() => _smallOne = null;
+    /// <summary>Makes the next group measure a new baseline, because a store's speed changes over time.</summary>
+    public void Measure() => _baselineMilliseconds = null;
 
-    /// <summary>A group is over.</summary>
-    /// <param name="took">How long it took.</param>
+    /// <summary>Adapts the size to the duration of a finished group.</summary>
+    /// <param name="took">The group's duration.</param>
     /// <param name="urgency">See <see cref="RebuildUrgency.Share"/>.</param>
-    /// <returns>How long to wait before the next one.</returns>
+    /// <returns>The pause before the next group.</returns>
     public TimeSpan Learn(TimeSpan took, double urgency)
     {
         var milliseconds = took.TotalMilliseconds;
-        if (_smallOne is { } small)
+        if (_baselineMilliseconds is { } baseline)
         {
-            var isQuick = milliseconds <= Math.Max(Between(Tolerance, UrgentTolerance, urgency) * small, Patience);
-            _size = Math.Clamp(_size * (isQuick ? Growth : Decline), Minimum, Maximum);
+            var isFastEnough = milliseconds <= Math.Max(Interpolate(Tolerance, UrgentTolerance, urgency) * baseline, AlwaysToleratedMilliseconds);
+            _size = Math.Clamp(_size * (isFastEnough ? Growth : Shrinkage), Minimum, Maximum);
         }
         else
         {
-            _smallOne = milliseconds;
+            _baselineMilliseconds = milliseconds;
         }
 
-        return TimeSpan.FromMilliseconds(Math.Min(milliseconds * Between(RestShare, UrgentRestShare, urgency), MaximumRest.TotalMilliseconds));
+        return TimeSpan.FromMilliseconds(Math.Min(milliseconds * Interpolate(PauseRatio, UrgentPauseRatio, urgency), MaximumPause.TotalMilliseconds));
     }
 
-    private static double Between(double from, double to, double share) => from + ((to - from) * share);
+    private static double Interpolate(double from, double to, double fraction) => from + ((to - from) * fraction);
 }

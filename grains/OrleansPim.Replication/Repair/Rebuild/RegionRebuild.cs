@@ -10,17 +10,20 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Rebuild;
 
-/// <summary>Makes a store that forgot whole again, under a new incarnation, and gives it back its vote.</summary>
+/// <summary>Refills a store that lost data, under a new incarnation, and restores its vote (rule V3).</summary>
 /// <remarks>
+/// <para>Safety follows from the order of the steps. <see cref="StoreRenewal"/> performs the first and the last.</para>
 /// <para>
-/// The order is the safety argument. First the store gets a marker of an incarnation that the configuration does not know: from then on
-/// nobody, in any process and after any restart, takes it for a vote. Then every register is accepted again by a quorum of the
-/// others under a fresh ballot, above every promise that this store ever took part in: whatever promise it forgot, a majority
-/// of the others remembers a higher one. Only then is the record written into the store, read back and verified. Last, the
-/// configuration is changed to name the new incarnation. What is committed meanwhile makes the store a laggard, not a liar.
-/// The first step and the last are those of <see cref="StoreRenewal"/>.
+/// 1. The store gets a marker with an incarnation that the configuration does not list. From then on no process counts its votes, even after a restart.
 /// </para>
-/// <para>Resumable: the marker of a rebuild that broke off is used again, and blobs that are there and whole are skipped.</para>
+/// <para>
+/// 2. For each register, a quorum of the other stores promises a fresh ballot and confirms the chosen value. That ballot is above the ballot of every leader
+/// that this store helped to elect, so the promises that the store lost no longer matter.
+/// </para>
+/// <para>3. Only then is the record written to the store, and verified.</para>
+/// <para>4. The configuration is changed to list the new incarnation.</para>
+/// <para>A value that is committed between steps 2 and 4 is on a quorum of the others, so the store merely lags, as any replica may.</para>
+/// <para>A rebuild is resumable: it reuses the marker of an interrupted one, and skips blobs that are already stored intact.</para>
 /// </remarks>
 internal sealed class RegionRebuild(
     Region target,
@@ -29,16 +32,18 @@ internal sealed class RegionRebuild(
     RepairContext context,
     RegionName? place = null)
 {
-    /// <summary>How often the other stores are listed again for what was made meanwhile, before the store is admitted all the same.</summary>
+    /// <summary>
+    /// The maximum number of passes over all keys. Later passes find blobs that were created meanwhile; after the last, the store is admitted anyway.
+    /// </summary>
     private const int MaximumPasses = 5;
 
-    /// <summary>How often a stretch is looked at within a pass: the second look verifies what was filled in after the first.</summary>
-    private const int LooksAtAStretch = 2;
+    /// <summary>How often a pass checks one key range. The second check verifies what was written after the first.</summary>
+    private const int ChecksPerStretch = 2;
 
     private readonly StoreRenewal _renewal = new(target.Name, place ?? target.Name, configuration, context);
     private readonly BlobInventory _inventory = new(context);
     private readonly ListingPace _listingPace = new();
-    private readonly ConcurrentDictionary<BlobKey, bool> _nowhereIntact = [];
+    private readonly ConcurrentDictionary<BlobKey, bool> _withoutIntactCopy = [];
     private readonly ConcurrentDictionary<BlobKey, bool> _archived = [];
     private readonly DateTimeOffset _startedAt = context.Time.GetUtcNow();
     private readonly long _began = context.Time.GetTimestamp();
@@ -48,23 +53,23 @@ internal sealed class RegionRebuild(
     /// <inheritdoc cref="BlobRefill.Leaving"/>
     public Region? Leaving { get; init; }
 
-    /// <summary>How far it is.</summary>
+    /// <summary>The progress so far.</summary>
     public RebuildProgress Progress
     {
         get
         {
-            // What was made since it was counted is done as well.
+            // Blobs that were created after the count are copied too, so the number done may exceed the total.
             var done = Interlocked.Read(ref _done);
             return new RebuildProgress(Math.Max(done, Interlocked.Read(ref _total)), done, _startedAt);
         }
     }
 
     /// <summary>Rebuilds and admits the store.</summary>
-    /// <param name="known">The configuration, in which another incarnation of the store is named.</param>
-    /// <param name="cancellationToken">Stops it; a later call goes on from there.</param>
-    /// <returns>The configuration that names the new incarnation.</returns>
-    /// <exception cref="ReplicationException">The other stores do not suffice now.</exception>
-    /// <exception cref="RegionUnavailableException">The store does not answer.</exception>
+    /// <param name="known">The configuration, which lists the store's previous incarnation.</param>
+    /// <param name="cancellationToken">Stops the rebuild. A later call resumes it.</param>
+    /// <returns>The configuration that lists the new incarnation.</returns>
+    /// <exception cref="ReplicationException">The other stores have no quorum now.</exception>
+    /// <exception cref="RegionUnavailableException">The store does not respond.</exception>
     public async Task<ClusterConfiguration> RunAsync(ClusterConfiguration known, CancellationToken cancellationToken)
     {
         var incarnation = await FillStoreAsync(known, cancellationToken);
@@ -73,11 +78,11 @@ internal sealed class RegionRebuild(
         return admitted;
     }
 
-    /// <summary>Begins the store's new incarnation and nothing more: from now on no process takes it for a vote, and none after a restart.</summary>
+    /// <summary>Performs only step 1, which takes the store's vote away in all processes.</summary>
     /// <inheritdoc cref="RunAsync"/>
     public Task BeginAsync(ClusterConfiguration known, CancellationToken cancellationToken) => _renewal.BeginAsync(target, known, cancellationToken);
 
-    /// <summary>Rebuilds the store and verifies it, and leaves it without a vote.</summary>
+    /// <summary>Performs steps 1 to 3. The store still has no vote afterwards.</summary>
     /// <returns>The incarnation that may be admitted.</returns>
     /// <inheritdoc cref="RunAsync"/>
     public async Task<StoreIncarnation> FillStoreAsync(ClusterConfiguration known, CancellationToken cancellationToken)
@@ -91,19 +96,20 @@ internal sealed class RegionRebuild(
         using var batch = new RefillBatch(renewed, view, refill, context.Time, cancellationToken);
         for (var pass = 1; pass <= MaximumPasses; pass++)
         {
-            // The first pass goes over everything, since what lies in the store may be older than what it forgot; the others find what was made behind it.
+            // The first pass verifies every blob, because the store's old contents may be outdated. Later passes find blobs that were created meanwhile.
             if (!await FillPassAsync(refill, batch, cancellationToken))
                 break;
         }
 
-        // A newcomer has no vote on the configuration before it is named. It holds it all the same: if another store forgets right after, two still know it.
+        // A replacement region has no vote on the configuration before its admission, but gets a copy. If another store is lost right after the admission, two
+        // stores still have the configuration.
         if (_renewal.IsOfNewcomer)
             await refill.FillBlobAsync(ConfigurationRegister.Name.Key, cancellationToken);
         return incarnation;
     }
 
-    /// <summary>Brings over what was made between the last listing and the admission; the store votes by now.</summary>
-    /// <exception cref="ReplicationException">The other stores do not suffice now; scrubbing will do it.</exception>
+    /// <summary>Copies the blobs that were created between the last listing and the admission. The store already has its vote.</summary>
+    /// <exception cref="ReplicationException">The other stores have no quorum now. The scrub will copy the rest.</exception>
     public async Task CatchUpAsync(CancellationToken cancellationToken)
     {
         var refill = new BlobRefill(target, regions, context) { Leaving = Leaving };
@@ -111,7 +117,7 @@ internal sealed class RegionRebuild(
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {
             foreach (var key in FindMissing(stretch, await ListTargetAsync(stretch, cancellationToken), FrozenSet<BlobKey>.Empty))
-                await TryBringAsync(key, refill.FillVotingAsync(key, cancellationToken));
+                await TryCopyAsync(key, refill.FillVotingAsync(key, cancellationToken));
             await walk.RestAsync(cancellationToken);
         }
 
@@ -120,9 +126,8 @@ internal sealed class RegionRebuild(
             target.MissWrite(key, context.Time.GetTimestamp());
     }
 
-    // Here alone stores that forgot vote under their new incarnations already: with everybody else they have no vote, and a register of
-    // which fewer than a quorum hold a record could never be finished (rule V2b) while they say nothing. The others that forgot
-    // are marked as well, or two rebuilds would wait for each other.
+    // Only in this view do stores under rebuild vote, under their new incarnations. Rule V2b needs responses from all N stores, so without them a register with
+    // records on fewer than a quorum could never be finished. Other quarantined stores get new markers too, or two rebuilds would wait for each other.
     private async Task<RegionSet> NewViewAsync(Region renewed, ClusterConfiguration known, CancellationToken cancellationToken)
     {
         var view = new List<Region>();
@@ -130,15 +135,15 @@ internal sealed class RegionRebuild(
         {
             var isForgetful = region != target && region.Standing.IsQuarantined && known.MayVote(region.Name);
             view.Add(region == target ? renewed
-                : region.Standing.IsWithheld ? NewWitness(region)
+                : region.Standing.IsWithheld ? NewVotingView(region)
                 : isForgetful ? await TryRenewAsync(region, known, cancellationToken) : region);
         }
 
         return new RegionSet(view) { ConfigurationId = regions.ConfigurationId };
     }
 
-    // An operator took its vote away, and it forgot nothing: here it says what it knows.
-    private static Region NewWitness(Region region)
+    // An operator suspended this store's vote, but it lost no data, so its records count in the rebuild's view.
+    private static Region NewVotingView(Region region)
     {
         var view = region.NewView();
         view.Judge(RegionStanding.Voting(region.Standing.Incarnation));
@@ -153,19 +158,19 @@ internal sealed class RegionRebuild(
         }
         catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException)
         {
-            // Its own rebuild will tell why.
+            // That store's own rebuild will report the failure.
             return region;
         }
     }
 
-    // What only this store holds was never on a quorum. Left there, it would be a record of an incarnation that is over: nobody may
-    // overwrite it, and nobody could ever create that register.
+    // Deletes the registers that only this store has; they were never on a quorum. A leftover record of an ended incarnation would be foreign, so no proposer
+    // could overwrite it or ever create that register.
     private async Task RemoveRemnantsAsync(BlobRefill refill, CancellationToken cancellationToken)
     {
         var walk = new KeyWalk(regions, context);
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {
-            Interlocked.Add(ref _total, stretch.Keys.Count(IsFilledIn));
+            Interlocked.Add(ref _total, stretch.Keys.Count(IsReplicated));
             var all = stretch.Keys.ToHashSet();
             foreach (var blob in await _inventory.ListBlobsAsync(target, stretch, _listingPace, cancellationToken))
             {
@@ -180,12 +185,12 @@ internal sealed class RegionRebuild(
     private async Task<Dictionary<BlobKey, BlobInfo>> ListTargetAsync(KeyStretch stretch, CancellationToken cancellationToken) =>
         (await _inventory.ListBlobsAsync(target, stretch, _listingPace, cancellationToken)).ToDictionary(blob => blob.Key);
 
-    private List<BlobKey> FindMissing(KeyStretch stretch, Dictionary<BlobKey, BlobInfo> there, IReadOnlySet<BlobKey> doubtful) =>
-        [.. stretch.Keys.Where(key => IsFilledIn(key) && (doubtful.Contains(key) || !there.ContainsKey(key)) && !IsSkipped(key))];
+    private List<BlobKey> FindMissing(KeyStretch stretch, Dictionary<BlobKey, BlobInfo> stored, IReadOnlySet<BlobKey> unverified) =>
+        [.. stretch.Keys.Where(key => IsReplicated(key) && (unverified.Contains(key) || !stored.ContainsKey(key)) && !IsSkipped(key))];
 
-    private bool IsSkipped(BlobKey key) => _nowhereIntact.ContainsKey(key) || _archived.ContainsKey(key);
+    private bool IsSkipped(BlobKey key) => _withoutIntactCopy.ContainsKey(key) || _archived.ContainsKey(key);
 
-    private static bool IsFilledIn(BlobKey key) => BlobCatalog.MethodOf(key) != RepairMethod.OfTheStore;
+    private static bool IsReplicated(BlobKey key) => BlobCatalog.MethodOf(key) != RepairMethod.OfTheStore;
 
     private async Task<bool> FillPassAsync(BlobRefill refill, RefillBatch batch, CancellationToken cancellationToken)
     {
@@ -202,27 +207,27 @@ internal sealed class RegionRebuild(
         return found;
     }
 
-    // What is still not as it should be at the second look is done one by one and read back, and the next pass looks at it again.
+    // A stored blob that is still unverified at the second check is copied singly and read back. The next pass checks it again.
     private async Task<bool> FillStretchAsync(BlobRefill refill, RefillBatch batch, KeyStretch stretch, CancellationToken cancellationToken)
     {
-        for (var look = 1; look <= LooksAtAStretch; look++)
+        for (var check = 1; check <= ChecksPerStretch; check++)
         {
-            var there = await ListTargetAsync(stretch, cancellationToken);
-            var missing = FindMissing(stretch, there, batch.FindUnverified(there.Values));
+            var stored = await ListTargetAsync(stretch, cancellationToken);
+            var missing = FindMissing(stretch, stored, batch.FindUnverified(stored.Values));
             if (missing.Count == 0)
-                return look > 1;
-            await FillMissingAsync(refill, batch, missing, there, cancellationToken);
+                return check > 1;
+            await FillMissingAsync(refill, batch, missing, stored, cancellationToken);
         }
 
         return true;
     }
 
-    // What the store does not hold is made in batches; what it holds may be anything, and is looked at one by one.
+    // Absent blobs are created in batches. An existing blob may have any content, so each is checked singly.
     private async Task FillMissingAsync(
-        BlobRefill refill, RefillBatch batch, List<BlobKey> keys, Dictionary<BlobKey, BlobInfo> there, CancellationToken cancellationToken)
+        BlobRefill refill, RefillBatch batch, List<BlobKey> keys, Dictionary<BlobKey, BlobInfo> stored, CancellationToken cancellationToken)
     {
-        var single = keys.Where(there.ContainsKey).ToList();
-        foreach (var chunk in keys.Where(key => !there.ContainsKey(key)).Chunk(RefillBatch.Size))
+        var single = keys.Where(stored.ContainsKey).ToList();
+        foreach (var chunk in keys.Where(key => !stored.ContainsKey(key)).Chunk(RefillBatch.Size))
             single.AddRange(await batch.FillBatchAsync(chunk, CountOne));
         using var pace = new RebuildPace();
         await pace.ForEachAsync(single, context.Time, key => FillOneAsync(refill, batch, key, cancellationToken), cancellationToken);
@@ -230,30 +235,30 @@ internal sealed class RegionRebuild(
 
     private async Task FillOneAsync(BlobRefill refill, RefillBatch batch, BlobKey key, CancellationToken cancellationToken)
     {
-        if (await TryBringAsync(key, refill.FillBlobAsync(key, cancellationToken)))
+        if (await TryCopyAsync(key, refill.FillBlobAsync(key, cancellationToken)))
             batch.Vouch(key);
         CountOne();
     }
 
-    // A blob that is damaged wherever it lies has no vote that could be missed, and most likely nobody names it: a copy of yesterday brings back
-    // what was collected since, damage included. Without the store all the rest would stay one copy short for as long as the damage lies there. A
-    // register of which that is so was marked in the store, or came after everything in it was verified.
-    private async Task<bool> TryBringAsync(BlobKey key, Task bring)
+    // Skips a blob that has no intact copy. Otherwise that damage would keep the store out, and all other data one copy short, indefinitely. That is safe:
+    // 1. An immutable blob carries no vote. It is also probably unreferenced: a store restored from a backup brings back collected blobs, damage included.
+    // 2. A register was either marked undecided in the store (rule V2e), or created after the store's contents were verified.
+    private async Task<bool> TryCopyAsync(BlobKey key, Task copy)
     {
         try
         {
-            await bring;
+            await copy;
             return true;
         }
         catch (CorruptReplicasException exception) when (BlobCatalog.MethodOf(key) != RepairMethod.OfTheStore)
         {
-            if (_nowhereIntact.TryAdd(key, true))
+            if (_withoutIntactCopy.TryAdd(key, true))
                 RepairLog.RebuiltWithout(context.Logger, target.Name, key, exception.Message);
             return false;
         }
         catch (ArchivedBlobException exception)
         {
-            // It carries no vote either, and rehydration takes hours. Beyond the limit, blobs are not remembered and each pass tries them again.
+            // An archived blob carries no vote either, and rehydration takes hours. Beyond the limit, blobs are not remembered and each pass retries them.
             if (_archived.Count < MissedWrites.MaximumCount && _archived.TryAdd(key, true))
                 RepairLog.RebuiltWithoutArchived(context.Logger, target.Name, key, exception.Message);
             target.MissWrite(key, context.Time.GetTimestamp());

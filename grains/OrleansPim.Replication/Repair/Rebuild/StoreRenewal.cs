@@ -6,21 +6,23 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Rebuild;
 
-/// <summary>The two ends of a rebuild: the marker that takes a store's vote away for everybody, and the admission that gives it one.</summary>
+/// <summary>
+/// The first and last steps of a <see cref="RegionRebuild"/>: the new marker that takes a store's vote away, and the admission that restores it.
+/// </summary>
 /// <param name="target">The region that is rebuilt.</param>
-/// <param name="place">Whose place in the configuration it takes: another one's if it replaces a region.</param>
-/// <param name="configuration">Names the incarnations that count.</param>
+/// <param name="place">The region that the target succeeds in the configuration: the target itself, unless it replaces another region.</param>
+/// <param name="configuration">The register that lists the voting incarnations.</param>
 /// <param name="context">The clock and the ids.</param>
 internal sealed class StoreRenewal(RegionName target, RegionName place, ConfigurationRegister configuration, RepairContext context)
 {
-    /// <summary>Whether the target takes another region's place.</summary>
+    /// <summary>Whether the target replaces another region.</summary>
     public bool IsOfNewcomer => place != target;
 
-    /// <summary>Gives a store the marker of an incarnation that the configuration does not know: the target's, or that of another one that forgot.</summary>
-    /// <returns>A view in which it votes under that incarnation, as one that forgot.</returns>
+    /// <summary>Gives a store a marker with an incarnation that the configuration does not list. The store is the target, or another quarantined one.</summary>
+    /// <returns>A view in which the store votes under that incarnation, but its holes prove nothing (rule V3).</returns>
     public async Task<Region> BeginAsync(Region region, ClusterConfiguration known, CancellationToken cancellationToken)
     {
-        // The deadlines of the registers do not cover what is asked of the store itself.
+        // The registers' timeouts do not cover direct requests to the store.
         var renewed = region.NewIncarnation(new TimedRegionStore(region.Store, context.Clock));
         await renewed.Store.CreateAsync(cancellationToken);
         var incarnation = await MarkAsync(region, renewed.Store, known, cancellationToken);
@@ -28,8 +30,8 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         return renewed;
     }
 
-    /// <summary>Has the configuration name the target's new incarnation.</summary>
-    /// <remarks>All of the work was for this, so it is tried again too: each attempt begins with what the configuration is then.</remarks>
+    /// <summary>Changes the configuration to list the target's new incarnation.</summary>
+    /// <remarks>Transient failures are retried, because the whole rebuild depends on this step. Each attempt starts from the current configuration.</remarks>
     public async Task<ClusterConfiguration> AdmitAsync(
         StoreIncarnation incarnation, ClusterConfiguration known, CancellationToken cancellationToken) =>
         await new Patience().AskAsync(async _ => await AdmitOnceAsync(incarnation, known, cancellationToken), context, cancellationToken);
@@ -45,17 +47,18 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
                     $"The store configured for region {region.Name} belongs to region {marker.Region} of deployment {marker.Deployment:N}, "
                     + "so it is left unchanged. Correct the settings that point to it. "
                     + $"Only if its data is no longer needed, delete it; region {region.Name} is then rebuilt.");
-            if (marker.Role is not (MarkerRole.Retired or MarkerRole.Survivor) && marker.Replaces == known.Incarnations[PlaceOf(region)] && !region.Distrusts(marker.Incarnation))
+            if (marker.Role is not (MarkerRole.Retired or MarkerRole.Survivor) && marker.Replaces == known.Incarnations[PlaceOf(region)]
+                && !region.Distrusts(marker.Incarnation))
                 return marker.Incarnation;
 
-            // Somebody else admitted it, and this process has not judged it anew yet. Marked once more it would lose its vote, and would be one loss
-            // more than there was: beside as many as may be lost nobody could read the configuration any more.
+            // Another process has admitted the store, and this process has not inspected it since. A new marker would take its vote again. That extra loss
+            // could exceed the tolerated number, and make the configuration unreadable.
             if (marker.Incarnation == known.Incarnations[PlaceOf(region)] && !region.Distrusts(marker.Incarnation))
                 throw new QuorumUnavailableException($"Another process has rebuilt region {region.Name} in the meantime.");
         }
 
-        // After the marker was read: what is written over it now is an incarnation that has no vote. A process that missed an admission
-        // would otherwise take the vote from a store that is whole, beside another that forgot.
+        // The configuration is read after the marker, which proves that the marker to be overwritten has no vote. Otherwise a process that missed an admission
+        // could take the vote from an intact store while another store is lost.
         var now = await configuration.ReadAsync(cancellationToken);
         if (IncarnationIn(now, PlaceOf(region)) != known.Incarnations[PlaceOf(region)])
             throw new QuorumUnavailableException($"Another process has rebuilt region {region.Name} in the meantime.");
@@ -84,7 +87,7 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
     {
         await configuration.LookAsync(cancellationToken);
 
-        // A newcomer is asked for nothing before it is named, and gets the newest after that (NewcomerPromotion).
+        // A replacement region takes no part in this register before its admission. NewcomerPromotion gives it the newest value afterwards.
         if (!IsOfNewcomer)
             await configuration.RefillAsync(target, cancellationToken);
         return await configuration.ChangeAsync(
@@ -92,8 +95,9 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
             cancellationToken);
     }
 
-    // Only in the place of the incarnation that it replaces: an incarnation that was over once never comes back (see StoreMarker.MayLiveUnder). And only
-    // while the configuration is still about to: a replacement may have been given up, or a region retired, while this process slept.
+    // The process may have been paused for any time, so the admission has two conditions:
+    // 1. The configuration still lists the incarnation that the new one replaces. So an ended incarnation never returns (see StoreMarker.MayLiveUnder).
+    // 2. The configuration still expects this store: its replacement was not canceled, and the region is not being retired.
     private ClusterConfiguration Admit(ClusterConfiguration before, StoreIncarnation incarnation, ClusterConfiguration known)
     {
         if (IncarnationIn(before, target) == incarnation)

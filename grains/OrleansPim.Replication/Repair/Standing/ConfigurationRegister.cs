@@ -11,10 +11,23 @@ namespace OrleansPim.Replication.Repair.Standing;
 
 /// <summary>The register that holds the <see cref="ClusterConfiguration"/>.</summary>
 /// <remarks>
-/// It says which incarnations of stores have a vote, so it cannot ask itself who may vote on it: here a store votes under the incarnation that
-/// its own marker names. A wiped store has no marker and no vote; one that was marked anew holds no record of the configuration
-/// until a leader gave it one by rule B4, and is until then the one missing record that the protocol's model allows for.
-/// Thread-safe.
+/// <para>
+/// The configuration lists the incarnations that may vote, so it cannot define its own voters. On this register, a store votes under the incarnation in its own
+/// marker. That keeps rule V3 in each case:
+/// </para>
+/// <para>1. A wiped store has no marker, and so no vote.</para>
+/// <para>
+/// 2. A store with a new marker has no valid record of this register until a leader fills the hole by rule B4. Until then it is the one missing record that the
+/// protocol's model allows.
+/// </para>
+/// <para>3. A rolled-back store is detected by the <see cref="Witness"/>, and this process's distrust of its incarnation applies here too.</para>
+/// <para>
+/// 4. A store of another deployment, of an ended incarnation, or of a replacement region that is not admitted yet is excluded by <see cref="CheckMarker"/>.
+/// </para>
+/// <para>
+/// Invariant: the version of <see cref="Known"/> never decreases. A read that returns less than was known or witnessed before it began fails as corrupt.
+/// </para>
+/// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class ConfigurationRegister
 {
@@ -28,8 +41,8 @@ internal sealed class ConfigurationRegister
 
     public ConfigurationRegister(RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options, ILogger logger)
     {
-        // Standings of their own on the same stores. An incarnation that is not trusted has no vote here either, from that moment on: a
-        // store that went back in time would take the configuration along.
+        // The same stores with separate standings. The views share the set of distrusted incarnations, so a rolled-back store loses its vote here at the same
+        // moment (case 3). Otherwise it could roll the configuration back too.
         _voters = new RegionSet([.. regions.Regions.Select(region => region.NewView())]);
         _voters.Learn(regions.Version);
         _ids = ids;
@@ -38,43 +51,44 @@ internal sealed class ConfigurationRegister
         _newRegister = () => new QuorumRegister(Name, _voters, ids, time, options, logger);
     }
 
-    /// <summary>Where it lies in every store.</summary>
+    /// <summary>The register's key in every store.</summary>
     public static RegisterName Name { get; } = new(new BlobKey("cluster/configuration"));
 
     /// <summary>The newest configuration that this process has seen; <see langword="null"/> before the first.</summary>
     public ClusterConfiguration? Known => Volatile.Read(ref _known);
 
-    /// <summary>How far the stores are known to have come.</summary>
+    /// <summary>The rollback detection for the stores.</summary>
     public StoreWitness Witness { get; }
 
-    /// <summary>What the stores showed of the deployment before its configuration was known.</summary>
+    /// <summary>What the stores revealed about the deployment before its configuration was known.</summary>
     public DeploymentEvidence Evidence => _evidence;
 
-    /// <summary>Looks at the markers and witness records of all stores, in the order of the regions.</summary>
+    /// <summary>Inspects the markers and witness records of all stores, and updates their votes on this register.</summary>
+    /// <returns>One finding for each region, in the order of the regions.</returns>
     public async Task<IReadOnlyList<MarkerFinding>> LookAsync(CancellationToken cancellationToken)
     {
         var findings = await Witness.LookAsync(_voters, Known, cancellationToken);
         var deployment = Known?.Deployment ?? FindDeployment(findings);
         for (var index = 0; index < findings.Count; index++)
-            _voters.Regions[index].Judge(StandingOf(Believe(findings[index], deployment)));
+            _voters.Regions[index].Judge(StandingOf(CheckMarker(findings[index], deployment)));
         if (Known is null)
             _evidence = await DeploymentEvidence.GatherAsync(_voters, findings, deployment, _clock, cancellationToken);
         return findings;
     }
 
-    /// <summary>Reads the configuration; look at the markers first.</summary>
+    /// <summary>Reads the configuration. Call <see cref="LookAsync"/> first.</summary>
     /// <returns>The configuration; <see langword="null"/> if none was ever written.</returns>
-    /// <exception cref="ReplicationException">It cannot be told.</exception>
+    /// <exception cref="ReplicationException">The configuration cannot be determined.</exception>
     public async Task<ClusterConfiguration?> ReadAsync(CancellationToken cancellationToken)
     {
         var (known, witnessed) = (Known, Witness.Book.Versions);
         await using var register = Open();
-        return Learn(await register.ReadAsync(cancellationToken), known, witnessed);
+        return Validate(await register.ReadAsync(cancellationToken), known, witnessed);
     }
 
-    /// <summary>Puts the configuration into a store that carries a new marker, before anybody is told of its new incarnation.</summary>
-    /// <remarks>Look at the markers first. Otherwise the next store that forgets would leave too few that know the configuration.</remarks>
-    /// <exception cref="ReplicationException">The others do not suffice now, or the store did not take it.</exception>
+    /// <summary>Copies the configuration into a store that has a new marker. Call <see cref="LookAsync"/> first.</summary>
+    /// <remarks>This must precede the store's admission. Otherwise the loss of one more store would leave too few copies of the configuration.</remarks>
+    /// <exception cref="ReplicationException">The other stores have no quorum now, or this store did not accept the record.</exception>
     public async Task RefillAsync(RegionName name, CancellationToken cancellationToken)
     {
         await using var register = Open();
@@ -85,19 +99,22 @@ internal sealed class ConfigurationRegister
             throw new QuorumUnavailableException($"Region {name} did not store the configuration: it {answer.Failure}.");
     }
 
-    /// <summary>Changes the configuration; look at the markers first.</summary>
+    /// <summary>Changes the configuration. Call <see cref="LookAsync"/> first.</summary>
     /// <param name="change">
-    /// Pure; what it should be, from what it is. The same object means that nothing has to be written, a higher version that versions in between are left out.
+    /// A pure function from the current configuration to the new one. If it returns its argument, nothing is written. If it returns a higher version, the
+    /// versions in between are skipped.
     /// </param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <returns>The configuration as it now is.</returns>
-    /// <exception cref="ReplicationException">It was not changed, or it cannot be told.</exception>
+    /// <returns>The resulting configuration.</returns>
+    /// <exception cref="ReplicationException">The change failed, or its outcome is unknown.</exception>
     public Task<ClusterConfiguration> ChangeAsync(Func<ClusterConfiguration?, ClusterConfiguration> change, CancellationToken cancellationToken) =>
         ChangeAsync(change, outranked: 0, cancellationToken);
 
-    /// <summary>The same after a loss: a region that was silent may hold a configuration that leaders made whom nobody else remembers.</summary>
-    /// <param name="change">As above.</param>
-    /// <param name="outranked">The change outranks whatever was chosen under lower versions than this one.</param>
+    /// <summary>
+    /// Changes the configuration after a loss, when an unreachable region may hold one under a ballot that no reachable store remembers (rule B6).
+    /// </summary>
+    /// <param name="change">A pure function from the current configuration to the new one.</param>
+    /// <param name="outranked">The change outranks every value that was chosen under a version below this one.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <inheritdoc cref="ChangeAsync(Func{ClusterConfiguration?, ClusterConfiguration}, CancellationToken)"/>
     public async Task<ClusterConfiguration> ChangeAsync(
@@ -106,18 +123,19 @@ internal sealed class ConfigurationRegister
         _voters.Learn(outranked);
         var (known, witnessed) = (Known, Witness.Book.Versions);
         await using var register = Open();
-        var before = Learn(await register.AcquireAsync(cancellationToken), known, witnessed);
+        var before = Validate(await register.AcquireAsync(cancellationToken), known, witnessed);
         var after = change(before);
         if (!ReferenceEquals(before, after))
         {
-            // Itself first: who cannot read what is sealed must not go on by a configuration that says so.
+            // The record that announces a seal stage is itself written under that stage. So a process that cannot read sealed records cannot continue with a
+            // configuration that requires them.
             _voters.Seals.Raise(after.SealStage);
             var bytes = after.ToBytes();
             after = after with { Version = await register.WriteAboveAsync(bytes, _ids.NextId(), after.Version, cancellationToken) };
             Remember(after);
         }
 
-        // The store that was just admitted held no configuration; it gets one now rather than with the next change.
+        // A store that was just admitted may have no record yet. Fill it now rather than with the next change.
         if (!await register.FlushAsync(_clock.ReplicaTimeout))
         {
             await register.RepairAsync(cancellationToken);
@@ -127,24 +145,25 @@ internal sealed class ConfigurationRegister
         return after;
     }
 
-    // A quorum of other regions than there are must not even be asked: what it settles may be an older value, written over a newer one.
+    // Rule V1: if the settings name a different number of regions than the deployment has, even a read is refused. It would use the wrong quorum, and could
+    // settle an older value over a newer one.
     private QuorumRegister Open() => Known is null && _evidence.FindOthers(_voters.Quorum) is { } others
         ? throw new QuorumUnavailableException(
             $"The deployment has {others.Count} regions, but this process is configured with {_voters.Quorum.Replicas}. {SettingsCheck.OtherNumber}")
         : _newRegister();
 
-    // Until the configuration is known, the deployment is that of a quorum. A store that settings of elsewhere lead to would otherwise bring its own
-    // configuration here, and take this one there.
+    // Until the configuration is known, the deployment is the only one in the markers, or that of a quorum. Otherwise a store of another deployment, named by
+    // wrong settings, could import its configuration, or receive this one.
     private Guid? FindDeployment(IReadOnlyList<MarkerFinding> findings)
     {
         var deployments = findings.Where(finding => finding.Marker is not null).CountBy(finding => finding.Marker!.Deployment).ToList();
         return deployments.Count == 1 ? deployments[0].Key
-            : deployments.Where(line => line.Value >= _voters.Quorum.Size).Select(line => (Guid?)line.Key).FirstOrDefault();
+            : deployments.Where(group => group.Value >= _voters.Quorum.Size).Select(group => (Guid?)group.Key).FirstOrDefault();
     }
 
-    // With a vote here, an older copy could take an acknowledged admission back, and with it the vote of everything that it forgot. A
-    // newcomer would decide with one of the others while the region that it is to replace decides with another.
-    private MarkerFinding Believe(MarkerFinding finding, Guid? deployment)
+    // Case 4. A copy of an ended incarnation could undo an acknowledged admission, and so regain its vote on all the registers that it lacks. A replacement
+    // region that is not admitted yet could form a quorum with one region while the leaving region forms one with another.
+    private MarkerFinding CheckMarker(MarkerFinding finding, Guid? deployment)
     {
         if (finding is not { State: MarkerState.Found, Marker: { } marker })
             return finding;
@@ -158,8 +177,9 @@ internal sealed class ConfigurationRegister
             : new MarkerFinding(MarkerState.Unusable, marker, "The store's marker has an incarnation that ended before the known configuration.");
     }
 
-    // What was known or witnessed before the reading began. A version is noted down only after it was chosen.
-    private ClusterConfiguration? Learn(RegisterValue? value, ClusterConfiguration? known, ImmutableDictionary<Guid, long> witnessed)
+    // Checks the invariant. Both bounds were sampled before the read began, and a version is recorded only after it was chosen. So a linearizable read cannot
+    // return less.
+    private ClusterConfiguration? Validate(RegisterValue? value, ClusterConfiguration? known, ImmutableDictionary<Guid, long> witnessed)
     {
         if ((value?.Version ?? 0) < (known?.Version ?? 0))
             throw new CorruptReplicasException($"The configuration was rolled back from version {known!.Version} to {value?.Version ?? 0}.");
@@ -175,7 +195,7 @@ internal sealed class ConfigurationRegister
         return read;
     }
 
-    // Readers overlap, and the one that began first may end last.
+    // Reads overlap, and an older one may finish last, so only a higher version replaces the known one.
     private void Remember(ClusterConfiguration configuration)
     {
         _voters.Seals.Raise(configuration.SealStage);

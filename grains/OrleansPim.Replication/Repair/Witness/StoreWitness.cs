@@ -8,36 +8,52 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Witness;
 
-/// <summary>The witness between stores: how a store is recognised that was put back in time with its marker intact.</summary>
+/// <summary>Rollback detection: recognizes a store that was restored from an older copy, with its marker intact (rule V3).</summary>
 /// <remarks>
-/// Every few seconds a counter is raised in every store, and what was read of each store's counter is noted down in the others. A store
-/// that shows less than was noted, in any other store or in this process, went back in time (rule V3). Why nobody is accused wrongly and no evidence
-/// is overwritten: docs/internals/repair.md, "Rollback detection". Thread-safe but for <see cref="RaiseAsync"/>, which is called once at a time.
+/// <para>
+/// Every few seconds, a counter is raised in each store, and the other stores record its value. A store that shows less than another store or this process has
+/// recorded was rolled back. A store that keeps blob versions has a second counter, the <i>pulse</i>, which is written without leaving versions.
+/// </para>
+/// <para><b>No false positives:</b></para>
+/// <para>1. A value is recorded only if it was read from the store, or the store confirmed its write.</para>
+/// <para>2. Within an incarnation a counter only grows, because each raise is conditional on the version that was read.</para>
+/// <para>3. A store is quarantined only if it shows less than was known before that read began (<see cref="ConfirmAsync"/>).</para>
+/// <para><b>Evidence is not overwritten:</b></para>
+/// <para>4. A store is proven only by an inspection that compared a quorum of stores.</para>
+/// <para>
+/// 5. A counter is raised only in a proven store that has its vote, conditional on the version that was compared (<see cref="MayRaise"/>). Otherwise a paused
+/// or new process could raise an old copy's counter past the evidence.
+/// </para>
+/// <para>6. Recorded evidence is replaced only by stronger evidence (<see cref="Sighting.And"/>).</para>
+/// <para>docs/internals/repair.md, "Rollback detection", has the limits. Thread-safe, except that calls of <see cref="RaiseAsync"/> must not overlap.</para>
 /// </remarks>
 internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSource ids, ILogger logger)
 {
-    /// <summary>How often a store is asked while evidence against it goes on coming that is younger than its answers.</summary>
-    private const int MaximumQuestions = 3;
+    /// <summary>How often a suspect store is read again while the evidence against it keeps being newer than its response.</summary>
+    private const int MaximumRechecks = 3;
 
-    /// <summary>So many intervals the first record rests while the pulse beats: ten minutes.</summary>
-    private const int Rest = 300;
+    /// <summary>The intervals between raises of the main counter while the pulse advances: ten minutes.</summary>
+    private const int IntervalsPerRaiseWithPulse = 300;
 
-    /// <summary>So many intervals a pulse may pause.</summary>
-    private const int LongestPause = 4;
+    /// <summary>The intervals without a change after which a pulse counts as stopped.</summary>
+    private const int MaximumPulseGapIntervals = 4;
 
-    private readonly Dictionary<RegionName, (WitnessRecord? Record, long At)> _heard = [];
-    private readonly Dictionary<RegionName, (long Counter, long? MovedAt)> _beats = [];
+    private readonly Dictionary<RegionName, (WitnessRecord? Record, long At)> _lastChanges = [];
+    private readonly Dictionary<RegionName, (long Counter, long? MovedAt)> _pulses = [];
 
-    /// <summary>What this process knows.</summary>
+    /// <summary>The high-water marks that this process knows.</summary>
     public WitnessBook Book { get; } = new();
 
-    /// <summary>Looks at the markers and witness records of all stores, in the order of the regions, and compares them.</summary>
+    /// <summary>Reads the markers and witness records of all stores, compares them, and quarantines rolled-back stores.</summary>
     /// <param name="regions">The regions.</param>
-    /// <param name="known">The configuration, if it is known: a newcomer counts among those that are compared once it is named.</param>
-    /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="known">
+    /// The configuration, if it is known. A replacement region counts towards the compared quorum only once the configuration lists it.
+    /// </param>
+    /// <param name="cancellationToken">Stops the inspection.</param>
+    /// <returns>One finding for each region, in the order of the regions.</returns>
     public async Task<IReadOnlyList<MarkerFinding>> LookAsync(RegionSet regions, ClusterConfiguration? known, CancellationToken cancellationToken)
     {
-        var findings = await LookAtAllAsync(regions, cancellationToken);
+        var findings = await InspectAllAsync(regions, cancellationToken);
         foreach (var finding in findings)
             Learn(finding);
         for (var index = 0; index < findings.Length; index++)
@@ -46,7 +62,7 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
                 findings[index] = await ConfirmAsync(regions.Regions[index], findings[index], cancellationToken);
         }
 
-        // Those that decide together have been compared with each other. With fewer nothing could be decided anyway.
+        // Point 4: stores that form a quorum have been compared with each other. Fewer stores could not decide anything anyway.
         if (findings.Count(finding => IsComparable(finding, known)) >= regions.Quorum.Size)
             return findings;
         return [.. findings.Select(finding => finding.State == MarkerState.Found
@@ -54,13 +70,13 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
             : finding)];
     }
 
-    /// <summary>Raises the counters that are due, and notes down in each store how far the others were seen.</summary>
+    /// <summary>Raises the counters that are due, and records in each store the high-water marks of the others.</summary>
     /// <param name="regions">The regions, with this process's standings.</param>
-    /// <param name="findings">From the last look.</param>
+    /// <param name="findings">The result of the last <see cref="LookAsync"/>.</param>
     /// <param name="known">The configuration.</param>
-    /// <param name="interval">How long a counter stays as it is.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <exception cref="OperationCanceledException">It was stopped.</exception>
+    /// <param name="interval">The time between two raises of a counter.</param>
+    /// <param name="cancellationToken">Stops the writes.</param>
+    /// <exception cref="OperationCanceledException">The caller canceled the wait.</exception>
     public Task RaiseAsync(
         RegionSet regions, IReadOnlyList<MarkerFinding> findings, ClusterConfiguration known, TimeSpan interval, CancellationToken cancellationToken)
     {
@@ -71,30 +87,30 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
             if (!MayRaise(region, finding, known))
                 continue;
             var next = NextOf(regions, region.Name, finding, finding.Witness, known);
-            if (IsDue(finding.Witness.Record, next, IsBeating(region.Name, finding, interval) ? interval * Rest : interval))
+            if (IsDue(finding.Witness.Record, next, IsPulseAdvancing(region.Name, finding, interval) ? interval * IntervalsPerRaiseWithPulse : interval))
                 raised.Add(RaiseOneAsync(region, WitnessRecord.Key, finding.Witness, next, cancellationToken));
             if (finding.Pulse is { } pulse
-                && NextOf(regions, region.Name, finding, pulse, known) with { Region = WitnessRecord.PulseOf(region.Name) } is var beat
-                && IsDue(pulse.Record, beat, interval))
-                raised.Add(RaiseOneAsync(region, IRegionStore.Pulse, pulse, beat, cancellationToken));
+                && NextOf(regions, region.Name, finding, pulse, known) with { Region = WitnessRecord.PulseOf(region.Name) } is var pulseRecord
+                && IsDue(pulse.Record, pulseRecord, interval))
+                raised.Add(RaiseOneAsync(region, IRegionStore.Pulse, pulse, pulseRecord, cancellationToken));
         }
 
         return Task.WhenAll(raised);
     }
 
-    // Which seals are demanded is known from the first marker that says so; the others may have been judged before it.
-    private async Task<MarkerFinding[]> LookAtAllAsync(RegionSet regions, CancellationToken cancellationToken)
+    // Any one marker can reveal that seals are required. The other stores may have been checked before that, so the inspection is then repeated.
+    private async Task<MarkerFinding[]> InspectAllAsync(RegionSet regions, CancellationToken cancellationToken)
     {
         while (true)
         {
             var stage = regions.Seals.Stage;
-            var findings = await Task.WhenAll(regions.Regions.Select(region => LookAsync(region, cancellationToken)));
+            var findings = await Task.WhenAll(regions.Regions.Select(region => InspectAsync(region, cancellationToken)));
             if (regions.Seals.Stage == stage)
                 return findings;
         }
     }
 
-    private async Task<MarkerFinding> LookAsync(Region region, CancellationToken cancellationToken)
+    private async Task<MarkerFinding> InspectAsync(Region region, CancellationToken cancellationToken)
     {
         var marker = MarkerReader.ReadAsync(region, clock, cancellationToken);
         var witness = WitnessReader.ReadAsync(region, clock, cancellationToken);
@@ -103,12 +119,13 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         return WithWitness(await marker, await witness, await pulse);
     }
 
-    // What others said may be younger than what the store said: it is asked again. So may be what becomes known while it answers, such as a raise of
-    // this very process: its answer is held against what was known before the question. The marker last, so that the record was read in its incarnation.
-    private async Task<MarkerFinding> ConfirmAsync(Region region, MarkerFinding doubtful, CancellationToken cancellationToken)
+    // Point 3. The evidence may be newer than the store's response, so the store is read again. Evidence that arrives during that read, such as a raise by this
+    // process, may be newer again, so the response is compared with what was known before it. The marker is read last, which proves that the counters were read
+    // in its incarnation.
+    private async Task<MarkerFinding> ConfirmAsync(Region region, MarkerFinding suspect, CancellationToken cancellationToken)
     {
-        var finding = doubtful;
-        for (var question = 1; question <= MaximumQuestions; question++)
+        var finding = suspect;
+        for (var attempt = 1; attempt <= MaximumRechecks; attempt++)
         {
             var deployment = finding.Marker!.Deployment;
             var seen = SeenOf(deployment, region.Name);
@@ -119,13 +136,13 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
             if (!IsBehind(finding))
                 return finding;
             if (finding.Marker!.Deployment == deployment && FindRollback(finding, seen) is { } reason)
-                return Accuse(region, finding, reason);
+                return QuarantineAsRolledBack(region, finding, reason);
         }
 
         return finding with { IsProven = false, Reason = "Its counter was raised during every check, so it is unknown whether it was rolled back." };
     }
 
-    private MarkerFinding Accuse(Region region, MarkerFinding finding, string reason)
+    private MarkerFinding QuarantineAsRolledBack(Region region, MarkerFinding finding, string reason)
     {
         var incarnation = finding.Marker!.Incarnation;
         if (!region.Distrusts(incarnation))
@@ -138,7 +155,7 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         return finding with { State = MarkerState.Behind, Reason = reason };
     }
 
-    // A store that answers for its marker and not for its record may be any store.
+    // A store that returns its marker but not its counters cannot be checked for a rollback.
     private static MarkerFinding WithWitness(MarkerFinding marker, WitnessReading witness, WitnessReading? pulse) =>
         marker.State == MarkerState.Found && (witness.State == WitnessState.Unavailable || pulse?.State == WitnessState.Unavailable)
             ? new MarkerFinding(MarkerState.Unavailable, null, "The store did not return its rollback detection counter.")
@@ -148,14 +165,14 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
     {
         if (RecordOf(finding, finding.Witness) is { } record)
             Book.Learn(record);
-        if (RecordOf(finding, finding.Pulse) is { } beat)
-            Book.Learn(beat);
+        if (RecordOf(finding, finding.Pulse) is { } pulseRecord)
+            Book.Learn(pulseRecord);
     }
 
     private (Sighting? Own, Sighting? Pulse) SeenOf(Guid deployment, RegionName region) =>
         (Book.Of(deployment, region), Book.Of(deployment, WitnessRecord.PulseOf(region)));
 
-    // Each counter against what is known of it. Who cannot read a store's pulse says nothing of it.
+    // Compares each counter with its own high-water mark. If the pulse was not read, it is not compared.
     private static string? FindRollback(MarkerFinding finding, (Sighting? Own, Sighting? Pulse) seen) =>
         WitnessBook.FindRollback(finding.Marker!, RecordOf(finding, finding.Witness), seen.Own)
         ?? (finding.Pulse is null ? null : WitnessBook.FindRollback(finding.Marker!, RecordOf(finding, finding.Pulse), seen.Pulse));
@@ -164,7 +181,7 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         finding is { State: MarkerState.Found, Marker: { } marker }
         && FindRollback(finding, SeenOf(marker.Deployment, marker.Region)) is not null;
 
-    // A newcomer knows nothing of the others, and decides with nobody before it is named.
+    // A replacement region has no evidence about the others, and is in no quorum before the configuration lists it.
     private static bool IsComparable(MarkerFinding finding, ClusterConfiguration? known) =>
         finding is { State: MarkerState.Found, IsProven: true, Marker: { } marker }
         && (marker.Role is MarkerRole.Member or MarkerRole.Survivor || (known is not null && NewcomerPromotion.IsNamed(marker, known)));
@@ -187,7 +204,8 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
     {
         var sightings = new Dictionary<RegionName, Sighting>();
 
-        // Of all that the configuration names: who does not know yet that a region took another's place must not drop what was seen of it.
+        // Covers all regions of the configuration, not only those in the settings. A process that does not know a replacement region yet must not drop the
+        // evidence about it.
         foreach (var (other, named) in known.Incarnations)
         {
             if (other == name)
@@ -196,8 +214,8 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
             var sighting = new Sighting(named, 0, known.Version, hasGoneBack, Guid.Empty);
             var (own, pulse) = SeenOf(known.Deployment, other);
             sightings.Add(other, own is { } seen ? seen.And(sighting) : sighting);
-            if (pulse is { } beat)
-                sightings.Add(WitnessRecord.PulseOf(other), beat.And(sighting));
+            if (pulse is { } pulseRecord)
+                sightings.Add(WitnessRecord.PulseOf(other), pulseRecord.And(sighting));
         }
 
         var incarnation = finding.Marker!.Incarnation;
@@ -205,29 +223,31 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         return new WitnessRecord(known.Deployment, name, incarnation, counter + 1, known.Version, sightings, ids.NextId());
     }
 
-    // One process of many is enough: whoever sees a counter that somebody else has just raised leaves it. News goes out at once.
+    // One process suffices for each raise, so the interval restarts whenever the counter is seen to change. A new incarnation, configuration version or
+    // detected rollback is recorded at once.
     private bool IsDue(WitnessRecord? record, WitnessRecord next, TimeSpan interval)
     {
         var now = time.GetTimestamp();
-        if (!_heard.TryGetValue(next.Region, out var heard) || heard.Record?.Counter != record?.Counter || heard.Record?.Incarnation != record?.Incarnation)
-            _heard[next.Region] = heard = (record, now);
+        if (!_lastChanges.TryGetValue(next.Region, out var lastChange)
+            || lastChange.Record?.Counter != record?.Counter || lastChange.Record?.Incarnation != record?.Incarnation)
+            _lastChanges[next.Region] = lastChange = (record, now);
         var isDue = record is null || record.Incarnation != next.Incarnation || record.Version < next.Version
-            || time.GetElapsedTime(heard.At, now) >= interval
-            || next.Sightings.Any(line => line.Value.HasGoneBack && !(record.Sightings.TryGetValue(line.Key, out var told) && told.HasGoneBack));
+            || time.GetElapsedTime(lastChange.At, now) >= interval
+            || next.Sightings.Any(pair => pair.Value.HasGoneBack && !(record.Sightings.TryGetValue(pair.Key, out var recorded) && recorded.HasGoneBack));
         if (isDue)
-            _heard[next.Region] = (next, now);
+            _lastChanges[next.Region] = (next, now);
         return isDue;
     }
 
-    // Seen to move, and not only written: where its writes fail, the first record has to go on.
-    private bool IsBeating(RegionName region, MarkerFinding finding, TimeSpan interval)
+    // The pulse must be seen to advance, not merely be written: if its writes fail, the main counter must take over.
+    private bool IsPulseAdvancing(RegionName region, MarkerFinding finding, TimeSpan interval)
     {
-        if (RecordOf(finding, finding.Pulse) is not { } beat || beat.Incarnation != finding.Marker!.Incarnation)
+        if (RecordOf(finding, finding.Pulse) is not { } pulseRecord || pulseRecord.Incarnation != finding.Marker!.Incarnation)
             return false;
-        var isKnown = _beats.TryGetValue(region, out var last);
-        if (!isKnown || last.Counter != beat.Counter)
-            _beats[region] = last = (beat.Counter, isKnown ? time.GetTimestamp() : null);
-        return last.MovedAt is { } at && time.GetElapsedTime(at) < interval * LongestPause;
+        var isKnown = _pulses.TryGetValue(region, out var last);
+        if (!isKnown || last.Counter != pulseRecord.Counter)
+            _pulses[region] = last = (pulseRecord.Counter, isKnown ? time.GetTimestamp() : null);
+        return last.MovedAt is { } at && time.GetElapsedTime(at) < interval * MaximumPulseGapIntervals;
     }
 
     private async Task RaiseOneAsync(Region region, BlobKey key, WitnessReading reading, WitnessRecord next, CancellationToken cancellationToken)
@@ -240,11 +260,11 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         }
         catch (RegionUnavailableException)
         {
-            // Whether it was written is told by the next look; that the store fails is told by its marker.
+            // The next inspection shows whether the write landed, and reports a failing store when it reads the marker.
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The same.
+            // A timeout, handled in the same way.
         }
     }
 }

@@ -3,10 +3,10 @@ using OrleansPim.Replication.Regions;
 
 namespace OrleansPim.Replication.Repair.Witness;
 
-/// <summary>How far this process knows every store to have come, from the stores themselves and from what they say of each other.</summary>
+/// <summary>The high-water marks of all stores that this process knows, from the stores' own counters and from their records about each other.</summary>
 /// <remarks>
-/// Only grows. What a store says that went back in time itself, or that lost its vote, is old and still true, so everything is
-/// taken that is whole and of the same deployment. Thread-safe.
+/// Invariant: the marks only grow. The records of a store that was rolled back or lost its vote are old but still true, so every intact record of the same
+/// deployment is merged. Thread-safe.
 /// </remarks>
 internal sealed class WitnessBook
 {
@@ -14,17 +14,17 @@ internal sealed class WitnessBook
     private readonly Dictionary<(Guid Deployment, RegionName Region), Sighting> _sightings = [];
     private ImmutableDictionary<Guid, long> _versions = ImmutableDictionary<Guid, long>.Empty;
 
-    /// <summary>For each deployment the newest version of its configuration that anybody noted down: no older one can be the chosen one.</summary>
+    /// <summary>For each deployment, the highest configuration version that any store has recorded. The chosen version cannot be lower.</summary>
     public ImmutableDictionary<Guid, long> Versions => Volatile.Read(ref _versions);
 
-    /// <summary>How far a store was seen; <see langword="null"/> if nobody ever said.</summary>
+    /// <summary>The high-water mark of a store; <see langword="null"/> if none is known.</summary>
     public Sighting? Of(Guid deployment, RegionName region)
     {
         lock (_gate)
             return _sightings.TryGetValue((deployment, region), out var sighting) ? sighting : null;
     }
 
-    /// <summary>Takes over what a record says; it must have been read from a store, or written there for certain.</summary>
+    /// <summary>Merges a record, which must have been read from a store or confirmed as written.</summary>
     public void Learn(WitnessRecord record)
     {
         lock (_gate)
@@ -35,10 +35,12 @@ internal sealed class WitnessBook
         }
     }
 
-    /// <summary>Why a store that shows this marker and this record went back in time; <see langword="null"/> if nothing says so.</summary>
-    /// <param name="marker">The marker that it shows.</param>
-    /// <param name="record">Its witness record; <see langword="null"/> if it has no whole one.</param>
-    /// <param name="sighting">How far it was seen before it showed them; by a younger one a store is accused that has come farther since.</param>
+    /// <summary>Returns the evidence that a store with this marker and record was rolled back; <see langword="null"/> if there is none.</summary>
+    /// <param name="marker">The store's marker.</param>
+    /// <param name="record">The store's witness record; <see langword="null"/> if it has no intact one.</param>
+    /// <param name="sighting">
+    /// The high-water mark from before the marker and record were read. A later one could accuse a store that has advanced since.
+    /// </param>
     public static string? FindRollback(StoreMarker marker, WitnessRecord? record, Sighting? sighting)
     {
         if (sighting is not { } seen)
@@ -65,31 +67,29 @@ internal sealed class WitnessBook
     }
 }
 
-/// <summary>How far a store was once seen to have come. A fact: it is never wrong later, only weaker than a newer one.</summary>
-/// <param name="Incarnation">The incarnation that the configuration named.</param>
-/// <param name="Counter">The counter that the store held in it; 0 if none was read.</param>
-/// <param name="Version">The newest <see cref="ClusterConfiguration.Version"/> that is known to name this incarnation.</param>
-/// <param name="HasGoneBack">Whether somebody saw this incarnation go back in time.</param>
-/// <param name="RaiseId">Which raise made the counter what it was; <see cref="Guid.Empty"/> if nobody said.</param>
+/// <summary>A high-water mark of a store. It never becomes false; a newer one is only stronger.</summary>
+/// <param name="Incarnation">The incarnation that the configuration listed.</param>
+/// <param name="Counter">The store's counter in that incarnation; 0 if none was read.</param>
+/// <param name="Version">The newest <see cref="ClusterConfiguration.Version"/> that is known to list this incarnation.</param>
+/// <param name="HasGoneBack">Whether any process has detected a rollback of this incarnation.</param>
+/// <param name="RaiseId">The id of the raise that set the counter; <see cref="Guid.Empty"/> if it is unknown.</param>
 internal readonly record struct Sighting(StoreIncarnation Incarnation, long Counter, long Version, bool HasGoneBack, Guid RaiseId)
 {
-    /// <summary>What two sightings of one store say together, whoever told them and in whatever order.</summary>
-    /// <remarks>
-    /// One version of the configuration names one incarnation of a store, so of two incarnations the one that is named by a later version is the later.
-    /// </remarks>
+    /// <summary>Merges two high-water marks of one store. Their source and order do not matter.</summary>
+    /// <remarks>Each configuration version lists one incarnation of a store, so of two incarnations, the one with the higher version is the later.</remarks>
     public Sighting And(Sighting other)
     {
         if (Incarnation != other.Incarnation)
             return other.Version > Version ? other : this;
-        var farther = other.Counter > Counter ? other : this;
-        var raise = Counter == other.Counter && RaiseId == Guid.Empty ? other.RaiseId : farther.RaiseId;
+        var higher = other.Counter > Counter ? other : this;
+        var raise = Counter == other.Counter && RaiseId == Guid.Empty ? other.RaiseId : higher.RaiseId;
         return new Sighting(
-            Incarnation, farther.Counter, Math.Max(Version, other.Version), HasGoneBack || other.HasGoneBack || Contradicts(other), raise);
+            Incarnation, higher.Counter, Math.Max(Version, other.Version), HasGoneBack || other.HasGoneBack || Contradicts(other), raise);
     }
 
     /// <summary>
-    /// Whether two raises made the counter the same in one incarnation: the second found the store as it was before the first. The reading that it
-    /// goes by, and the token, are those of a copy that was put back meanwhile.
+    /// Whether two different raises set the same counter value in one incarnation. The second must have found the store as it was before the first, version
+    /// token included, which proves a rollback.
     /// </summary>
     private bool Contradicts(Sighting other) =>
         Counter == other.Counter && RaiseId != other.RaiseId && RaiseId != Guid.Empty && other.RaiseId != Guid.Empty;

@@ -4,57 +4,69 @@ using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Silo.Security.Audit;
 
-/// <summary>All orders that were ever given, chained by hashes on the quorum.</summary>
-/// <remarks>Thread-safe. Orders that come at once are written together.</remarks>
+/// <summary>The audit log: all admin actions, hash-chained and stored on a quorum.</summary>
+/// <remarks>
+/// <para>One register holds the newest page, and each full page has a register of its own. Invariants:</para>
+/// <para>1. Entries are numbered from 1 without gaps, and each entry's hash covers the hash of its predecessor.</para>
+/// <para>
+/// 2. A full page never changes, and is archived in its own register before the newest page moves on. So a crash between the two writes loses nothing, and
+/// concurrent processes archive the same content.
+/// </para>
+/// <para>
+/// 3. Each process keeps the number and hash of the newest entry that it wrote, outside the regions (<see cref="AuditLogMemory"/>). The chain alone cannot
+/// reveal a truncation or a complete rewrite; this checkpoint does.
+/// </para>
+/// <para>Thread-safe. Concurrent calls are written as one batch.</para>
+/// </remarks>
 internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory memory, AuditMeter meter, ILogger<AuditLog> logger)
 {
     private readonly SharedDocument<AuditPage> _newest = NewestOf(documents);
-    private readonly AsyncLock _turn = new();
+    private readonly AsyncLock _writeLock = new();
     private readonly Lock _gate = new();
     private Batch _next = new();
 
-    /// <summary>Notes orders down.</summary>
-    /// <param name="orders">In the order in which they were given.</param>
-    /// <param name="cancellationToken">Stops the wait; whoever comes next may write them all the same.</param>
-    /// <exception cref="ReplicationException">They are not noted down, or it cannot be told: the same may be tried again.</exception>
-    public async Task AddAsync(IReadOnlyCollection<AuditRecord> orders, CancellationToken cancellationToken)
+    /// <summary>Appends admin actions to the log.</summary>
+    /// <param name="records">The actions, in the order in which they were requested.</param>
+    /// <param name="cancellationToken">Stops the wait. A concurrent or later call may still write the records.</param>
+    /// <exception cref="ReplicationException">The write failed, or its outcome is unknown. The call may be repeated.</exception>
+    public async Task AddAsync(IReadOnlyCollection<AuditRecord> records, CancellationToken cancellationToken)
     {
-        Batch mine;
+        Batch joined;
         lock (_gate)
         {
-            mine = _next;
-            mine.Orders.AddRange(orders);
+            joined = _next;
+            joined.Records.AddRange(records);
         }
 
-        await _turn.TakeAsync(cancellationToken);
+        await _writeLock.TakeAsync(cancellationToken);
         try
         {
-            if (mine == _next)
-                await WriteNextAsync(mine);
+            if (joined == _next)
+                await WriteNextAsync(joined);
         }
         finally
         {
-            _turn.Release();
+            _writeLock.Release();
         }
 
-        if (mine.Failure is { } failure)
+        if (joined.Failure is { } failure)
             throw new QuorumUnavailableException(failure);
     }
 
-    /// <summary>Reads a page: the newest ones, or an earlier full one.</summary>
-    /// <param name="page">Counts from 1; <see langword="null"/> for the newest ones.</param>
+    /// <summary>Reads the newest page, or an archived one.</summary>
+    /// <param name="page">The number of an archived page, from 1; <see langword="null"/> for the newest page.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <exception cref="ReplicationException">The page cannot be read now.</exception>
     public Task<AuditPage> ReadAsync(long? page, CancellationToken cancellationToken) =>
         (page is { } number ? PageAt(number) : _newest).ReadAsync(cancellationToken);
 
-    /// <summary>Reads everything and finds what was changed or cut.</summary>
-    /// <param name="known">What somebody wrote down of an earlier time; the last order that this process saw is always compared.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Reads the whole log, and reports entries that were altered or truncated.</summary>
+    /// <param name="known">A checkpoint that an operator saved earlier. This process's own checkpoint is always compared too.</param>
+    /// <param name="cancellationToken">Stops the verification.</param>
+    /// <exception cref="ReplicationException">The log cannot be read now.</exception>
     public async Task<TrailFindings> VerifyAsync(AuditCheckpoint? known, CancellationToken cancellationToken)
     {
-        // Remembered first: what is added meanwhile is no contradiction.
+        // The checkpoint is read before the log. Otherwise an entry that is appended in between would look truncated.
         var marks = new[] { known, memory.Read() }.OfType<AuditCheckpoint>().ToList();
         var newest = await _newest.ReadAsync(cancellationToken);
         var (problems, next, hash) = (new List<string>(), AuditPage.Empty.First, AuditPage.Empty.Before);
@@ -72,21 +84,21 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
         return new TrailFindings(new AuditCheckpoint(newest.Last, newest.LastHash), [.. problems.Distinct()]);
     }
 
-    /// <summary>Reads the newest page for somebody who writes none.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Reads the newest page, for a caller that does not write to the log.</summary>
+    /// <exception cref="ReplicationException">The page cannot be read now.</exception>
     public static Task<AuditPage> ReadNewestAsync(DocumentPool documents, CancellationToken cancellationToken) =>
         NewestOf(documents).ReadAsync(cancellationToken);
 
-    /// <summary>Reads a full page for somebody who writes none.</summary>
-    /// <exception cref="ReplicationException">It cannot be told now.</exception>
+    /// <summary>Reads an archived page, for a caller that does not write to the log.</summary>
+    /// <exception cref="ReplicationException">The page cannot be read now.</exception>
     public static Task<AuditPage> ReadPageAsync(DocumentPool documents, long number, CancellationToken cancellationToken) =>
         PageOf(documents, number).ReadAsync(cancellationToken);
 
-    /// <summary>Lays a trail into regions that have none, as it was kept elsewhere; one that is there stays.</summary>
+    /// <summary>Restores the log from a backup. Pages that already exist in the regions are left unchanged.</summary>
     /// <param name="documents">The registers.</param>
-    /// <param name="entries">All of it, oldest first.</param>
-    /// <param name="cancellationToken">Stops it; it may be begun again.</param>
-    /// <exception cref="ReplicationException">It is not all there.</exception>
+    /// <param name="entries">All entries, oldest first.</param>
+    /// <param name="cancellationToken">Stops the restore, which may be repeated.</param>
+    /// <exception cref="ReplicationException">The restore is incomplete.</exception>
     public static async Task BringBackAsync(DocumentPool documents, IReadOnlyList<AuditEntry> entries, CancellationToken cancellationToken)
     {
         var page = AuditPage.Empty;
@@ -95,14 +107,14 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
             if (page.IsFull)
             {
                 var full = page;
-                await PageOf(documents, full.Pages + 1).ChangeAsync(former => former.Entries.Count == 0 ? full : former, cancellationToken);
+                await PageOf(documents, full.Pages + 1).ChangeAsync(stored => stored.Entries.Count == 0 ? full : stored, cancellationToken);
                 page = full.Next();
             }
 
             page = page with { Entries = [.. page.Entries, entry] };
         }
 
-        await NewestOf(documents).ChangeAsync(former => former.Last == 0 && page.Last > 0 ? page : former, cancellationToken);
+        await NewestOf(documents).ChangeAsync(stored => stored.Last == 0 && page.Last > 0 ? page : stored, cancellationToken);
     }
 
     private static SharedDocument<AuditPage> NewestOf(DocumentPool documents) => new(documents, "trust/orders/newest", AuditPage.Empty);
@@ -117,8 +129,8 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
             _next = new Batch();
         try
         {
-            // Nobody's own cancellation may stop it: the orders of others are in it.
-            await WriteAsync(batch.Orders, CancellationToken.None);
+            // One caller's cancellation must not stop the write, because the batch contains the records of other callers.
+            await WriteAsync(batch.Records, CancellationToken.None);
             batch.Failure = null;
         }
         catch (ReplicationException exception)
@@ -127,34 +139,34 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
         }
     }
 
-    private async Task WriteAsync(List<AuditRecord> orders, CancellationToken cancellationToken)
+    private async Task WriteAsync(List<AuditRecord> records, CancellationToken cancellationToken)
     {
-        for (var done = 0; done < orders.Count;)
+        for (var done = 0; done < records.Count;)
         {
             var count = 0;
             var written = await _newest.ChangeAsync(
                 page =>
                 {
-                    // Decided anew after each lost race: who was faster may have taken the room that was counted on.
-                    (var longer, count) = page.Add(orders[done..]);
-                    return page.IsFull ? null : longer;
+                    // Runs again after each lost race, because the other writer may have filled the page.
+                    (var extended, count) = page.Add(records[done..]);
+                    return page.IsFull ? null : extended;
                 },
                 cancellationToken);
             if (written is null)
-                await TurnPageAsync(cancellationToken);
+                await ArchiveFullPageAsync(cancellationToken);
             else
                 await RememberAsync(written, cancellationToken);
             done += count;
         }
     }
 
-    // A full page changes no more, so whoever turns it writes the same.
-    private async Task TurnPageAsync(CancellationToken cancellationToken)
+    // Invariant 2.
+    private async Task ArchiveFullPageAsync(CancellationToken cancellationToken)
     {
         var full = await _newest.ReadAsync(cancellationToken);
         if (!full.IsFull)
             return;
-        var page = await PageAt(full.Pages + 1).ChangeAsync(former => former.Entries.Count == 0 ? full : former, cancellationToken);
+        var page = await PageAt(full.Pages + 1).ChangeAsync(stored => stored.Entries.Count == 0 ? full : stored, cancellationToken);
         if (page?.LastHash != full.LastHash)
             throw new CorruptReplicasException($"Page {full.Pages + 1} of the audit log already exists with different entries.");
         await _newest.ChangeAsync(newest => newest.Pages == full.Pages && newest.IsFull ? newest.Next() : newest, cancellationToken);
@@ -164,7 +176,7 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
     {
         var (mark, seen) = (new AuditCheckpoint(newest.Last, newest.LastHash), memory.Read());
         LogNoted(mark.Number, mark.Hash);
-        if (seen is not null && !await HoldsAsync(newest, seen, cancellationToken))
+        if (seen is not null && !await ContainsAsync(newest, seen, cancellationToken))
         {
             LogCut(seen, mark.Number);
             meter.AddCut();
@@ -175,8 +187,8 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
         memory.Write(mark);
     }
 
-    // Whoever writes everything anew can make it as long as it was.
-    private async Task<bool> HoldsAsync(AuditPage page, AuditCheckpoint mark, CancellationToken cancellationToken)
+    // Compares the hash and not only the length, because an attacker can rewrite the log to its previous length.
+    private async Task<bool> ContainsAsync(AuditPage page, AuditCheckpoint mark, CancellationToken cancellationToken)
     {
         for (var number = page.Pages; number > 0 && mark.Number < page.First - 1; number--)
             page = await PageAt(number).ReadAsync(cancellationToken);
@@ -193,14 +205,14 @@ internal sealed partial class AuditLog(DocumentPool documents, AuditLogMemory me
 
     private sealed class Batch
     {
-        public List<AuditRecord> Orders { get; } = [];
+        public List<AuditRecord> Records { get; } = [];
 
-        /// <summary>Why they are not noted down; <see langword="null"/> once they are.</summary>
+        /// <summary>Why the records were not written; <see langword="null"/> once they are.</summary>
         public string? Failure { get; set; } = "The writer of the audit entry failed.";
     }
 }
 
-/// <summary>What came of reading all orders.</summary>
-/// <param name="Newest">How far the trail reaches.</param>
-/// <param name="Problems">What was changed or cut; none if it is intact.</param>
+/// <summary>The result of verifying the audit log.</summary>
+/// <param name="Newest">The number and hash of the newest entry.</param>
+/// <param name="Problems">The alterations and truncations that were found; empty if the log is intact.</param>
 internal sealed record TrailFindings(AuditCheckpoint Newest, IReadOnlyList<string> Problems);

@@ -3,43 +3,54 @@ using OrleansPim.Contracts.Errors;
 
 namespace OrleansPim.Silo.Security.Roles;
 
-/// <summary>All people who may use the administration, beside whoever has the node's own token.</summary>
-/// <param name="Entries">In the order in which they were named.</param>
+/// <summary>The operators that may use the admin API, in addition to the holder of the node's own token. Immutable.</summary>
+/// <remarks>
+/// <para>
+/// Two-person approval applies while two different persons count as owners. Invariant: a revocation cannot switch it off at once, because a revoked owner
+/// counts until <c>min(revocation + Afterglow, regular end)</c>. There are three ways to count as an owner:
+/// </para>
+/// <para>1. An owner's token in <see cref="Entries"/>, until it expires. A break-glass (spare) token never counts.</para>
+/// <para>2. An SSO sign-in as an owner, in <see cref="SignedIn"/>, for <see cref="SignInCounts"/>.</para>
+/// <para>3. A revoked token of case 1, after its name was reused. It moves to <see cref="Departed"/>, so the reuse does not shorten the period.</para>
+/// </remarks>
+/// <param name="Entries">The operators with tokens, in the order in which they were added.</param>
 internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
 {
-    /// <summary>The most entries, revoked ones included.</summary>
+    /// <summary>The maximum number of entries, including revoked ones.</summary>
     public const int MaximumCount = 1_000;
 
-    /// <summary>Nobody.</summary>
+    /// <summary>The list without operators.</summary>
     public static OperatorList Empty { get; } = new([]);
 
-    /// <summary>How long an owner still counts whose token was revoked: nobody gets around a second person by revoking the others.</summary>
+    /// <summary>How long a revoked owner still counts, so that one owner cannot evade two-person approval by revoking the others.</summary>
     public static readonly TimeSpan Afterglow = TimeSpan.FromDays(1);
 
-    /// <summary>How long an owner counts who came by the company's sign-in.</summary>
+    /// <summary>How long an owner counts after a recorded SSO sign-in.</summary>
     public static readonly TimeSpan SignInCounts = TimeSpan.FromDays(30);
 
-    /// <summary>Owners who have no token here, but came by the company's sign-in.</summary>
+    /// <summary>The owners that signed in through SSO, and need no token.</summary>
     public IReadOnlyList<SignedInOwner> SignedIn { get; init; } = [];
 
-    /// <summary>Owners whose token was revoked and whose name has another token since.</summary>
+    /// <summary>The revoked owners that still count, although their names have new tokens.</summary>
     public IReadOnlyList<DepartedOwner> Departed { get; init; } = [];
 
-    /// <summary>Whether there are two owners, so that some orders need both.</summary>
+    /// <summary>Whether two different persons count as owners, so that some admin actions need two-person approval.</summary>
     public bool AsksForTwo(DateTimeOffset now) => OwnersAt(now) is [var first, .. var others] && others.Exists(one => !OperatorName.IsSamePerson(one, first));
 
-    /// <summary>Whether an owner could approve an order of this person. Nobody knows who has the node's own token, so that one needs two.</summary>
+    /// <summary>
+    /// Whether another owner could approve an action of <paramref name="by"/>. The holder of the node's token may be any owner, so that token needs two owners.
+    /// </summary>
     public bool HasApprover(string by, DateTimeOffset now) =>
         by == OperatorName.OfNodeToken ? AsksForTwo(now) : OwnersAt(now).Exists(one => !OperatorName.IsSamePerson(one, by));
 
-    /// <summary>Whether anybody is an owner by name.</summary>
+    /// <summary>Whether at least one named owner counts.</summary>
     public bool HasOwner(DateTimeOffset now) => OwnersAt(now).Count > 0;
 
-    /// <summary>Since when somebody is kept out who comes by the company's sign-in; <see langword="null"/> if they are not.</summary>
+    /// <summary>Returns the time since which an SSO owner is blocked; <see langword="null"/> if the name is not blocked.</summary>
     public DateTimeOffset? FindBar(string name) => SignedIn.FirstOrDefault(one => one.Name == name)?.RevokedAt;
 
-    /// <summary>Remembers an owner who came by the company's sign-in.</summary>
-    /// <returns>The list; this one if it knows that already, and will for some time.</returns>
+    /// <summary>Records an owner's SSO sign-in.</summary>
+    /// <returns>The new list; this list if the name is blocked, or more than half of its period remains.</returns>
     public OperatorList Remember(string name, DateTimeOffset now) =>
         FindBar(name) is not null || SignedIn.Any(one => one.Name == name && now < one.CountsUntil - (SignInCounts / 2))
             ? this
@@ -52,37 +63,39 @@ internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
                 ],
             };
 
-    /// <summary>Notes that a spare token was taken out of its envelope.</summary>
-    /// <returns>The list; this one if it knows that.</returns>
+    /// <summary>Records the first use of a break-glass token.</summary>
+    /// <returns>The new list; this list if a use is already recorded.</returns>
     public OperatorList Open(string name, DateTimeOffset now) => Entries.Any(one => one is { IsSpare: true, OpenedAt: null } && one.Name == name)
         ? this with { Entries = [.. Entries.Select(one => one.Name == name ? one with { OpenedAt = now } : one)] }
         : this;
 
-    /// <summary>Names somebody; a name whose token is worthless may be taken again.</summary>
-    /// <returns>The list with the entry; this one if it has it already; <see langword="null"/> if the name is taken.</returns>
-    /// <exception cref="InvalidException">There are too many.</exception>
+    /// <summary>Adds an operator. A name may be reused once its token is revoked or expired.</summary>
+    /// <returns>The new list; this list if it already has the token; <see langword="null"/> if the name has another valid token.</returns>
+    /// <exception cref="InvalidException">The list is full.</exception>
     public OperatorList? Add(OperatorEntry entry, DateTimeOffset now)
     {
-        var former = Entries.FirstOrDefault(one => one.Name == entry.Name);
-        if (former?.TokenHash == entry.TokenHash)
+        var previous = Entries.FirstOrDefault(one => one.Name == entry.Name);
+        if (previous?.TokenHash == entry.TokenHash)
             return this;
-        if (former?.IsValid(now) == true)
+        if (previous?.IsValid(now) == true)
             return null;
-        return former is null && Entries.Count >= MaximumCount
+        return previous is null && Entries.Count >= MaximumCount
             ? throw new InvalidException(InvalidReason.Limit,
                 $"The limit of {MaximumCount} operators has been reached. Reuse the name of an operator whose token is no longer valid.")
             : this with
             {
-                Entries = [.. Entries.Where(one => one != former), entry],
-                Departed = [.. Departed.Where(one => now < one.CountsUntil), .. DepartureOf(former, now)],
+                Entries = [.. Entries.Where(one => one != previous), entry],
+                Departed = [.. Departed.Where(one => now < one.CountsUntil), .. DepartureOf(previous, now)],
 
-                // Only what needs two people lets an owner in again.
-                SignedIn = entry is { Role: OperatorRole.Owner, IsSpare: false } ? [.. SignedIn.Where(one => one.Name != entry.Name || one.RevokedAt is null)] : SignedIn,
+                // Only adding an owner, which needs two-person approval, lifts the block of an SSO owner with that name.
+                SignedIn = entry is { Role: OperatorRole.Owner, IsSpare: false }
+                    ? [.. SignedIn.Where(one => one.Name != entry.Name || one.RevokedAt is null)]
+                    : SignedIn,
             };
     }
 
-    /// <summary>Makes a token worthless, and keeps an owner out who comes by the company's sign-in.</summary>
-    /// <returns>The list; this one if that is so already; <see langword="null"/> if there is nobody of that name.</returns>
+    /// <summary>Revokes the token with this name, and blocks the SSO owner with this name.</summary>
+    /// <returns>The new list; this list if nothing is left to revoke; <see langword="null"/> if the name is unknown.</returns>
     public OperatorList? Revoke(string name, DateTimeOffset now)
     {
         var (entry, owner) = (Entries.FirstOrDefault(one => one.Name == name), SignedIn.FirstOrDefault(one => one.Name == name));
@@ -93,78 +106,78 @@ internal sealed record OperatorList(IReadOnlyList<OperatorEntry> Entries)
             : this with
             {
                 Entries = [.. Entries.Select(one => one == entry ? one with { RevokedAt = one.RevokedAt ?? now } : one)],
-                SignedIn = [.. SignedIn.Select(one => one == owner && one.RevokedAt is null ? Bar(one, now) : one)],
+                SignedIn = [.. SignedIn.Select(one => one == owner && one.RevokedAt is null ? Block(one, now) : one)],
             };
     }
 
     private List<string> OwnersAt(DateTimeOffset now) =>
     [
-        .. Entries.Where(one => now < OwnerUntil(one)).Select(one => one.Name),
+        .. Entries.Where(one => now < CountsAsOwnerUntil(one)).Select(one => one.Name),
         .. SignedIn.Where(one => now < one.CountsUntil).Select(one => one.Name),
         .. Departed.Where(one => now < one.CountsUntil).Select(one => one.Name),
     ];
 
-    private static SignedInOwner Bar(SignedInOwner owner, DateTimeOffset now) =>
+    private static SignedInOwner Block(SignedInOwner owner, DateTimeOffset now) =>
         owner with { RevokedAt = now, CountsUntil = now + Afterglow < owner.CountsUntil ? now + Afterglow : owner.CountsUntil };
 
-    private static DateTimeOffset? OwnerUntil(OperatorEntry entry)
+    private static DateTimeOffset? CountsAsOwnerUntil(OperatorEntry entry)
     {
         if (entry.Role != OperatorRole.Owner || entry.IsSpare)
             return null;
         return entry.RevokedAt + Afterglow is { } end && end < entry.EndsAt ? end : entry.EndsAt;
     }
 
-    private static IEnumerable<DepartedOwner> DepartureOf(OperatorEntry? former, DateTimeOffset now) =>
-        former is not null && OwnerUntil(former) is { } end && now < end ? [new DepartedOwner(former.Name, end)] : [];
+    private static IEnumerable<DepartedOwner> DepartureOf(OperatorEntry? previous, DateTimeOffset now) =>
+        previous is not null && CountsAsOwnerUntil(previous) is { } end && now < end ? [new DepartedOwner(previous.Name, end)] : [];
 }
 
-/// <summary>One person who may use the administration, as the deployment remembers it.</summary>
-/// <param name="Name">Unique among all.</param>
-/// <param name="Role">What the person may do.</param>
-/// <param name="TokenHash">SHA-256 of the token, in hexadecimal digits: the token is random, so nobody finds it from its hash.</param>
-/// <param name="NamedAt">When.</param>
-/// <param name="NamedBy">Who did it.</param>
-/// <param name="EndsAt">From when on the token is worthless.</param>
+/// <summary>An operator with a token.</summary>
+/// <param name="Name">The operator's unique name.</param>
+/// <param name="Role">The operator's role.</param>
+/// <param name="TokenHash">The SHA-256 of the token, in hexadecimal. The token is random, so its hash does not reveal it.</param>
+/// <param name="NamedAt">When the operator was added.</param>
+/// <param name="NamedBy">The name of the operator that added this one.</param>
+/// <param name="EndsAt">When the token expires.</param>
 internal sealed record OperatorEntry(string Name, OperatorRole Role, string TokenHash, DateTimeOffset NamedAt, string NamedBy, DateTimeOffset EndsAt)
 {
-    /// <summary>Since when the token is worthless, if somebody revoked it.</summary>
+    /// <summary>When the token was revoked; <see langword="null"/> if it was not.</summary>
     public DateTimeOffset? RevokedAt { get; init; }
 
-    /// <summary>Whether it is a spare token: kept sealed on paper, belongs to nobody, and only approves what others order.</summary>
+    /// <summary>Whether this is a break-glass token: it is kept sealed on paper, belongs to no person, and can only approve the actions of others.</summary>
     public bool IsSpare { get; init; }
 
-    /// <summary>When a spare token was used first, and so was taken out of its envelope; <see langword="null"/> as long as it was not.</summary>
+    /// <summary>When a break-glass token was first used; <see langword="null"/> if it is unused.</summary>
     public DateTimeOffset? OpenedAt { get; init; }
 
     /// <summary>
-    /// What the token opens. A spare one approves as an owner, and its entry says <see cref="OperatorRole.Viewer"/>: releases that do not know <see cref="IsSpare"/> read the role
-    /// alone, and would take orders from it.
+    /// The effective role. A break-glass token approves as an owner, but is stored as <see cref="OperatorRole.Viewer"/>: a software version that does not know
+    /// <see cref="IsSpare"/> reads only the role, and would otherwise let the token run admin actions.
     /// </summary>
     [JsonIgnore]
     public OperatorRole MayActAs => IsSpare ? OperatorRole.Owner : Role;
 
-    /// <summary>Since when the token is worthless, or will be, for people.</summary>
+    /// <summary>When the token was revoked or expires, as part of an error message.</summary>
     [JsonIgnore]
     public string End => RevokedAt is { } at ? $"was revoked at {at.UtcDateTime:u}" : $"expired at {EndsAt.UtcDateTime:u}";
 
-    /// <summary>Whether the token opens anything at this time.</summary>
+    /// <summary>Whether the token is neither revoked nor expired.</summary>
     public bool IsValid(DateTimeOffset now) => RevokedAt is null && now < EndsAt;
 }
 
-/// <summary>An owner whom the company's sign-in named.</summary>
+/// <summary>An owner that signed in through SSO.</summary>
 /// <param name="Name">The person's name.</param>
-/// <param name="CountsUntil">Until when the person counts as one of the owners, unless they come again.</param>
+/// <param name="CountsUntil">Until when the person counts as an owner. A later sign-in extends it.</param>
 internal sealed record SignedInOwner(string Name, DateTimeOffset CountsUntil)
 {
-    /// <summary>When the person was noted down last, as far as that is known from here.</summary>
+    /// <summary>When the last sign-in was recorded, derived from <see cref="CountsUntil"/>.</summary>
     [JsonIgnore]
     public DateTimeOffset RememberedAt => CountsUntil - OperatorList.SignInCounts;
 
-    /// <summary>Since when the person is kept out, although the company lets them in; <see langword="null"/> if they are not.</summary>
+    /// <summary>Since when the person is blocked, even if SSO accepts the sign-in; <see langword="null"/> if the person is not blocked.</summary>
     public DateTimeOffset? RevokedAt { get; init; }
 }
 
-/// <summary>An owner whose token was revoked, and whose name has another token since.</summary>
+/// <summary>A revoked owner, after the name was reused for a new token.</summary>
 /// <param name="Name">The name.</param>
-/// <param name="CountsUntil">Until when the person counts as an owner all the same.</param>
+/// <param name="CountsUntil">Until when the person still counts as an owner.</param>
 internal sealed record DepartedOwner(string Name, DateTimeOffset CountsUntil);
