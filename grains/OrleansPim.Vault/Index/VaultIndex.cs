@@ -55,6 +55,9 @@ internal sealed class VaultIndex
     /// <summary>The names of packs that a pruner may delete, because other packs hold all their data that is still needed.</summary>
     public IReadOnlySet<string> Replaced => _replaced;
 
+    /// <summary>The time of the newest pack that replaces others; <see langword="null"/> if none does.</summary>
+    public DateTimeOffset? ReplacedAt { get; private set; }
+
     /// <summary>The usable packs, in the order of writing.</summary>
     public IReadOnlyList<Pack> Packs => _packs;
 
@@ -125,6 +128,7 @@ internal sealed class VaultIndex
     {
         _scope.Tips?.Add(pack.Footer);
         _replaced.UnionWith(pack.Footer.Replaces ?? []);
+        ReplacedAt = pack.Footer.Replaces is null ? ReplacedAt : pack.Name.Time;
         if (pack.Footer.Previous is { } previous && previous != Newest?.Name.ToString())
             _gaps.Add(previous);
         if (_scope.Only is { } only)
