@@ -17,6 +17,7 @@ internal static class PimCommand
             """);
         context.AddTo(root);
         root.Subcommands.Add(StatusCommand.Create(context));
+        root.Subcommands.Add(CheckCommand.Create(context));
         root.Subcommands.Add(SubscriberCommands.Create(context));
         root.Subcommands.Add(DeviceCommands.Create(context));
         root.Subcommands.Add(OperatorCommands.Create(context));

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
 using OrleansPim.Replication;
 using OrleansPim.Silo.AdminApi;
+using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Desk;
 using OrleansPim.Silo.Faults;
@@ -145,7 +146,9 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
             MapVaultAlone(administration);
         else
             MapAdministration(administration);
-        if (Role != NodeRole.Vault)
+        if (Role == NodeRole.Vault)
+            new ProductionCheck(node).MapVaultFindings(application);
+        else
             application.MapDesk(gate);
         return application;
     }
@@ -190,6 +193,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
             administration.MapVerification();
             administration.MapRepair();
             administration.MapUpgrade();
+            new ProductionCheck(node).Map(administration);
             administration.MapRecovery();
             administration.MapReplicas();
             administration.MapFaults();

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Regions;
+using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Settings;
 
@@ -10,7 +11,7 @@ namespace OrleansPim.Silo.Hosting;
 /// <summary>Says now and then that this process lives, so that operators find it, and miss a gateway that does not.</summary>
 internal sealed partial class ProcessBeat(
     IGrainFactory grains, NodeSettings settings, AdministrationServer administration, IServer phones, IHostApplicationLifetime lifetime, TimeProvider time,
-    ILogger<ProcessBeat> logger, ILocalSiloDetails? silo = null) : BackgroundService
+    IServiceProvider node, ILogger<ProcessBeat> logger, ILocalSiloDetails? silo = null) : BackgroundService
 {
     /// <summary>How long one sign is waited for: a silo that hangs must not make this process look silent, or keep it from ending.</summary>
     private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(2);
@@ -69,6 +70,7 @@ internal sealed partial class ProcessBeat(
         Silo = silo?.SiloAddress,
         SaysGoodbye = settings.Node.Role == NodeRole.Gateway,
         BlobFormat = RegionSet.NewestBlobFormat,
+        Findings = ProductionCheck.DescribeProcess(node),
     };
 
     private string Advertise(string url) => AdvertisedUrl.Of(url, AdvertisedUrl.OwnAddresses(silo?.SiloAddress.Endpoint.Address));

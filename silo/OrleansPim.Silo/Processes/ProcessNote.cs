@@ -27,4 +27,8 @@ internal sealed record ProcessNote(
     /// <summary>The newest blob format that its release knows; 0 from releases before 0.3.0.</summary>
     [Id(8)]
     public uint BlobFormat { get; init; }
+
+    /// <summary>Its findings for the production checklist, as JSON; <see langword="null"/> if it or the list's silo is older than 0.4.0.</summary>
+    [Id(9)]
+    public string? Findings { get; init; }
 }

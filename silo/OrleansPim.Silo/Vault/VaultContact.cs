@@ -73,11 +73,16 @@ internal sealed partial class VaultContact(Uri vault, TimeProvider time, ILogger
 
     /// <summary>Asks which blob format the process reads.</summary>
     /// <returns>0 from releases before 0.3.0; <see langword="null"/> if it does not answer.</returns>
-    public async Task<int?> AskBlobFormatAsync(CancellationToken cancellationToken)
+    public async Task<int?> AskBlobFormatAsync(CancellationToken cancellationToken) =>
+        await TryGetAsync("/metrics", cancellationToken) is { } figures ? (int)(Find(figures, BlobFormat) ?? 0) : null;
+
+    /// <summary>Reads a route that needs no token.</summary>
+    /// <returns><see langword="null"/> if the process does not answer, or lacks the route.</returns>
+    public async Task<string?> TryGetAsync(string route, CancellationToken cancellationToken)
     {
         try
         {
-            return (int)(Find(await _http.GetStringAsync(new Uri(vault, "/metrics"), cancellationToken), BlobFormat) ?? 0);
+            return await _http.GetStringAsync(new Uri(vault, route), cancellationToken);
         }
         catch (Exception exception) when (exception is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {

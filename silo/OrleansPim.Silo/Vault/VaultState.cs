@@ -11,6 +11,9 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
     /// <summary>How many packs can be used.</summary>
     public int Packs { get; init; }
 
+    /// <summary>When the oldest of them was written; <see langword="null"/> if there is none.</summary>
+    public DateTimeOffset? OldestPack { get; init; }
+
     /// <summary>Their bytes.</summary>
     public long Bytes { get; init; }
 
@@ -60,6 +63,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
         return new VaultState(run.IsComplete ? run.StartedAt : CompleteAt)
         {
             Packs = index.Packs.Count,
+            OldestPack = index.Packs.Min(pack => (DateTimeOffset?)pack.Name.Time),
             Bytes = index.Length,
             Subscribers = index.Tips.Subscribers.Values.Count(history => history.Tip.Sequence > 0),
             Failures = Failures,

@@ -14,6 +14,7 @@ public sealed class RouteRolesTests(RunningNode node)
     private static readonly string[] Agreed =
     [
         "GET /admin/approvals: viewer",
+        "GET /admin/check: viewer",
         "GET /admin/drills: viewer",
         "GET /admin/faults: viewer",
         "GET /admin/impact: viewer",

@@ -1,0 +1,52 @@
+using System.CommandLine;
+using OrleansPim.Cli.Output;
+using OrleansPim.Client.Administration;
+
+namespace OrleansPim.Cli.Commands;
+
+/// <summary><c>pim check</c>: verifies the production checklist.</summary>
+internal static class CheckCommand
+{
+    public static Command Create(CommandContext context)
+    {
+        var command = new Command("check", "Verify the production checklist on the running node or cluster. Exits with 1 if a line fails.");
+        context.SetAction(
+            command,
+            static (client, _, cancellationToken) => ReadAsync(client, cancellationToken),
+            Print,
+            static report => report.HasFailed ? ExitCode.Failed : ExitCode.Ok);
+        return command;
+    }
+
+    private static async Task<CheckReport> ReadAsync(AdministrationClient client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.CheckAsync(cancellationToken);
+        }
+        catch (AdministrationException exception) when (exception.Error == AdministrationError.NotFound)
+        {
+            throw new CliException(ExitCode.Failed, "Nothing was verified: the process has no production check. Upgrade it to version 0.4.0 or later.");
+        }
+    }
+
+    private static void Print(Printer printer, CheckReport report)
+    {
+        foreach (var line in report.Lines)
+        {
+            printer.Line($"{(line.Result == CheckLineReport.Fail ? "FAIL" : line.Result),-12}{line.Name}: {line.Requirement}");
+            if (line.Step is null)
+                continue;
+            var prefix = line.Result == CheckLineReport.Fail ? "" : "Cannot be verified from here. ";
+            printer.Line($"{"",-12}{prefix}{line.Detail}".TrimEnd());
+            printer.Line($"{"",-12}Next step: {line.Step}");
+        }
+
+        printer.Line("");
+        printer.Line(
+            $"{Count(CheckLineReport.Pass)} passed, {Count(CheckLineReport.Fail)} failed, and {Count(CheckLineReport.Unverified)} must be verified by hand. "
+            + "See docs/production-checklist.md.");
+
+        int Count(string result) => report.Lines.Count(line => line.Result == result);
+    }
+}

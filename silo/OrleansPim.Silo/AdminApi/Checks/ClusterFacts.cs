@@ -1,0 +1,67 @@
+using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Security.Roles;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.StatusPage;
+using static OrleansPim.Silo.AdminApi.Checks.CheckFinding;
+
+namespace OrleansPim.Silo.AdminApi.Checks;
+
+/// <summary>What the responding silo or single node knows about the regions and its cluster.</summary>
+/// <param name="Node">Its regions' settings.</param>
+/// <param name="Status">The report of <c>pim status</c>.</param>
+/// <param name="Now">The time of the check.</param>
+/// <param name="Processes">The finding about its cluster's processes.</param>
+/// <param name="Operators">The operators; <see langword="null"/> if the regions could not be read.</param>
+/// <param name="LastCollection">When the last complete <c>pim gc</c> began; <see langword="null"/> if there was none or the regions could not be read.</param>
+internal sealed record ClusterFacts(
+    NodeOptions Node, RegionsReport Status, DateTimeOffset Now, CheckFinding Processes, OperatorList? Operators, DateTimeOffset? LastCollection)
+{
+    private static readonly TimeSpan CollectionDeadline = TimeSpan.FromDays(2);
+    private static readonly CheckFinding Unreadable = Unverified("The regions cannot be read now.");
+
+    public CheckFinding CheckProcesses() => Processes;
+
+    public CheckFinding CheckUpgrade() => Status.Upgrade is not { } upgrade ? Unreadable
+        : upgrade.Finalized ? Pass(upgrade.Describe())
+        : Fail(upgrade.Obstacles.Count == 0 ? "The deployment still writes the older storage format." : upgrade.Describe());
+
+    public CheckFinding CheckVotes() => FailOn(
+        Status.Regions.Where(region => !region.Available || !region.HasVote)
+            .Select(region => $"Region {region.Name} {(region.Available ? "has no vote" : "does not answer")}."),
+        $"{Status.Voting} of {Status.Replicas} regions vote.");
+
+    public CheckFinding CheckSeparation()
+    {
+        var regions = StorageLocation.OfRegions(Node);
+        return StorageLocation.CheckPairs(regions.SelectMany((region, index) => regions.Skip(index + 1).Select(other => (region, other))));
+    }
+
+    public CheckFinding CheckCloudSettings()
+    {
+        var warnings = Status.Regions.SelectMany(region => region.Warnings ?? [], (region, warning) => $"Region {region.Name}: {warning}").ToList();
+        return warnings.Count > 0 || Node.Regions.All(region => region.IsFolder)
+            ? FailOn(warnings, "All regions are folders.")
+            : Unverified("No region reports a wrong setting, but a region's credential cannot read the lifecycle rules.");
+    }
+
+    public CheckFinding CheckSeals() => Status.Seals?.Stage switch
+    {
+        null => Unreadable,
+        SealReport.Sealed => Pass("Only authenticated records are accepted."),
+        _ => Fail("Unauthenticated records are accepted, so write access to one region is enough to forge history."),
+    };
+
+    public CheckFinding CheckGarbage() => Operators is null ? Unreadable
+        : LastCollection is not { } last ? Fail("No complete run is recorded, so garbage and deleted accounts stay in the regions.")
+        : (Now - last).Duration() > CollectionDeadline ? Fail($"The last complete run began at {last.UtcDateTime:u}.")
+        : Pass($"The last complete run began {Ages.Duration(Now - last)} ago.");
+
+    // A revoked owner keeps two-person approval on for a day, but cannot approve.
+    public CheckFinding CheckOwners()
+    {
+        if (Operators is not { } all)
+            return Unreadable;
+        var active = new OperatorList([.. all.Entries.Where(one => one.IsValid(Now))]) { SignedIn = [.. all.SignedIn.Where(one => one.RevokedAt is null)] };
+        return active.AsksForTwo(Now) ? Pass("Two owners can approve.") : Fail("Fewer than two owners have a valid token or a recent SSO sign-in.");
+    }
+}

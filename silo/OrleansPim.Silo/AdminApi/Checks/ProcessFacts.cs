@@ -1,0 +1,48 @@
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Extensions.Options;
+using OrleansPim.Gateway;
+using OrleansPim.Silo.Settings;
+using static OrleansPim.Silo.AdminApi.Checks.CheckFinding;
+
+namespace OrleansPim.Silo.AdminApi.Checks;
+
+/// <summary>The settings that each process checks for itself. They do not change while it runs.</summary>
+/// <param name="Settings">The process's settings.</param>
+/// <param name="AllowsFaults">Whether it allows fault injection.</param>
+/// <param name="SyncTokenKey">The key in use; <see langword="null"/> unless the process serves phones.</param>
+internal sealed record ProcessFacts(NodeSettings Settings, bool AllowsFaults, string? SyncTokenKey)
+{
+    public static ProcessFacts Read(IServiceProvider node)
+    {
+        var settings = node.GetRequiredService<NodeSettings>();
+        return new ProcessFacts(
+            settings,
+            node.GetRequiredService<IOptions<FaultOptions>>().Value.Allowed,
+            settings.Node.Role.ServesPhones() ? node.GetRequiredService<IOptions<GatewayOptions>>().Value.SyncTokenKey : null);
+    }
+
+    public CheckFinding? CheckTls() => !Settings.Node.Role.ServesPhones() ? null
+        : Settings.Gateway.Certificate.IsSet ? Pass("It serves HTTPS.")
+        : Settings.Gateway.Proxies.Count > 0 ? Unverified("It serves plain HTTP behind a proxy.")
+        : Fail("It serves plain HTTP, and no proxy is configured.");
+
+    public CheckFinding? CheckMutualTls() => Settings.Node.Role switch
+    {
+        NodeRole.All => Pass("A single node's Orleans ports listen only on loopback."),
+        NodeRole.Vault => null,
+        _ => Settings.UsesClusterTls ? Pass("It has a cluster certificate.") : Fail("It has no cluster certificate."),
+    };
+
+    public CheckFinding CheckAdminPort() => new Uri(Settings.Administration.Url).IsLoopback
+        ? Pass("It listens only on loopback.")
+        : Unverified($"It listens on the network, {(Settings.Administration.Certificate.IsSet ? "with" : "without")} TLS.");
+
+    // The key has at least 256 random bits, so its hash reveals nothing.
+    public CheckFinding? CheckSyncTokenKey() => SyncTokenKey is null ? null : Pass("It has the same key.") with
+    {
+        Fingerprint = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"pim check\n{SyncTokenKey.Trim()}")), 0, 8),
+    };
+
+    public CheckFinding CheckFaults() => AllowsFaults ? Fail("It allows fault injection.") : Pass("It refuses fault injection.");
+}

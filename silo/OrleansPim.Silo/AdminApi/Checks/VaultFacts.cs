@@ -1,0 +1,83 @@
+using System.Runtime;
+using OrleansPim.Client.Administration;
+using OrleansPim.Silo.Settings;
+using OrleansPim.Silo.StatusPage;
+using OrleansPim.Silo.Vault;
+using OrleansPim.Vault.Pruning;
+using static OrleansPim.Silo.AdminApi.Checks.CheckFinding;
+
+namespace OrleansPim.Silo.AdminApi.Checks;
+
+/// <summary>What the process that keeps the vault knows. Reading it sends no request.</summary>
+/// <param name="Settings">The process's settings.</param>
+/// <param name="Vault">The vault's status.</param>
+/// <param name="Advice">The status page's findings.</param>
+/// <param name="OldestPackAge">The age of the oldest pack; <see langword="null"/> if none is known.</param>
+internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IReadOnlyList<Advice> Advice, TimeSpan? OldestPackAge)
+{
+    /// <summary>How long after a pack becomes due a monthly job has certainly run.</summary>
+    private static readonly TimeSpan PruningDelay = TimeSpan.FromDays(35);
+
+    public bool UsesServerCollector { get; init; } = GCSettings.IsServerGC;
+
+    /// <summary>The runtime derives this limit from a container's memory limit too.</summary>
+    public bool HasHeapLimit { get; init; } = GC.GetConfigurationVariables().GetValueOrDefault("GCHeapHardLimit") is not 0L;
+
+    // The limit of the alert PimVaultNotVerified, in seconds.
+    private double VerificationDeadline => (1.1 * Vault.SecondsOfVerificationInterval) + (2 * Settings.Vault.Interval.TotalSeconds);
+
+    public static VaultFacts Read(IServiceProvider node)
+    {
+        var (keeper, view) = (node.GetRequiredService<VaultKeeper>(), node.GetRequiredService<StatusReader>().Read());
+        var state = keeper.State;
+        return new VaultFacts(node.GetRequiredService<NodeSettings>(), VaultReporter.Describe(keeper, state), Adviser.Judge(view), view.Now - state.OldestPack);
+    }
+
+    public CheckFinding CheckBackup()
+    {
+        List<string?> problems =
+        [
+            .. Advice.Where(advice => advice.Runbook.StartsWith("PimVault", StringComparison.Ordinal)).Select(advice => advice.Finding),
+            Vault.Damaged.Count > 0 ? "Packs are damaged or missing." : null,
+            Vault.Unsealed.Count > 0 ? "The vault has files that its process did not write." : null,
+            Vault.SecondsSinceVerification > VerificationDeadline ? "The verification of packs is overdue." : null,
+        ];
+        if (problems.Exists(problem => problem is not null))
+            return FailOn(problems, "");
+        return !Vault.Healthy ? Fail("The last backup run reported a problem.")
+            : Vault.CompleteAt is null ? Unverified("No backup run has completed since the process started.")
+            : Pass($"The backup is {Seconds(Vault.SecondsBehind)} behind.");
+    }
+
+    public CheckFinding CheckSeparation()
+    {
+        var others = StorageLocation.OfRegions(Settings.Node);
+        if (Settings.Node.Role == NodeRole.All)
+            others.Add(StorageLocation.OfFolder("the data folder", Settings.Node.DataPath));
+        var vault = StorageLocation.OfVault(Settings);
+        return StorageLocation.CheckPairs(others.Select(other => (vault, other)));
+    }
+
+    public CheckFinding CheckRecoveryKey() => Vault.RecoveryKey is null ? Fail("The vault's files are enough to decrypt the backups.")
+        : Vault.CompleteAt is null ? Unverified("A key is set, but no backup run has completed since the process started.")
+        : Pass("The vault is locked.");
+
+    public CheckFinding CheckRestoreTime()
+    {
+        if (Vault.SecondsToRestore is not { } estimate)
+            return Unverified("No restore test has run since the process started, so there is no estimate.");
+        var detail = $"The estimate is {Seconds(estimate)} on {Vault.RestoreCores} cores, and the objective is {Seconds(Vault.SecondsOfRestoreObjective)}.";
+        return estimate > Vault.SecondsOfRestoreObjective ? Fail(detail) : Pass(detail);
+    }
+
+    // A pruning that deletes no pack leaves no trace, so only a missed one can be observed.
+    public CheckFinding CheckPruning() => OldestPackAge is { } age && age > Settings.Vault.Retention + VaultPruner.Batch + PruningDelay
+        ? Fail($"The oldest pack is {Ages.Duration(age)} old. No pruning ran, or a fork or damage keeps the pack.")
+        : Unverified("No pack is known to be overdue, but the service cannot see the job's schedule.");
+
+    public CheckFinding CheckCollector() => !UsesServerCollector ? Pass("The process uses the workstation garbage collector.")
+        : HasHeapLimit ? Fail("The process has a memory limit, and uses the server garbage collector.")
+        : Pass("The process has no memory limit.");
+
+    private static string Seconds(double seconds) => Ages.Duration(TimeSpan.FromSeconds(seconds));
+}
