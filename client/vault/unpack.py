@@ -5,7 +5,7 @@
 
 Needs Python 3.8, the program openssl and nothing of OrleansPim. Writes FOLDER/<subscriber>/contacts/<address book>/*.vcf,
 calendars/<calendar>/*.ics and photos/..., as they were when the vault was last written.
-docs/vault-format.md describes the format. Exit code 1: something is missing, and was named.
+docs/reference/vault-format.md describes the format. Exit code 1: something is missing, and was named.
 """
 import collections
 import getpass

@@ -11,7 +11,7 @@ internal static class NodeProgram
         """
         Runs an OrleansPim node until it is stopped. The first start creates the folder ./data and prints the settings to enter on a phone.
 
-        Use environment variables (Pim__Gateway__Url=...) or arguments (--Pim:Gateway:Url=...) for settings. See docs/configuration.md.
+        Use environment variables (Pim__Gateway__Url=...) or arguments (--Pim:Gateway:Url=...) for settings. See docs/reference/settings.md.
         To operate the node, use the pim command: see pim --help.
         """;
 

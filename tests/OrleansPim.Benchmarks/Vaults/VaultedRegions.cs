@@ -95,7 +95,7 @@ internal sealed class VaultedRegions : IAsyncDisposable
     /// <summary>Writes, reads and listings of all regions since.</summary>
     public (int Writes, int Reads) Counts => (Stores.Sum(store => store.Counts.Heads + store.Counts.Others), Stores.Sum(store => store.Counts.Reads));
 
-    /// <summary>What all requests since cost, in reads: a write costs 12.5 of them, and so does a listing. See docs/performance.md.</summary>
+    /// <summary>What all requests since cost, in reads: a write costs 12.5 of them, and so does a listing. See docs/reference/bill.md.</summary>
     public double Price => Counts.Reads + (Counts.Writes * WritePrice) + (Stores.Sum(store => store.Listings) * (WritePrice - 1));
 
     public async ValueTask DisposeAsync()

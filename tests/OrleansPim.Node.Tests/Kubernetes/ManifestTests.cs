@@ -180,14 +180,14 @@ public sealed partial class ManifestTests
         Assert.All(Container("orleanspim-gateway").EnvFrom, source => Assert.Equal("orleanspim-gateway", source.ConfigMapRef?.Name ?? source.SecretRef.Name));
     }
 
-    /// <summary>Goal: no setting is misspelt. Method: every container reads what it is told, and every name is one that docs/configuration.md lists.</summary>
+    /// <summary>Goal: no setting is misspelt. Method: every container reads its settings, and docs/reference/settings.md lists every name.</summary>
     [Theory]
     [InlineData("orleanspim-silo", "silo"), InlineData("orleanspim-gateway", "gateway"), InlineData("orleanspim-collector", "silo")]
     [InlineData("orleanspim-region-init", "init"), InlineData("orleanspim-vault-restore", "restore"), InlineData("orleanspim-vault", "vault")]
     public void Every_pod_accepts_its_settings(string name, string role)
     {
         var settings = Read(name);
-        var page = Repository.Read("docs/configuration.md");
+        var page = Repository.Read("docs/reference/settings.md");
 
         Assert.Equal(role, $"{settings.Node.Role}", ignoreCase: true);
         Assert.All(PodSettings.Of(name).Keys.Where(key => key.StartsWith("Pim__", StringComparison.Ordinal) && !key.Contains("__Azure__", StringComparison.Ordinal)), key =>

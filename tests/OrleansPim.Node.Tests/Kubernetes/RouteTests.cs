@@ -39,7 +39,7 @@ public sealed class RouteTests
         var limits = Manifests.Map(policy["circuitBreaker"]);
         var streams = $"{Manifests.Named<V1Deployment>("orleanspim-gateway").Spec.Replicas * 10_000}";
 
-        Assert.Contains("| `Pim:Gateway:MaximumEventStreams` | `10000` |", Repository.Read("docs/configuration.md"), StringComparison.Ordinal);
+        Assert.Contains("| `Pim:Gateway:MaximumEventStreams` | `10000` |", Repository.Read("docs/reference/settings.md"), StringComparison.Ordinal);
         Assert.Equal(Events, Manifests.Map(Assert.Single((List<object>)policy["targetRefs"]))["name"]);
         Assert.Equal((streams, streams), ($"{limits["maxConnections"]}", $"{limits["maxParallelRequests"]}"));
     }

@@ -2,11 +2,11 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Silo.AdminApi.Checks;
 
-/// <summary>A line of the production checklist. A line of this base type has no check: an operator verifies it by hand.</summary>
+/// <summary>A line of the production checklist.</summary>
 /// <param name="Name">The stable name that scripts use.</param>
 /// <param name="Requirement">What the line requires, in the words of docs/production-checklist.md.</param>
 /// <param name="Step">What an operator does if the line fails or is unverified.</param>
-internal record ChecklistLine(string Name, string Requirement, string Step)
+internal abstract record ChecklistLine(string Name, string Requirement, string Step)
 {
     /// <summary>Combines the findings of all processes that the line applies to. The worst result wins, and a missing finding is never a pass.</summary>
     public CheckLineReport Combine(IEnumerable<ProcessFindings> processes)
@@ -28,6 +28,9 @@ internal record ChecklistLine(string Name, string Requirement, string Step)
 
     private CheckLineReport Report(string result, string detail) => new(Name, Requirement, result, detail, result == CheckLineReport.Pass ? null : Step);
 }
+
+/// <summary>A line that no process can check, so an operator verifies it by hand.</summary>
+internal sealed record ManualLine(string Name, string Requirement, string Step) : ChecklistLine(Name, Requirement, Step);
 
 /// <summary>A line that the processes with <typeparamref name="TFacts"/> check. The check returns <see langword="null"/> where it does not apply.</summary>
 internal sealed record ChecklistLine<TFacts>(string Name, string Requirement, string Step, Func<TFacts, CheckFinding?> Check)

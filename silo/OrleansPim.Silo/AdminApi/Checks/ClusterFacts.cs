@@ -41,7 +41,7 @@ internal sealed record ClusterFacts(
         var warnings = Status.Regions.SelectMany(region => region.Warnings ?? [], (region, warning) => $"Region {region.Name}: {warning}").ToList();
         return warnings.Count > 0 || Node.Regions.All(region => region.IsFolder)
             ? FailOn(warnings, "All regions are folders.")
-            : Unverified("No region reports a wrong setting, but a region's credential cannot read the lifecycle rules.");
+            : Unverified("No region reports a wrong setting, but the service does not read lifecycle rules.");
     }
 
     public CheckFinding CheckSeals() => Status.Seals?.Stage switch

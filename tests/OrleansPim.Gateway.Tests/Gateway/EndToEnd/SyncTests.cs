@@ -115,7 +115,7 @@ public sealed class SyncTests(GatewayHost host)
         Assert.Contains("valid-sync-token", contacts.Preconditions);
     }
 
-    /// <summary>As docs/configuration.md says of the key.</summary>
+    /// <summary>As docs/reference/settings.md says of the key.</summary>
     [Fact]
     public async Task With_another_key_every_phone_synchronises_from_the_beginning()
     {

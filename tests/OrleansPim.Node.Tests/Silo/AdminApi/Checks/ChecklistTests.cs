@@ -14,7 +14,7 @@ using OrleansPim.Tests.Tidy;
 
 namespace OrleansPim.Tests.Silo.AdminApi.Checks;
 
-/// <summary>Goal: the page and the command agree, and no line passes unseen. Method: a real node's facts, changed to states that a test cannot set up.</summary>
+/// <summary>Goal: the page and the command agree, and no line passes unseen. Method: a real node's facts, varied one at a time.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class ChecklistTests(RunningNode node)
 {
