@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
 using OrleansPim.Client.Administration;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.TestKit;
 using OrleansPim.TestKit.Network;
 using OrleansPim.Tests.Silo;
 using OrleansPim.Vault.Recovery;
@@ -136,14 +137,8 @@ public sealed class CheckCommandTests
 
     private static async Task<CommandLine> AwaitAsync(Func<Task<CommandLine>> run, string name, string result)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(500));
-        for (var attempt = 1; ; attempt++)
-        {
-            var check = await run();
-            if (Line(check, name).Result == result)
-                return check;
-            Assert.True(attempt < 240, check.Output);
-            await timer.WaitForNextTickAsync(Stop);
-        }
+        CommandLine? check = null;
+        await Eventually.HoldsAsync($"{name} is {result}", async () => Line(check = await run(), name).Result == result, () => check!.Output);
+        return check!;
     }
 }
