@@ -1,12 +1,14 @@
+using OrleansPim.Gateway.Limits;
 using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Security.Audit;
 
 /// <summary>Notes every order down before it is done; without a quorum in a file, from which it is taken over later.</summary>
 /// <remarks>Thread-safe. It never keeps anybody from an order: repairs are needed just when too few regions answer.</remarks>
 internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accounts, WaitingOrders waiting, TimeProvider time, ILogger<AuditWriter> logger)
-    : BackgroundService
+    : IPeriodicJob
 {
     /// <summary>How long an order waits for the quorum.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
@@ -14,11 +16,13 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
     /// <summary>How often it is tried to take over what is in the file.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
-    private readonly HourlyNote _routine = new(time);
+    private readonly KeyedCounter<string> _routine = new(TimeSpan.FromHours(1), capacity: 1_000, time);
     private readonly AsyncLock _routineTurn = new();
 
     // When the quorum did not answer; null if it did the last time.
     private volatile Failure? _failure;
+
+    public TimeSpan Period => Interval;
 
     /// <summary>Notes one down.</summary>
     /// <exception cref="OperationCanceledException">Whoever gave it is gone: it is not to be done.</exception>
@@ -33,12 +37,12 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
         await _routineTurn.TakeAsync(cancellationToken);
         try
         {
-            if (_routine.IsDue(what))
+            if (_routine.TryTake(what, 1))
                 await AddAsync(order, cancellationToken);
         }
         catch
         {
-            _routine.Forget(what);
+            _routine.Reset(what);
             throw;
         }
         finally
@@ -82,19 +86,16 @@ internal sealed partial class AuditWriter(AuditLog trail, AccountAuditLog accoun
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        try
         {
-            try
-            {
-                await TakeOverAsync(stoppingToken);
-            }
-            catch (Exception exception) when (exception is ReplicationException or IOException or UnauthorizedAccessException or System.Text.Json.JsonException)
-            {
-                LogWaiting(exception.Message);
-            }
+            await TakeOverAsync(cancellationToken);
+        }
+        catch (ReplicationException exception)
+        {
+            LogWaiting(exception.Message);
+            throw;
         }
     }
 
