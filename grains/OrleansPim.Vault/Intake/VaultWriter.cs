@@ -128,6 +128,10 @@ internal sealed class VaultWriter : IAsyncDisposable
         var sink = new PackSink(_store, Index, _keys, _settings.Time, _rehearsals.Add);
         var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var changes = await _heads.FindAsync(regions, cancellationToken);
+
+        // If this run fails halfway, the vault is ahead of the versions that were taken, and a rollback to one of them must count as a change.
+        foreach (var change in changes)
+            _heads.Forget(change.Ledger);
         var options = new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
         await Parallel.ForEachAsync(changes, options, async (change, stop) =>
         {

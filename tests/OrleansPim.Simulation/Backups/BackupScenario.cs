@@ -56,7 +56,7 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
         {
             Replay = replay,
             Content = content,
-            Undamaged = written.Lost.Count == 0 && written.Chain.Sequence > 0 && written.Chain != chain ? written : null,
+            Undamaged = written is { Lost.Count: 0, Chain.Sequence: > 0 } && (written.Chain != chain || (isForked && !isInPacks)) ? written : null,
             Beginning = Math.Max(replay.Beginning?.Chain.Sequence ?? 0, written.Beginning?.Chain.Sequence ?? 0),
             IsInPacks = isInPacks && content.IsSupersetOf(state?.Chunks() ?? []),
             IsDisputed = account.WasReplaced && replay.Beginning?.Chain != history.Tip && !chains.Contains(history.Tip),

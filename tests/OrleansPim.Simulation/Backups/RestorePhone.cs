@@ -82,7 +82,7 @@ internal sealed class RestorePhone(BackupWorld world, VaultProcess silo, Restore
         await using var subscriber = SubscriberBook.NewLedger(silo.Host, _id);
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, CancellationToken.None);
         var sequence = Math.Max(1, account.Beginning);
-        if ((await ledger.ReplayAsync(sequence, CancellationToken.None)).Sequence != sequence)
+        if (ledger.Head.Sequence < sequence || (await ledger.ReplayAsync(sequence, CancellationToken.None)).Sequence != sequence)
             Complain($"got another state than that of entry {sequence}.");
         return "history read";
     }

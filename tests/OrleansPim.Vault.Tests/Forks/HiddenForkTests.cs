@@ -4,6 +4,7 @@ using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Forks;
 
@@ -51,6 +52,29 @@ public sealed class HiddenForkTests : IDisposable
         });
 
         Assert.Equal(["ann"], await later.KeepAsync());
+    });
+
+    [Fact]
+    public Task A_rollback_to_the_last_complete_backup_is_found_after_a_run_that_failed_behind_its_pack() => GrainScheduler.RunAsync(async () =>
+    {
+        var (ann, store) = (new VaultedSubscriber(_cluster, _vault.Store), new WatchedVault(_vault.Store));
+        await ann.World.ProvisionAsync();
+        await ann.KeepAsync();
+        await using var writer = await VaultWriter.OpenAsync(ann.World.Ledger.Settings, store, VaultSample.Deployment, Stop);
+        await writer.RunAsync(NoSecrets, Stop);
+        var old = _cluster.Stores.Select(region => region.TakeSnapshot()).ToList();
+        await ann.ChangeAsync("lost");
+
+        // The daily check of the key files follows the pack.
+        _cluster.Time.Advance(TimeSpan.FromDays(2));
+        store.IsUnreadable = _ => writer.Index.Packs.Count > 1;
+        await Assert.ThrowsAsync<VaultUnavailableException>(() => writer.RunAsync(NoSecrets, Stop));
+        store.IsUnreadable = _ => false;
+        for (var region = 0; region < old.Count; region++)
+            _cluster.Stores[region].Restore(old[region]!);
+        await writer.RunAsync(NoSecrets, Stop);
+
+        Assert.Equal(["ann"], writer.Forked);
     });
 
     // Backs up one change in the given way, rolls it back, and makes another.
