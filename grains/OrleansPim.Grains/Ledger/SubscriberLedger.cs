@@ -195,8 +195,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     // 1. The read is bounded, and Age is below MaximumStaleness. This case is off while the membership settles.
     // 2. The last exchange began after this call. Without this case, a busy writer in another cluster could fence the read forever.
     // 3. A quorum confirms the state now.
-    // If the confirmation is fenced (rule B5), the next iteration accepts case 1 for any read, because a ledger that is opened after the fencing is newer
-    // than this call. Known gap: LedgerLoader.AdoptAsync may install an older ledger at that moment, and a linearizable read is then only bounded.
+    // If the confirmation is fenced (rule B5), the ledger is opened again, and case 2 returns it unless an older one was adopted meanwhile.
     private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
     {
         var arrivedAt = Settings.Time.GetTimestamp();
@@ -219,7 +218,6 @@ internal sealed class SubscriberLedger : IAsyncDisposable
             catch (FencedException)
             {
                 Instruments.Fenced();
-                consistency = ReadConsistency.Bounded;
             }
         }
     }

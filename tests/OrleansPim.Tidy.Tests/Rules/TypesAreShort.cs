@@ -12,7 +12,7 @@ internal sealed class TypesAreShort : ISourceRule
     // Public classes whose released members cannot move. They must not grow.
     private static readonly Dictionary<string, int> Exceptions = new()
     {
-        ["OrleansPim.Client.Administration.AdministrationClient"] = 451,
+        ["OrleansPim.Client.Administration.AdministrationClient"] = 450,
         ["OrleansPim.Client.SubscriberClient"] = 447,
     };
 

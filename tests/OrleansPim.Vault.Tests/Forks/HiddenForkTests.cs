@@ -88,6 +88,7 @@ public sealed class HiddenForkTests : IDisposable
         await backUp(ann);
         for (var region = 0; region < old.Count; region++)
             _cluster.Stores[region].Restore(old[region]!);
+        _cluster.Time.Advance(TimeSpan.FromMinutes(1));
         await later.ChangeAsync("tom");
         await _cluster.DriveAsync(later.World.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
         return later;

@@ -50,7 +50,7 @@ public sealed class ResumedRestoreTests : IDisposable
 
         await regions.RunAsync();
 
-        Assert.Empty(regions.Audit!.Gaps);
+        Assert.Contains(newest, Assert.Single(regions.Audit!.Gaps), StringComparison.Ordinal);
         Assert.Equal(3, regions.Lacks.Count(lack => lack.Contains("which only the packs have", StringComparison.Ordinal)));
     });
 

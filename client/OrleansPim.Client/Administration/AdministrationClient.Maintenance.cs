@@ -4,6 +4,17 @@ namespace OrleansPim.Client.Administration;
 
 public sealed partial class AdministrationClient
 {
+    /// <summary>Permanently switches the deployment to the newest storage format. Refused while an older process is running. Safe to repeat.</summary>
+    public Task<UpgradeReport> FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
+        SendAsync<UpgradeReport>(HttpMethod.Post, "admin/upgrade/finalization", cancellationToken);
+
+    /// <summary>Verifies the production checklist on a single node, or on the cluster of the responding silo. Changes nothing.</summary>
+    public Task<CheckReport> CheckAsync(CancellationToken cancellationToken) => SendAsync<CheckReport>(HttpMethod.Get, "admin/check", cancellationToken);
+
+    /// <summary>Sends one test mail with the node's settings, without retries. Takes up to 30 s. Refused if the node has no mail server.</summary>
+    public Task<MailTestReport> SendTestMailAsync(string to, CancellationToken cancellationToken) =>
+        SendAsync<MailTestReport>(HttpMethod.Post, $"admin/mail/test?to={Uri.EscapeDataString(to)}", cancellationToken);
+
     /// <summary>Collects the garbage of the subscribers that are due within the next page of all subscribers.</summary>
     /// <param name="after">The previous page's <see cref="GarbagePage.After"/>, or <see langword="null"/> to begin a run or resume an interrupted one.</param>
     /// <param name="limit">The page size: 1 to <see cref="SubscriberList.MaximumLimit"/>.</param>
