@@ -89,6 +89,10 @@ internal sealed class SubscriberTip(LedgerId subscriber)
     {
         var end = new EntryChain(piece.Last, piece.LastHash ?? default);
         Pieces++;
+
+        // A backup that had not seen the account's end used a key that will be erased, so the chunk must be taken again.
+        if (piece is { Kind: PieceKind.Content, Key: { } used } && EndedKeys.Contains(used))
+            return;
         if (piece is { Key: { } key, Kind: not PieceKind.Ended } && !Keys.Contains(key))
             Keys = [.. Keys, key];
         switch (piece)

@@ -105,6 +105,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         // What came before is no longer in the vault, so entries alone would mean nothing.
         if (known.IsEnded)
         {
+            await sink.BeginAnewAsync(known.Subscriber.Value, cancellationToken);
             await TakeWholeAsync(head, reason: null, cancellationToken);
             return true;
         }

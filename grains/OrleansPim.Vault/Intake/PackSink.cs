@@ -34,6 +34,9 @@ internal sealed class PackSink(IVaultStore store, VaultIndex index, KeyRing keys
         }
     }
 
+    /// <summary>Gives a new life of an account its own key, because another process may have ended any earlier one.</summary>
+    public Task BeginAnewAsync(string subscriber, CancellationToken cancellationToken) => AddAsync(_ => keys.AddNew(subscriber), cancellationToken);
+
     /// <summary>Writes what is left, if anything is.</summary>
     /// <exception cref="VaultUnavailableException">It cannot be written.</exception>
     public async Task FlushAsync(CancellationToken cancellationToken)

@@ -108,8 +108,15 @@ internal sealed class KeyRing(IVaultStore store)
             throw new InvalidOperationException("The key sheets have not been read yet.");
         if (_keys.GetValueOrDefault(subscriber) is [var known, ..])
             return new SubscriberKey(known);
+        return AddNew(subscriber);
+    }
+
+    /// <summary>Gives a subscriber a new key for all further pieces. The earlier keys stay.</summary>
+    public SubscriberKey AddNew(string subscriber)
+    {
         var key = SubscriberKey.New();
-        _keys[subscriber] = _unsaved[subscriber] = [key.Secret];
+        _keys[subscriber] = [key.Secret, .. _keys.GetValueOrDefault(subscriber) ?? []];
+        _unsaved[subscriber] = [key.Secret, .. _unsaved.GetValueOrDefault(subscriber) ?? []];
         return key;
     }
 

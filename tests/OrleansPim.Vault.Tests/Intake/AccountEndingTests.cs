@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using OrleansPim.Grains.Accounts;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit;
@@ -7,6 +8,7 @@ using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.Subscribers;
 using OrleansPim.Tests.Replication.Repair;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
@@ -161,6 +163,34 @@ public sealed class AccountEndingTests : IDisposable
         await writer.RunAsync(new Dictionary<string, byte[]>(), Stop);
 
         Assert.DoesNotContain(new BlobKey($"{LedgerKeys.HeadPrefix}ann"), reads);
+    });
+
+    [Fact]
+    public void Content_that_is_encrypted_with_an_ended_key_does_not_count_as_backed_up()
+    {
+        var (tip, chunk) = (new SubscriberTip(new LedgerId("ann")), BlobHash.Of("photo"u8));
+        tip.Add(new PackPiece("ann", PieceKind.Ended, BlobHash.Of([]), 0, 0) { Key = "old" }, VaultSample.Noon, []);
+
+        tip.Add(new PackPiece("ann", PieceKind.Content, chunk, 0, 5) { Key = "old" }, VaultSample.Noon, []);
+
+        Assert.False(tip.Has(chunk));
+    }
+
+    /// <summary>The second key stands for one that another process has ended, in a pack that this process has not seen.</summary>
+    [Fact]
+    public Task A_new_life_uses_none_of_the_earlier_keys() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 42);
+        var keys = await _vault.OpenKeysAsync();
+        keys.AddNew("ann");
+        await keys.SaveAsync(Time.GetUtcNow(), Stop);
+        var earlier = keys.IdsOf("ann");
+        await _ann.ChangeAsync("eve");
+
+        await _ann.KeepAsync();
+
+        Assert.DoesNotContain(Assert.Single((await _vault.ReadIndexAsync()).Subscribers["ann"].Pieces).Piece.Key, earlier);
     });
 
     private async Task<(Pack Pack, PackPiece Piece)> LiveAndDeleteAsync()
