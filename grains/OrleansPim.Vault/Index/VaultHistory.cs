@@ -86,6 +86,10 @@ internal sealed class VaultHistory(LedgerId subscriber)
                 if (At(stored.Piece.LastTime) is var former && former != this)
                     former.Add(stored with { Piece = stored.Piece with { Kind = PieceKind.State } });
                 break;
+            case PieceKind.Content when stored.Piece.Key is { } key && EndedKeys.Contains(key):
+                // Its key will be erased, so any other copy is better.
+                _content.TryAdd(stored.Piece.Sha256, stored);
+                break;
             case PieceKind.Content:
                 // Its name proves it, and it is written anew only where an earlier copy was found damaged.
                 _content[stored.Piece.Sha256] = stored;

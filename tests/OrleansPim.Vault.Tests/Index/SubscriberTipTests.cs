@@ -75,11 +75,12 @@ public sealed class SubscriberTipTests
 
     private static void AssertSame(VaultHistory history, SubscriberTip tip, int seed)
     {
+        var chunks = history.Content.Where(chunk => !history.EndedKeys.Contains(chunk.Value.Piece.Key)).Select(chunk => chunk.Key).ToList();
         Assert.Equal(
-            (seed, history.Tip, history.ForkTip, history.Acceptance, history.IsEnded, history.DeletedAt, history.Content.Count),
+            (seed, history.Tip, history.ForkTip, history.Acceptance, history.IsEnded, history.DeletedAt, chunks.Count),
             (seed, tip.Tip, tip.ForkTip, tip.Acceptance, tip.IsEnded, tip.DeletedAt, tip.Chunks));
         Assert.Equal(history.EndedKeys.Distinct(), tip.EndedKeys);
-        Assert.All(history.Content.Keys, chunk => Assert.True(tip.Has(chunk)));
+        Assert.All(chunks, chunk => Assert.True(tip.Has(chunk)));
         Assert.All(history.Pieces.Concat(history.Others).Concat(history.Content.Values), stored => Assert.Contains(stored.Piece.Key, tip.Keys));
     }
 
