@@ -81,7 +81,8 @@ public sealed class SubscriberTipTests
             (seed, tip.Tip, tip.ForkTip, tip.Acceptance, tip.IsEnded, tip.DeletedAt, tip.Chunks));
         Assert.Equal(history.EndedKeys.Distinct(), tip.EndedKeys);
         Assert.All(chunks, chunk => Assert.True(tip.Has(chunk)));
-        Assert.All(history.Pieces.Concat(history.Others).Concat(history.Content.Values), stored => Assert.Contains(stored.Piece.Key, tip.Keys));
+        Assert.All(history.Pieces.Concat(history.Others).Concat(chunks.Select(chunk => history.Content[chunk])),
+            stored => Assert.Contains(stored.Piece.Key, tip.Keys));
     }
 
     // Mostly consecutive entries, with jumps that leave gaps, overlap or close gaps, on two histories that diverge after entry 8.

@@ -105,7 +105,8 @@ internal sealed class S3VaultVersions(AmazonS3Client client, string bucket)
     {
         try
         {
-            using var answer = await client.GetObjectAsync(bucket, name, cancellationToken);
+            using var answer = await client.GetObjectAsync(
+                new GetObjectRequest { BucketName = bucket, Key = name, ByteRange = new ByteRange(0, 0) }, cancellationToken);
             return false;
         }
         catch (AmazonS3Exception failure) when (failure.StatusCode == HttpStatusCode.NotFound)
