@@ -16,15 +16,21 @@ namespace OrleansPim.Replication.Garbage;
 /// blob's version unchanged. So the collector first announces its deletes in the head, which every writer must read before it can commit.
 /// </para>
 /// <para>
-/// <b>Terms.</b> A head <i>references</i> every blob that it leads to: segments, indexes, snapshots, and the content of the states in the retention window.
+/// <b>Terms.</b> A head <i>references</i> every blob that it leads to: segments, indexes, snapshots, and the content of the current state and of the
+/// past states that can still be restored (the retention window).
 /// A head also has a list of <i>condemned</i> blobs (<see cref="LedgerHead.Condemned"/>). A <i>condemnation</i> is a head that a collector commits; it
-/// sets the list, increments <see cref="LedgerHead.Condemnations"/>, and changes no reference. A <i>copy</i> is one version of a blob in one region.
+/// sets the list, increments <see cref="LedgerHead.Condemnations"/>, and changes no reference. Every head of a collector is one, even if it only takes
+/// blobs off the list. A blob usually gets two: the first starts a grace period, and the second permits the delete. A <i>copy</i> is one version of a blob
+/// in one region, and a <i>listing</i> is a region's report of its copies.
 /// </para>
 /// <para><b>Invariant.</b> While the newest head references a blob, that blob has a quorum of copies that no delete, however late, can remove.</para>
 /// <para><b>Assumptions.</b></para>
 /// <list type="bullet">
 /// <item>A1. Committed heads form one chain: a head commits only directly after the head that its author last read or wrote (rule B5).</item>
-/// <item>A2. A store never reuses a version, and a delete removes only the version that it specifies. A delete may arrive arbitrarily late.</item>
+/// <item>
+/// A2. A store never reuses a version, even for the same bytes (the S3 store adds random bytes for this). A delete removes only the version that it
+/// specifies, and may arrive arbitrarily late. A listing omits no copy that exists throughout it.
+/// </item>
 /// </list>
 /// <para><b>Rules.</b> This class keeps G1 and G2; writers keep G3 and G4.</para>
 /// <list type="bullet">
@@ -34,8 +40,9 @@ namespace OrleansPim.Replication.Garbage;
 /// </item>
 /// <item>G2. The collector takes a blob off the list only if that listing, begun after H was read, shows no copy in any of the N regions.</item>
 /// <item>
-/// G3. A writer that adds a reference to a condemned blob first <i>renews</i> the blob: it overwrites it on a quorum, which creates new versions. The head
-/// that adds the reference also takes the blob off the list (<see cref="CommitPump{TState}.RenewCondemnedAsync"/>).
+/// G3. A writer that adds a reference to a condemned blob <i>renews</i> the blob after it read the latest condemnation: it overwrites a remaining copy's
+/// bytes on a quorum, which creates new versions. If no copy remains, the commit fails. The head that adds the reference also takes the blob off the list
+/// (<see cref="CommitPump{TState}.RenewCondemnedAsync"/>). Every entry that names content adds a reference in this sense, an undo too.
 /// </item>
 /// <item>
 /// G4. A writer that adds a reference to any other blob must have written it to a quorum, or seen it on a quorum, after the latest condemnation. For
@@ -44,7 +51,8 @@ namespace OrleansPim.Replication.Garbage;
 /// </item>
 /// </list>
 /// <para>
-/// <b>Proof.</b> Let head W add a reference to blob b. By G1, every delete of b belongs to a committed condemnation that contains b, and by A1 that
+/// <b>Proof.</b> Let W be the head that most recently added a reference to blob b.
+/// By G1, every delete of b belongs to a committed condemnation that contains b, and by A1 that
 /// condemnation comes either after W or before W. (If a condemnation and W race to follow the same head, only one commits. A collector that loses deletes
 /// nothing, and a writer that loses references nothing.)
 /// </para>
@@ -76,7 +84,7 @@ namespace OrleansPim.Replication.Garbage;
 /// <para><b>Consequences.</b></para>
 /// <list type="bullet">
 /// <item>
-/// A paused writer that resumes cannot commit (A1), even if a replica lags. Its late uploads, like copies that a repair, scrub or rebuild writes back, have
+/// A paused writer that resumes cannot commit (A1). Its late uploads, like copies that a repair, scrub or rebuild writes back, have
 /// new versions, and are garbage for a later run.
 /// </item>
 /// <item>Two collectors fence each other like any two writers. The deletes that the loser has already sent obey G1, so the proof covers them.</item>
