@@ -82,17 +82,16 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
         }
 
         var older = isReached ? await writer.FlushAsync(cancellationToken) : [];
-        var first = isReached && replay.Beginning is { } state
-            ? (await SnapshotWriter.WriteAsync(blobs, state.State, state.Chain, attempt.StartedAt, cancellationToken)).Reference
-            : null;
-        await CommitAsync(blobs, writer, older, first, cancellationToken);
+        await CommitAsync(blobs, writer, older, isReached || replay.Beginning?.Chain == end ? replay.Beginning : null, cancellationToken);
         await blobs.Blobs.Background.WhenIdleAsync(ContentCopy.LaggardPatience, settings.Time);
         return isReached || replay.Beginning?.Chain == end ? null : end.Sequence;
     }
 
     private async Task CommitAsync(
-        LedgerBlobs blobs, HistoryWriter writer, IReadOnlyList<SegmentReference> older, SnapshotReference? first, CancellationToken cancellationToken)
+        LedgerBlobs blobs, HistoryWriter writer, IReadOnlyList<SegmentReference> older, LedgerMemory<SubscriberState>? start,
+        CancellationToken cancellationToken)
     {
+        var first = older.Count > 0 ? await WriteStartAsync() : null;
         for (var commit = 1; ; commit++)
         {
             await using var register = settings.NewRegister(blobs.Keys.Head);
@@ -103,9 +102,11 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
                 return;
             }
 
-            // Without older segments, the history begins with the snapshot of the base.
+            // Without older segments, the history begins with the snapshot of the base. A busy ledger may have dropped that snapshot since.
             var index = await writer.IndexAsync(null, older.Concat(pending.Indexed), cancellationToken);
-            var beginning = older.Count > 0 ? first : head.Snapshots[0];
+            var beginning = older.Count > 0 ? first
+                : head.Snapshots[0].Sequence > start?.Chain.Sequence ? first ??= await WriteStartAsync()
+                : head.Snapshots[0];
             try
             {
                 if (await heads.WriteAsync(beginning is null ? head.WithIndex(index) : head.BeginningWith(beginning, index, head.Segments, moments: [])))
@@ -122,5 +123,8 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
             if (commit == MaximumCommits)
                 throw new QuorumUnavailableException($"Ledger {blobs.Keys.Id} changed {MaximumCommits} times while its history was being added.");
         }
+
+        async Task<SnapshotReference?> WriteStartAsync() =>
+            start is { } state ? (await SnapshotWriter.WriteAsync(blobs, state.State, state.Chain, attempt.StartedAt, cancellationToken)).Reference : null;
     }
 }

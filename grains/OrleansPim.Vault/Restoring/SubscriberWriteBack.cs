@@ -7,6 +7,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Ledger.Salvage;
+using OrleansPim.Replication.Register;
 using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
@@ -21,6 +22,10 @@ namespace OrleansPim.Vault.Restoring;
 /// </remarks>
 internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader packs, RestoreAttempt attempt)
 {
+    private const int MaximumRetries = 8;
+
+    private static readonly TimeSpan RivalPause = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Receives what the new epoch closes, before the head is written: an interrupted restore may report it twice, but never misses it.</summary>
     public Action<IReadOnlyList<AccessEffect>>? Report { get; init; }
 
@@ -101,16 +106,36 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
         await Task.WhenAll(
             opening, laggards, new LedgerExistence(settings, id).ReachAsync(ExistenceStage.Active, cancellationToken),
             ContentCopy.RunAsync(settings, packs, id, bodies.Distinct().Where(history.Content.ContainsKey).Select(hash => history.Content[hash]), cancellationToken));
-        if (await opening is not null)
+        if (await opening is not null || await TryWriteAsync(register, heads, head))
             return;
+
+        // A promise is enough to fence this writer, and its rival may die before it writes. So only a stored head completes the subscriber.
+        for (var retry = 1; retry <= MaximumRetries; retry++)
+        {
+            await Task.Delay(retry * RivalPause, settings.Time, cancellationToken);
+            await using var again = settings.NewRegister(blobs.Keys.Head);
+            heads = new HeadRegister(again, blobs, settings.Ids, settings.Logger);
+            if (await again.ReadAsync(cancellationToken) is not null || await heads.OpenAsync(forWriting: true, cancellationToken) is not null
+                || await TryWriteAsync(again, heads, head))
+            {
+                return;
+            }
+        }
+
+        throw new QuorumUnavailableException($"The head of ledger {id} was not restored: other writers interfered {MaximumRetries} times.");
+    }
+
+    private async Task<bool> TryWriteAsync(QuorumRegister register, HeadRegister heads, LedgerHead head)
+    {
         try
         {
-            await heads.WriteAsync(head);
+            var isWritten = await heads.WriteAsync(head);
             await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
+            return isWritten;
         }
         catch (FencedException)
         {
-            // Another process wrote a head first.
+            return false;
         }
     }
 

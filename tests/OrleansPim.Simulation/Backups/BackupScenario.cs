@@ -52,11 +52,12 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
 
         // A run may have a copy of a state whose pack is damaged.
         var written = world.HarmsPacks ? await (await PackReplay.OpenAsync(world.Archive)).ReplayAsync(account.Ledger) : replay;
+        var isOverruled = !isInPacks && (isForked || replay.Chain.Sequence > chain.Sequence);
         return new RestoredAccount(account, chain, state)
         {
             Replay = replay,
             Content = content,
-            Undamaged = written is { Lost.Count: 0, Chain.Sequence: > 0 } && (written.Chain != chain || (isForked && !isInPacks)) ? written : null,
+            Undamaged = written is { Lost.Count: 0, Chain.Sequence: > 0 } && (written.Chain != chain || isOverruled) ? written : null,
             Beginning = Math.Max(replay.Beginning?.Chain.Sequence ?? 0, written.Beginning?.Chain.Sequence ?? 0),
             IsInPacks = isInPacks && content.IsSupersetOf(state?.Chunks() ?? []),
             IsDisputed = account.WasReplaced && replay.Beginning?.Chain != history.Tip && !chains.Contains(history.Tip),

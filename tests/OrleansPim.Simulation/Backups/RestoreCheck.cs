@@ -23,20 +23,16 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
     /// <exception cref="Violation">Something is missing or different.</exception>
     public async Task RunAsync(IReadOnlyCollection<string> forked)
     {
-        // A subscriber of whom nothing was restored may be on hold, so its ledger is opened only if it has acknowledged something.
-        if (!account.IsInPacks && IsReported && account.Written.Count == 0)
-        {
-            world.Reach("a loss is reported");
-            return;
-        }
-
         await using var subscriber = SubscriberBook.NewLedger(process.Host, _id);
         var ledger = await subscriber.TryOpenAsync(CancellationToken.None);
         var contacts = ledger?.Committed.FindCollection(CollectionId.Contacts)?.Items.Items.Select(item => item.Name) ?? [];
         if (account.Written.Except(contacts, StringComparer.Ordinal).FirstOrDefault() is { } lost)
             throw new Violation("durability", $"{_id} lost {lost}, which was acknowledged during the restore.");
         if (!account.IsInPacks && IsReported)
+        {
+            world.Reach("a loss is reported");
             return;
+        }
 
         if (world.HarmsPacks && ledger is not null && account.Undamaged is { } undamaged && await ContainsAsync(subscriber, ledger, undamaged.Chain))
         {
