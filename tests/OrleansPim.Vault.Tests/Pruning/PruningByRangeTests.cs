@@ -98,6 +98,29 @@ public sealed class PruningByRangeTests : IDisposable
         Assert.Equal(await _aged.Ann.ReadContentsAsync(), await (await new RestoredRegions(_aged.Vault.Store).RunAsync()).ReadContentsAsync());
     });
 
+    /// <summary>Seed 2000000180. The newest old piece belongs to another history, and later packs continue the real one past it.</summary>
+    [Fact]
+    public Task A_state_is_never_labelled_with_the_hash_of_another_history() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var (index, longAgo) = (await _aged.Vault.ReadIndexAsync(), _aged.Cluster.Time.GetUtcNow());
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.PassAsync(days: 3);
+        var other = new PackWriter(_aged.Vault.Store, VaultSample.Deployment, index.Newest, await _aged.Vault.OpenKeysAsync());
+        other.Add(new LedgerId("ann"), PieceKind.Entries, VaultSample.NewEntries("ann", (int)index.Subscribers["ann"].Tip.Sequence + 1));
+        await other.WriteAsync(longAgo.AddMinutes(1), Stop);
+
+        await _aged.PruneAsync();
+
+        var history = await AgedVault.ReadHistoryAsync(_aged.Ann);
+        var kept = (await _aged.Vault.ReadIndexAsync()).Subscribers["ann"];
+        var states = kept.Pieces.Concat(kept.Others).Select(stored => stored.Piece).Where(piece => piece.Kind == PieceKind.State);
+        Assert.DoesNotContain(states, state => !history.Contains(state.LastHash!.Value));
+        var regions = new RestoredRegions(_aged.Vault.Store);
+        Assert.Equal(await _aged.Ann.ReadContentsAsync(), await (await regions.RunAsync()).ReadContentsAsync());
+        Assert.Empty(regions.Lacks);
+    });
+
     /// <summary>A state that follows the end of an account would begin it anew.</summary>
     [Fact]
     public Task An_account_that_ends_while_a_pruning_reads_stays_ended() => GrainScheduler.RunAsync(async () =>

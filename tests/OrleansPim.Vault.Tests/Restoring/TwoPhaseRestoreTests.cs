@@ -83,6 +83,66 @@ public sealed class TwoPhaseRestoreTests : IDisposable
         await restored.AssertWholeAsync();
     });
 
+    /// <summary>Seed 2000001802. The history begins with the state of the base, and the changes make the ledger drop that snapshot.</summary>
+    [Fact]
+    public Task A_history_that_begins_with_the_base_stays_when_the_ledger_drops_that_snapshot_between_the_phases() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var beginning = (await _aged.Ann.ReadAsync()).Sequence;
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.Subscribers["bob"].ChangeAsync("later");
+        await _aged.Kept.RunAsync();
+        await _aged.PruneAsync();
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(30));
+        await _aged.Subscribers["bob"].ChangeAsync("last");
+        await _aged.Kept.RunAsync();
+        await _aged.MergeAsync();
+        await _aged.RehearseAsync();
+        RestoredRegions? regions = null;
+        regions = new RestoredRegions(_aged.Vault.Store) { Served = ChangeAsync };
+
+        var restored = await regions.RunAsync();
+
+        Assert.Equal(beginning, (await ReadHeadAsync(restored)).Beginning?.Sequence);
+        Assert.Empty(regions.Lacks);
+        await restored.AssertWholeAsync();
+
+        async Task ChangeAsync(CancellationToken stop)
+        {
+            var silo = regions!.NewSilo();
+            Assert.Null((await ReadHeadAsync(silo)).Beginning);
+            for (var round = 0; (await ReadHeadAsync(silo)).Snapshots[0].Sequence == beginning; round++)
+            {
+                Assert.InRange(round, 0, 20);
+                await silo.ChangeManyTimesAsync(150);
+                regions.Cluster.Time.Advance(TimeSpan.FromDays(60));
+            }
+        }
+
+        static async Task<LedgerHead> ReadHeadAsync(VaultedSubscriber silo) =>
+            (await silo.World.Cluster.DriveAsync(silo.World.Ledger.OpenFreshAsync(ReadConsistency.Linearizable, Stop).AsTask())).Head;
+    });
+
+    /// <summary>Seed 2000001594. The rival stands for another restoring process that is killed after its promise.</summary>
+    [Fact]
+    public Task A_head_is_restored_although_a_rival_fences_its_writer_and_never_writes() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var regions = new RestoredRegions(_aged.Vault.Store);
+        var cluster = regions.Cluster;
+        foreach (var region in cluster.Faults)
+            region.Latency = TimeSpan.FromMilliseconds(20);
+        await using var rival = cluster.NewRegister("heads/ann", cluster.NewProcess(cluster.Seals, region => cluster.Stores[region]));
+
+        var running = regions.RunAsync();
+        while (Enumerable.Range(0, 3).Any(region => cluster.RecordAt(region, "heads/ann") is null) && !running.IsCompleted)
+            await Task.Yield();
+        Assert.Null(await rival.AcquireAsync(Stop));
+        await running;
+
+        await _aged.AssertRestoredAsync(regions);
+    });
+
     [Fact]
     public Task A_long_contact_is_restored_in_the_first_phase() => GrainScheduler.RunAsync(async () =>
     {
