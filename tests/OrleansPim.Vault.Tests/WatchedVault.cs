@@ -12,6 +12,9 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
 
     public Predicate<string> IsUnreadable { get; set; } = _ => false;
 
+    /// <summary>Selects the files whose creation takes effect and is reported as failed.</summary>
+    public Predicate<string> LosesResponse { get; set; } = _ => false;
+
     public bool IsThrottling { get; init; }
 
     public Func<string, Task> BeforeRead { get; init; } = _ => Task.CompletedTask;
@@ -32,8 +35,11 @@ internal sealed class WatchedVault(IVaultStore store) : IPrunableVault
             : await store.ReadAsync(name, offset, length, cancellationToken);
     }
 
-    public Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken) =>
-        store.TryCreateAsync(name, content, cancellationToken);
+    public async Task<bool> TryCreateAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
+    {
+        var isCreated = await store.TryCreateAsync(name, content, cancellationToken);
+        return LosesResponse(name) ? throw new VaultUnavailableException($"The response for {name} was lost.") : isCreated;
+    }
 
     public async Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken)
     {

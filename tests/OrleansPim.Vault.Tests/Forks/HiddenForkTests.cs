@@ -77,6 +77,33 @@ public sealed class HiddenForkTests : IDisposable
         Assert.Equal(["ann"], writer.Forked);
     });
 
+    [Fact]
+    public Task A_rollback_is_found_after_a_pack_was_stored_and_reported_as_failed() => GrainScheduler.RunAsync(async () =>
+    {
+        var store = new WatchedVault(_vault.Store);
+        VaultWriter? writer = null;
+        var later = await RollBackAfterAsync(async ann =>
+        {
+            await _cluster.DriveAsync(ann.World.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+            writer = await VaultWriter.OpenAsync(ann.World.Ledger.Settings, store, VaultSample.Deployment, Stop);
+            store.LosesResponse = name => name.StartsWith($"{PackName.Folder}/", StringComparison.Ordinal);
+            await Assert.ThrowsAsync<VaultUnavailableException>(() => writer.RunAsync(NoSecrets, Stop));
+            store.LosesResponse = _ => false;
+        });
+
+        for (var day = 0; day < 3; day++)
+        {
+            await later.ChangeAsync($"friend{day}");
+            _cluster.Time.Advance(TimeSpan.FromDays(1));
+            Assert.True((await writer!.RunAsync(NoSecrets, Stop)).IsComplete);
+            await writer.VerifyAsync(Stop);
+        }
+
+        var regions = new RestoredRegions(_vault.Store);
+        await regions.RunAsync();
+        Assert.True(writer!.Forked.Contains("ann"), $"No fork is reported, and a restore says: {string.Join(' ', regions.Lacks)}");
+    });
+
     // Backs up one change in the given way, rolls it back, and makes another.
     private async Task<VaultedSubscriber> RollBackAfterAsync(Func<VaultedSubscriber, Task> backUp)
     {

@@ -193,6 +193,65 @@ public sealed class AccountEndingTests : IDisposable
         Assert.DoesNotContain(Assert.Single((await _vault.ReadIndexAsync()).Subscribers["ann"].Pieces).Piece.Key, earlier);
     });
 
+    /// <summary>While the pack with the end is unreadable, the new life looks like a fork of the old one.</summary>
+    [Fact]
+    public Task A_new_life_that_is_accepted_as_a_fork_outlives_the_erasure_of_the_old_key() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 35);
+        var (end, before) = ((await _vault.ReadIndexAsync()).Newest!.Name.Path, Time.GetUtcNow());
+        var ann = await new RestoredRegions(_vault.Store).RunAsync();
+        var clock = ann.World.Cluster.Time;
+        clock.Advance(before.AddDays(1) - clock.GetUtcNow());
+        await ann.World.ProvisionAsync();
+        await ann.ChangeAsync("eve");
+        await ann.PutPhotoAsync();
+        var store = new WatchedVault(_vault.Store) { IsUnreadable = name => name == end };
+        await using (var writer = await VaultWriter.OpenAsync(ann.World.Ledger.Settings, store, VaultSample.Deployment, Stop))
+        {
+            await writer.RunAsync(new Dictionary<string, byte[]>(), Stop);
+            Assert.True(await writer.AcceptAsync(new LedgerId("ann"), "added again", Stop));
+        }
+
+        for (var week = 0; week < 8; week++)
+        {
+            clock.Advance(TimeSpan.FromDays(7));
+            Assert.Empty(await ann.KeepAsync());
+        }
+
+        await new VaultPruner(_vault.Store, clock, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop);
+
+        var regions = new RestoredRegions(_vault.Store);
+        var restored = await regions.RunAsync();
+        Assert.True(regions.Lacks.Count == 0, string.Join(' ', regions.Lacks));
+        Assert.Equal(await ann.ReadContentsAsync(), await restored.ReadContentsAsync());
+    });
+
+    [Fact]
+    public Task A_new_life_that_cannot_be_read_does_not_get_another_key_in_each_run() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 42);
+        var cluster = _ann.World.Cluster;
+        await _ann.ChangeManyTimesAsync(100);
+        await cluster.DriveAsync(_ann.World.Ledger.FinishAsync(TimeSpan.FromMinutes(1)));
+        foreach (var blob in (await _ann.World.Ledger.OpenAsync(Stop)).Head.DirectNames())
+        {
+            for (var region = 0; region < cluster.Stores.Count; region++)
+                cluster.Delete(region, blob.Value);
+        }
+
+        await using var writer = await VaultWriter.OpenAsync(_ann.World.Ledger.Settings, _vault.Store, VaultSample.Deployment, Stop);
+        for (var run = 0; run < 5; run++)
+        {
+            Time.Advance(TimeSpan.FromDays(7));
+            Assert.False((await cluster.DriveAsync(writer.RunAsync(new Dictionary<string, byte[]>(), Stop))).IsComplete);
+        }
+
+        var keys = await _vault.OpenKeysAsync();
+        Assert.InRange(keys.IdsOf("ann").Except(writer.Index.Tips.EndedKeys).Count(), 0, 1);
+    });
+
     private async Task<(Pack Pack, PackPiece Piece)> LiveAndDeleteAsync()
     {
         await _ann.World.ProvisionAsync();

@@ -50,6 +50,25 @@ public sealed class VaultWriterTests : IDisposable
         Assert.Equal(3, _writer!.Index.Packs.Count);
     });
 
+    /// <summary>The regions show the same change in different runs.</summary>
+    [Fact]
+    public Task A_ledger_that_changed_while_a_region_was_away_does_not_count_as_changed_for_ever() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.ProvisionAsync();
+        await RunAsync();
+        await _ann.ChangeAsync(StateWorld.NewContact("bob", body: "bob"));
+        await _ann.Cluster.DriveAsync(_ann.Ledger.FinishAsync(TimeSpan.FromMinutes(1)));
+        _ann.Cluster.Lose(0);
+        await RunAsync();
+        _ann.Cluster.Heal(0);
+        _ann.Cluster.Time.Advance(TimeSpan.FromMinutes(5));
+        await RunAsync();
+
+        int[] idle = [(await RunAsync()).Changed, (await RunAsync()).Changed, (await RunAsync()).Changed];
+
+        Assert.Equal([0, 0, 0], idle);
+    });
+
     [Fact]
     public Task A_new_process_goes_on_where_the_last_one_ended() => GrainScheduler.RunAsync(async () =>
     {

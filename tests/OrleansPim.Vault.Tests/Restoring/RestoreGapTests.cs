@@ -1,9 +1,11 @@
 using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
+using OrleansPim.Tests.Vault.Pruning;
 using OrleansPim.Vault.Bases;
 using OrleansPim.Vault.Checkpoints;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Pruning;
 using OrleansPim.Vault.Runs;
 using OrleansPim.Vault.Seals;
 using OrleansPim.Vault.Sorted;
@@ -69,6 +71,42 @@ public sealed class RestoreGapTests : IDisposable
         await regions.RunAsync();
 
         Assert.Contains(newest, Assert.Single(regions.Audit!.Gaps), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public Task A_pack_that_stays_unreadable_does_not_hide_another_that_only_an_earlier_process_could_not_read() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        Directory.Delete(Path.Combine(_aged.Vault.Root, RunManifest.Folder), recursive: true);
+        string[] names = [.. _aged.FilesIn(PackName.Folder)[^2..].Select(path => Path.GetFileName(path))];
+        var store = new WatchedVault(_aged.Vault.Store) { IsUnreadable = name => names.Contains(Path.GetFileName(name)) };
+        var regions = new RestoredRegions(store);
+        await regions.RunAsync(IdRange.Shard(0, 2));
+
+        store.IsUnreadable = name => Path.GetFileName(name) == names[0];
+        await regions.RunAsync();
+
+        Assert.Contains(regions.Audit!.Gaps, gap => gap.Contains(names[1], StringComparison.Ordinal));
+    });
+
+    /// <summary>The storage still protects the replaced packs, and the vault has no runs.</summary>
+    [Fact]
+    public Task An_unreadable_pack_that_a_pruning_has_replaced_is_no_gap() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.Cluster.DriveAsync(_aged.Ann.World.ProvisionAsync());
+        await _aged.Kept.RunAsync();
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _aged.Ann.ChangeAsync("bob");
+        await _aged.Kept.RunAsync();
+        await new VaultPruner(new ProtectedVault(_aged.Vault.Store, deletions: 0), _aged.Cluster.Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop);
+        var oldest = Path.GetFileName(_aged.FilesIn(PackName.Folder)[0]);
+        var regions = new RestoredRegions(new WatchedVault(_aged.Vault.Store) { IsUnreadable = name => Path.GetFileName(name) == oldest });
+
+        var restored = await regions.RunAsync();
+
+        Assert.Equal(await _aged.Ann.ReadContentsAsync(), await restored.ReadContentsAsync());
+        Assert.Empty(regions.Lacks);
+        Assert.Empty(regions.Audit!.Gaps);
     });
 
     /// <summary>The bases contain pack 1, but not pack 3.</summary>
