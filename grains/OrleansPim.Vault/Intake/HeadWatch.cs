@@ -13,6 +13,9 @@ internal sealed class HeadWatch
 {
     private readonly Dictionary<RegionName, Dictionary<string, BlobVersion>> _taken = [];
 
+    // Found and not taken yet. A run that fails halfway leaves the vault ahead of _taken, so a rollback to those versions must count as a change.
+    private readonly HashSet<string> _open = new(StringComparer.Ordinal);
+
     /// <summary>Lists all heads.</summary>
     /// <returns>Those that changed, in no order. They count as changed until <see cref="Take"/>.</returns>
     /// <exception cref="QuorumUnavailableException">Too few regions could be listed.</exception>
@@ -41,12 +44,15 @@ internal sealed class HeadWatch
                 $"{voting.Count - failures.Count} of {settings.Regions.Quorum.Replicas} regions listed their ledgers; {needed} are needed. {string.Join(' ', failures)}");
         }
 
+        _open.UnionWith(changes.Keys);
         return [.. changes.Select(change => new HeadChange(new LedgerId(change.Key), change.Value))];
     }
 
     /// <summary>All that this change stands for is in the vault.</summary>
     public void Take(HeadChange change)
     {
+        if (_open.Remove(change.Ledger.Value) && _open.Count == 0)
+            _open.TrimExcess();
         foreach (var (region, version) in change.Versions)
         {
             if (!_taken.TryGetValue(region, out var heads))
@@ -67,6 +73,7 @@ internal sealed class HeadWatch
         LedgerSettings settings, Region region, Dictionary<string, List<KeyValuePair<RegionName, BlobVersion>>> changes, CancellationToken cancellationToken)
     {
         var taken = _taken.GetValueOrDefault(region.Name)?.GetAlternateLookup<ReadOnlySpan<char>>();
+        var open = _open.GetAlternateLookup<ReadOnlySpan<char>>();
         BlobKey? after = null;
         do
         {
@@ -78,7 +85,7 @@ internal sealed class HeadWatch
                 // What somebody left there is no ledger, and must not keep the others out of the vault.
                 if (!LedgerId.IsValid(ledger))
                     continue;
-                if (taken is { } known && known.TryGetValue(ledger, out var version) && version == head.Version)
+                if (taken is { } known && known.TryGetValue(ledger, out var version) && version == head.Version && !open.Contains(ledger))
                     continue;
                 var id = ledger.ToString();
                 if (!changes.TryGetValue(id, out var versions))

@@ -20,6 +20,9 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     private readonly LedgerBlobs _blobs = settings.NewBlobs(known.Subscriber);
     private readonly HashSet<BlobHash> _taken = [];
 
+    /// <summary>Whether content is taken although the vault has it: an unreadable pack may end the account, and with it those copies.</summary>
+    public bool RetakesContent { get; init; }
+
     /// <summary>Takes all of it.</summary>
     /// <param name="isThorough">Whether content is looked for that was named before: a pack that had it may be lost.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
@@ -96,6 +99,9 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     {
         var state = await new LedgerReplay<SubscriberState>(_blobs, head, settings.Logger).RunAsync(cancellationToken);
         var time = head.Tail is [.., var newest] ? Entry.Read(newest).Time : settings.Time.GetUtcNow();
+
+        // An accepted fork may be a new life too, if the pack with the end is unreadable. A ledger that cannot be replayed gets no key.
+        await sink.BeginAnewAsync(known.Subscriber.Value, cancellationToken);
         await TakeContentAsync(state.Chunks(), cancellationToken);
         await sink.AddAsync(pack => pack.Add(known.Subscriber, head.Chain, time, PackWriter.RecordsOf(state), reason), cancellationToken);
     }
@@ -105,7 +111,6 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         // What came before is no longer in the vault, so entries alone would mean nothing.
         if (known.IsEnded)
         {
-            await sink.BeginAnewAsync(known.Subscriber.Value, cancellationToken);
             await TakeWholeAsync(head, reason: null, cancellationToken);
             return true;
         }
@@ -153,7 +158,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     // What older entries name may have been collected since; that nothing which is needed is lost, the regions see to.
     private async Task TakeContentAsync(IEnumerable<BlobHash> chunks, CancellationToken cancellationToken)
     {
-        foreach (var chunk in chunks.Where(chunk => !known.Has(chunk)))
+        foreach (var chunk in chunks.Where(chunk => RetakesContent || !known.Has(chunk)))
         {
             if (_taken.Add(chunk) && await _blobs.Blobs.TryReadAsync(_blobs.Keys.Content(chunk), chunk, cancellationToken) is { } content)
                 await sink.AddAsync(pack => pack.Add(known.Subscriber, content), cancellationToken);

@@ -17,6 +17,9 @@ internal sealed class PackSink(IVaultStore store, VaultIndex index, KeyRing keys
     /// <summary>How many packs were written.</summary>
     public int Written { get; private set; }
 
+    /// <summary>Called when the write of a pack fails. That pack may be in the vault all the same, and the index lacks it.</summary>
+    public Action? OnFailure { get; init; }
+
     /// <summary>Adds a piece; writes the pack if it is full.</summary>
     /// <exception cref="VaultUnavailableException">It cannot be written: nothing that was added since the last pack is in the vault.</exception>
     public async Task AddAsync(Action<PackWriter> add, CancellationToken cancellationToken)
@@ -58,7 +61,17 @@ internal sealed class PackSink(IVaultStore store, VaultIndex index, KeyRing keys
         if (_hasFailed)
             throw new VaultUnavailableException($"An earlier pack was not written to the vault {store.Place}.");
         _hasFailed = true;
-        var pack = await _writer.WriteAsync(time.GetUtcNow(), cancellationToken);
+        Pack pack;
+        try
+        {
+            pack = await _writer.WriteAsync(time.GetUtcNow(), cancellationToken);
+        }
+        catch
+        {
+            OnFailure?.Invoke();
+            throw;
+        }
+
         index.Add(pack);
         onWritten(pack);
         Written++;

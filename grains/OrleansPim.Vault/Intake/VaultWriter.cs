@@ -49,6 +49,9 @@ internal sealed class VaultWriter : IAsyncDisposable
     // Whether the daily listing lacked a pack of the index.
     private bool _lacksPacks;
 
+    // Whether the write of a pack failed, and may have taken effect.
+    private bool _isWriteUncertain;
+
     private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, TipsCache cache, VaultIndex index, PackRound round, PruningMarks prunings)
     {
         (_settings, _store, _keys, _cache, Index, _round, _excluded) = (settings, store, keys, cache, index, round, NamesOf(round));
@@ -122,16 +125,16 @@ internal sealed class VaultWriter : IAsyncDisposable
         await _keys.RefreshAsync(cancellationToken);
 
         // Tips become inexact when new packs close a gap. A pruning that was interrupted, or ran in an older version, leaves no mark.
-        if (await _prunings.HasNewAsync(_keys.Seals, cancellationToken) || !Index.Tips.IsExact || await IsOldestGoneAsync(cancellationToken))
+        if (await _prunings.HasNewAsync(_keys.Seals, cancellationToken) || !Index.Tips.IsExact || await IsOldestGoneAsync(cancellationToken)
+            || (_isWriteUncertain && await HasUnseenPackAsync(cancellationToken)))
+        {
             await RenewAsync(cancellationToken);
-        var regions = ReadOnlyRegions.Of(_settings);
-        var sink = new PackSink(_store, Index, _keys, _settings.Time, _rehearsals.Add);
+        }
+
+        _isWriteUncertain = false;
+        var (regions, sink) = (ReadOnlyRegions.Of(_settings), NewSink());
         var postponed = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var changes = await _heads.FindAsync(regions, cancellationToken);
-
-        // If this run fails halfway, the vault is ahead of the versions that were taken, and a rollback to one of them must count as a change.
-        foreach (var change in changes)
-            _heads.Forget(change.Ledger);
         var options = new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
         await Parallel.ForEachAsync(changes, options, async (change, stop) =>
         {
@@ -229,8 +232,9 @@ internal sealed class VaultWriter : IAsyncDisposable
     {
         if (!_forked.Contains(ledger.Value))
             return false;
-        var sink = new PackSink(_store, Index, _keys, _settings.Time, _rehearsals.Add);
-        await new LedgerIntake(ReadOnlyRegions.Of(_settings), Index.Tips.Of(ledger), sink).AcceptAsync(reason, cancellationToken);
+        var sink = NewSink();
+        var intake = new LedgerIntake(ReadOnlyRegions.Of(_settings), Index.Tips.Of(ledger), sink) { RetakesContent = Index.Damaged.Count > 0 };
+        await intake.AcceptAsync(reason, cancellationToken);
         await sink.FlushAsync(cancellationToken);
         _forked.Remove(ledger.Value);
         _rehearsals.Forget();
@@ -262,6 +266,13 @@ internal sealed class VaultWriter : IAsyncDisposable
         await AdoptAsync(await ServiceSecrets.FindKnownAsync(_store, _keys.Seals, Unsealed, cancellationToken), cancellationToken);
         _lookedAt = now;
     }
+
+    private PackSink NewSink() => new(_store, Index, _keys, _settings.Time, _rehearsals.Add) { OnFailure = () => _isWriteUncertain = true };
+
+    private async Task<bool> HasUnseenPackAsync(CancellationToken cancellationToken) =>
+        (await PackListing.ReadAsync(_store, cancellationToken)).Days.SelectMany(day => day.Packs)
+            .Where(pack => !(pack.Name.Time <= Index.Newest?.Name.Time)).Select(pack => pack.Name.ToString())
+            .Except(Index.Damaged.Select(damage => damage.Pack).Concat(Index.Unsealed), StringComparer.Ordinal).Any();
 
     private async Task<bool> IsOldestGoneAsync(CancellationToken cancellationToken) =>
         Index.Packs is [var oldest, ..] && !await ExistsAsync(oldest, cancellationToken);
