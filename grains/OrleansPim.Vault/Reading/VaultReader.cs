@@ -28,6 +28,7 @@ internal sealed class VaultReader : IAsyncDisposable
     private readonly ExternalSort _sort;
     private readonly PackScan _scan;
     private string? _failure;
+    private volatile IReadOnlyList<string> _skipped = [];
 
     private VaultReader(VaultView view, KeyRing keys, ScratchSpace scratch, IdRange scope)
     {
@@ -50,6 +51,9 @@ internal sealed class VaultReader : IAsyncDisposable
 
     /// <summary>What the days that were opened say about the packs. Use it only between reads.</summary>
     public PackFindings Findings { get; }
+
+    /// <summary>The names of the damaged packs without which the reads so far were answered. Any thread may read this.</summary>
+    public IReadOnlyList<string> SkippedPacks => _skipped;
 
     /// <summary>The number of packs that were read because no run has them.</summary>
     public int SortedPacks => _sorted.Count;
@@ -215,8 +219,12 @@ internal sealed class VaultReader : IAsyncDisposable
         _added.Clear();
         try
         {
-            if (packs.Count > 0)
-                await _scan.RunAsync(packs, [.. found.SelectMany(run => run.Day.Packs)], _sort, cancellationToken);
+            if (packs.Count == 0)
+                return;
+            await _scan.RunAsync(packs, [.. found.SelectMany(run => run.Day.Packs)], _sort, cancellationToken);
+
+            // Only after the scan, because a later pack may replace a damaged one.
+            _skipped = [.. Findings.Damaged.Select(damage => damage.Pack).Except(View.Listing.Strays, StringComparer.Ordinal)];
         }
         catch (Exception exception)
         {

@@ -10,11 +10,13 @@ namespace OrleansPim.Vault.Restoring;
 /// <remarks>Immutable. A range is recorded only after all of its subscribers are on a quorum.</remarks>
 internal sealed record RestoreState(PhaseState Current, PhaseState History, long Expected, long Incomplete)
 {
+    private const int MaximumSkipped = 20;
+
     /// <summary>Before anything is done.</summary>
     public static RestoreState Empty { get; } = new(new PhaseState([], 0, null), new PhaseState([], 0, null), 0, 0);
 
-    /// <summary>A pack without which a range was restored. A process that resumes the restore may never read that pack.</summary>
-    public string? SkippedPack { get; init; }
+    /// <summary>The newest packs without which a range was restored. A process that resumes the restore may never read them.</summary>
+    public IReadOnlyList<string>? SkippedPacks { get; init; }
 
     public PhaseState Of(RestorePhase phase) => phase == RestorePhase.Current ? Current : History;
 
@@ -39,6 +41,11 @@ internal sealed record RestoreState(PhaseState Current, PhaseState History, long
         {
             Incomplete = Incomplete + done.Incomplete,
         };
+
+    /// <summary>Records packs that could not be used.</summary>
+    public RestoreState Skip(IReadOnlyList<string> packs) => packs.Count == 0
+        ? this
+        : this with { SkippedPacks = [.. packs.Union(SkippedPacks ?? [], StringComparer.Ordinal).Order(StringComparer.Ordinal).TakeLast(MaximumSkipped)] };
 
     private RestoreState With(RestorePhase phase, PhaseState state) => phase == RestorePhase.Current ? this with { Current = state } : this with { History = state };
 }

@@ -130,8 +130,7 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
         _unsaved = all;
         if (!isLast && time.GetElapsedTime(_savedAt) < SaveInterval)
             return;
-        _state = await board.ChangeAsync(
-            state => state.Add(phase, all) with { SkippedPack = state.SkippedPack ?? vault.Findings.FirstDamaged }, cancellationToken);
+        _state = await board.ChangeAsync(state => state.Add(phase, all).Skip(vault.SkippedPacks), cancellationToken);
         (_unsaved, _savedAt) = (null, time.GetTimestamp());
     }
 

@@ -52,10 +52,12 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
         return new VaultAudit((newest?.Name ?? findings.Newest)?.Time, gaps, unsealed);
     }
 
-    /// <summary>Adds the gap that only another process of the restore has seen.</summary>
-    public VaultAudit With(RestoreState state) => state.SkippedPack is { } pack && !Gaps.Any(gap => gap.Contains(pack, StringComparison.Ordinal))
-        ? this with { Gaps = [.. Gaps, $"Pack {pack} could not be used by an earlier process of this restore."] }
-        : this;
+    /// <summary>Adds the gaps that only another process of the restore has seen.</summary>
+    public VaultAudit With(RestoreState state)
+    {
+        var unnamed = (state.SkippedPacks ?? []).Where(pack => !Gaps.Any(gap => gap.Contains(pack, StringComparison.Ordinal)));
+        return this with { Gaps = [.. Gaps, .. unnamed.Select(pack => $"Pack {pack} could not be used by an earlier process of this restore.")] };
+    }
 
     private static async Task<bool> ClaimsMoreAsync(VaultReader vault, PackFooter claims, IdRange scope, CancellationToken cancellationToken)
     {

@@ -15,7 +15,6 @@ internal sealed class PackFindings(PackListing listing, VaultSeals seals)
     private readonly SortedSet<string> _named = new(StringComparer.Ordinal);
     private readonly HashSet<string> _replaced = new(StringComparer.Ordinal);
     private string? _previous;
-    private volatile string? _firstDamaged;
 
     /// <summary>The newest usable pack; <see langword="null"/> if there is none.</summary>
     public PackName? Newest { get; private set; }
@@ -31,9 +30,6 @@ internal sealed class PackFindings(PackListing listing, VaultSeals seals)
 
     /// <summary>The packs that are damaged or unreadable, and that no pruning has replaced.</summary>
     public IReadOnlyList<DamagedPackException> Damaged => [.. _unusable.Values.Where(damage => damage.Claims is null && !_replaced.Contains(damage.Pack))];
-
-    /// <summary>The first of <see cref="Damaged"/> that was found by reading it. Any thread may read this.</summary>
-    public string? FirstDamaged => _firstDamaged;
 
     /// <summary>The intact packs that the vault process did not write.</summary>
     public IReadOnlyList<DamagedPackException> Unsealed => [.. _unusable.Values.Where(damage => damage.Claims is not null)];
@@ -61,7 +57,6 @@ internal sealed class PackFindings(PackListing listing, VaultSeals seals)
 
     public void Add(DamagedPackException damage)
     {
-        _firstDamaged ??= damage.Claims is null && !_replaced.Contains(damage.Pack) ? damage.Pack : null;
         _unusable[damage.Pack] = damage.Claims is { Pieces.Count: > MaximumClaims } claims
             ? new DamagedPackException(damage.Pack, "it is not authenticated", [])
             {
