@@ -252,6 +252,27 @@ public sealed class AccountEndingTests : IDisposable
         Assert.InRange(keys.IdsOf("ann").Except(writer.Index.Tips.EndedKeys).Count(), 0, 1);
     });
 
+    /// <summary>A process that had not seen the end backed up a photo with the old key. The new life does not have that photo.</summary>
+    [Fact]
+    public Task A_restore_does_not_miss_content_whose_key_was_erased() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        var stale = await _vault.OpenKeysAsync();
+        await PassAsync(days: 42);
+        var pack = new PackWriter(_vault.Store, VaultSample.Deployment, (await _vault.ReadIndexAsync()).Newest, stale);
+        pack.Add(new LedgerId("ann"), "photo"u8.ToArray());
+        await pack.WriteAsync(Time.GetUtcNow(), Stop);
+        await PassAsync(days: 7);
+        await _ann.ChangeAsync("eve");
+        await PassAsync(days: 42);
+        await new VaultPruner(_vault.Store, Time, TimeSpan.FromDays(366)).RunAsync(isDryRun: false, Stop);
+
+        var regions = new RestoredRegions(_vault.Store);
+        await regions.RunAsync();
+
+        Assert.True(regions.Lacks.Count == 0, string.Join(' ', regions.Lacks));
+    });
+
     private async Task<(Pack Pack, PackPiece Piece)> LiveAndDeleteAsync()
     {
         await _ann.World.ProvisionAsync();

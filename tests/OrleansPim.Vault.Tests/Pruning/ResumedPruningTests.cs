@@ -55,6 +55,26 @@ public sealed class ResumedPruningTests : IDisposable
         Assert.Single((await _vault.ReadIndexAsync()).Subscribers["ann"].Content);
     });
 
+    [Fact]
+    public Task Replaced_packs_stay_if_the_state_that_replaces_them_has_rotted_since() => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.ChangeAsync("eve");
+        await _ann.KeepAsync();
+        _ann.World.Cluster.Time.Advance(TimeSpan.FromDays(400));
+        await _ann.ChangeAsync("bob");
+        await _ann.KeepAsync();
+        await PruneAsync(new ProtectedVault(_vault.Store, deletions: 0));
+        AgedVault.Rot(Path.Combine(_vault.Root, (await _vault.ReadIndexAsync()).Newest!.Name.Path));
+        Assert.Equal(await _ann.ReadContentsAsync(), await (await new RestoredRegions(_vault.Store).RunAsync()).ReadContentsAsync());
+
+        await PruneAsync(_vault.Store);
+
+        var regions = new RestoredRegions(_vault.Store);
+        await regions.RunAsync();
+        Assert.True(regions.Lacks.Count == 0, string.Join(' ', regions.Lacks));
+    });
+
     private async Task UploadAndDeleteAsync()
     {
         await _ann.PutPhotoAsync();
