@@ -35,16 +35,17 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
     /// <param name="earlier">The packs that an earlier pruning replaced, and did not delete.</param>
     /// <param name="now">The current time.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    /// <returns>Those of the earlier and the old packs that may go. A pack stays if it contains a subscriber whose history cannot be replayed.</returns>
+    /// <returns>Those of the earlier and the old packs that may go. A pack stays if one of its subscribers has no intact replacement.</returns>
     /// <exception cref="VaultRefusedException">What was written is damaged.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<IReadOnlyList<Pack>> RunAsync(IReadOnlyList<Pack> earlier, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var names = earlier.Select(pack => pack.Name).ToHashSet();
+        var check = new ReplacementCheck(source.Packs, names);
         await foreach (var subscriber in source.ReadAsync(readsStates: old.Count > 0, cancellationToken))
         {
-            if (subscriber.History.Content.Values.Any(stored => names.Contains(stored.Pack.Name)))
-                await KeepNamedAsync(subscriber.History.Subscriber, names, now, cancellationToken);
+            if (subscriber.Old.Any(stored => names.Contains(stored.Pack.Name)) && !await IsReplacedAsync(subscriber, names, check, now, cancellationToken))
+                _needed.UnionWith(subscriber.Old.Select(stored => stored.Pack.Name).Where(names.Contains));
             if (subscriber.Old.Any(IsOld) && !await TryKeepAsync(subscriber, now, cancellationToken))
                 _needed.UnionWith(subscriber.Old.Select(stored => stored.Pack.Name));
         }
@@ -65,10 +66,26 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
 
     private bool IsOld(StoredPiece stored) => _names.Contains(stored.Pack.Name);
 
-    // A pack whose chunk cannot be read stays, since the failure may be temporary.
-    private async Task KeepNamedAsync(LedgerId subscriber, HashSet<PackName> earlier, DateTimeOffset now, CancellationToken cancellationToken)
+    // Whether a subscriber can do without the packs that an earlier pruning replaced.
+    private async Task<bool> IsReplacedAsync(
+        OldHistory subscriber, HashSet<PackName> earlier, ReplacementCheck check, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var history = await vault.ReadWholeAsync(subscriber, cancellationToken);
+        var (history, isWhole) = await plan.ResolveAsync(subscriber, cancellationToken);
+        if (history.IsEnded)
+            return true;
+        if (subscriber.Old.Any(stored => stored.Piece.Kind == PieceKind.Content && earlier.Contains(stored.Pack.Name)))
+        {
+            history = isWhole ? history : await vault.ReadWholeAsync(history.Subscriber, cancellationToken);
+            await KeepNamedAsync(history, earlier, now, cancellationToken);
+        }
+
+        return await check.HasStateAsync(plan.OldPartOf(history), cancellationToken) && await check.HasContentAsync(history, subscriber.Old, cancellationToken);
+    }
+
+    // A pack whose chunk cannot be read stays, since the failure may be temporary.
+    private async Task KeepNamedAsync(VaultHistory history, HashSet<PackName> earlier, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var subscriber = history.Subscriber;
         vault.Keys.Forget(subscriber.Value, history.EndedKeys);
         foreach (var stored in await NamedContent.FindAsync(history, earlier, source.Packs, cancellationToken))
         {

@@ -1,4 +1,5 @@
 using OrleansPim.Grains.State;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
@@ -50,9 +51,23 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
         var lost = pending is null ? FindGivenUp(history, head) : await WriteHistoryAsync(history, pending.End, cancellationToken);
         if (lost is not null && !history.IsEnded)
             lacks.Add($"the history up to change {lost}, so earlier states cannot be restored. The current items are complete");
-        if (await ContentCopy.RunAsync(settings, packs, history.Subscriber, history.Content.Values, cancellationToken) is [var first, ..] damaged)
+        var content = await SelectContentAsync(history, cancellationToken);
+        if (await ContentCopy.RunAsync(settings, packs, history.Subscriber, content, cancellationToken) is [var first, ..] damaged)
             lacks.Add($"{DescribeContent(damaged.Count)}. {first.Message.TrimEnd('.')}");
         return lacks;
+    }
+
+    // A process that had missed the end of an account may have backed up content with its key. Only what the new life names is restored.
+    private async Task<IEnumerable<StoredPiece>> SelectContentAsync(VaultHistory history, CancellationToken cancellationToken)
+    {
+        var hasEndedKey = history.Content.Values.ToLookup(stored => stored.Piece.Key is { } key && history.EndedKeys.Contains(key));
+        if (!hasEndedKey[true].Any())
+            return history.Content.Values;
+        var (replay, named) = (new HistoryReplay(packs, history, SubscriberState.Empty), new HashSet<BlobHash>());
+        await foreach (var run in replay.ReadAsync(cancellationToken))
+            named.UnionWith(run.SelectMany(SubscriberState.ContentOf));
+        named.UnionWith(replay.Beginning?.State.Chunks() ?? []);
+        return hasEndedKey[false].Concat(hasEndedKey[true].Where(stored => replay.Lost.Count > 0 || named.Contains(stored.Piece.Sha256)));
     }
 
     private async Task<LedgerHead?> ReadHeadAsync(LedgerId id, CancellationToken cancellationToken)
@@ -82,12 +97,14 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
         }
 
         var older = isReached ? await writer.FlushAsync(cancellationToken) : [];
-        await CommitAsync(blobs, writer, older, isReached || replay.Beginning?.Chain == end ? replay.Beginning : null, cancellationToken);
+        var isWhole = isReached || replay.Beginning?.Chain == end;
+        var beginning = await CommitAsync(blobs, writer, older, isWhole ? replay.Beginning : null, cancellationToken);
         await blobs.Blobs.Background.WhenIdleAsync(ContentCopy.LaggardPatience, settings.Time);
-        return isReached || replay.Beginning?.Chain == end ? null : end.Sequence;
+        return isWhole ? null : beginning ?? end.Sequence;
     }
 
-    private async Task CommitAsync(
+    // Returns the entry with whose snapshot the history now begins, if it begins with one.
+    private async Task<long?> CommitAsync(
         LedgerBlobs blobs, HistoryWriter writer, IReadOnlyList<SegmentReference> older, LedgerMemory<SubscriberState>? start,
         CancellationToken cancellationToken)
     {
@@ -96,11 +113,9 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
         {
             await using var register = settings.NewRegister(blobs.Keys.Head);
             var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
-            if (await heads.OpenAsync(forWriting: true, cancellationToken) is not { } head
-                || await PendingHistory.FindAsync(blobs, head, cancellationToken) is not { } pending)
-            {
-                return;
-            }
+            var head = await heads.OpenAsync(forWriting: true, cancellationToken);
+            if (head is null || await PendingHistory.FindAsync(blobs, head, cancellationToken) is not { } pending)
+                return head?.Beginning?.Sequence;
 
             // Without older segments, the history begins with the snapshot of the base. A busy ledger may have dropped that snapshot since.
             var index = await writer.IndexAsync(null, older.Concat(pending.Indexed), cancellationToken);
@@ -112,7 +127,7 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
                 if (await heads.WriteAsync(beginning is null ? head.WithIndex(index) : head.BeginningWith(beginning, index, head.Segments, moments: [])))
                 {
                     await register.FlushAsync(settings.RegisterOptions.ReplicaTimeout);
-                    return;
+                    return beginning?.Sequence;
                 }
             }
             catch (FencedException)

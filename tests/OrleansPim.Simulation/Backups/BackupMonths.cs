@@ -60,8 +60,8 @@ internal sealed class BackupMonths(BackupWorld world, IReadOnlyList<Account> acc
         if (!_random.Chance(0.06))
             return;
 
-        // A process that has missed a rival's packs, or the response to one of its own, cannot know that a ledger contradicts them.
-        if (_backup.HadRival || _backup.Process.Vault.HasLostResponse)
+        // A process that has missed a rival's packs cannot know that a ledger contradicts them.
+        if (_backup.HadRival)
             _backup.Process.Kill();
         _random.Pick(accounts).Rewind();
         _isRewound = true;

@@ -2,7 +2,6 @@ using OrleansPim.Grains.State;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Simulation.Checks;
-using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
 
@@ -22,10 +21,7 @@ internal sealed class PruningCheck(BackupWorld world, IReadOnlyList<Account> acc
 
         var unpruned = world.Vault.CopyPacks();
         pruner.Created.ForEach(name => unpruned.Remove(name));
-
-        // An earlier pruning has given up the packs that it replaced. They do not make up for damage to their replacement.
-        var givenUp = world.HarmsPacks ? await FindReplacedEarlierAsync(pruner) : [];
-        foreach (var (name, content) in pruner.Deleted.Where(file => !givenUp.Contains(file.Key)))
+        foreach (var (name, content) in pruner.Deleted)
             unpruned.Put(name, content);
         var (before, after) = (await PackReplay.OpenAsync(unpruned), await PackReplay.OpenAsync(world.Vault));
         foreach (var id in accounts.Select(account => account.Ledger))
@@ -37,13 +33,6 @@ internal sealed class PruningCheck(BackupWorld world, IReadOnlyList<Account> acc
         }
 
         world.Reach(pruner.Deleted.Keys.Any(name => name.StartsWith(PackName.Folder, StringComparison.Ordinal)) ? "packs pruned" : "no pack pruned");
-    }
-
-    private async Task<HashSet<string>> FindReplacedEarlierAsync(RemoteVault pruner)
-    {
-        var earlier = world.Archive.CopyPacks();
-        pruner.Created.ForEach(name => earlier.Remove(name));
-        return [.. (await VaultIndex.ReadAsync(earlier, CancellationToken.None)).Replaced.Select(pack => $"{PackName.Folder}/{pack}")];
     }
 
     private async Task CompareAsync(LedgerId id, PackReplay before, PackReplay after)
@@ -64,7 +53,7 @@ internal sealed class PruningCheck(BackupWorld world, IReadOnlyList<Account> acc
     private async Task<bool> CompareAsync(LedgerId id, PackReplay before, PackReplay after, DateTimeOffset? time)
     {
         // A damaged pack may hide the end of a deleted account from the replay, while the pruning erases its key.
-        if (await FindAsync(before, id, time) is not { } was || (world.HarmsPacks && was.Stored.Deletion is not null))
+        if (await FindAsync(before, id, time) is not { } was || (world.HarmsPacks && was.Stored.Deletion is not null && await HasEndedAsync(id)))
             return false;
         var (state, moment) = (await FindAsync(after, id, time), time is null ? "its newest state" : $"its state of {time:u}");
 
@@ -80,6 +69,8 @@ internal sealed class PruningCheck(BackupWorld world, IReadOnlyList<Account> acc
         await CompareContentAsync(id, before, after, [.. was.Chunks()], $"of {moment}");
         return true;
     }
+
+    private async Task<bool> HasEndedAsync(LedgerId id) => (await PackReplay.OpenAsync(world.Archive)).Of(id).EndedKeys.Count > 0;
 
     private static async Task CompareContentAsync(LedgerId id, PackReplay before, PackReplay after, List<BlobHash> chunks, string which)
     {

@@ -25,9 +25,6 @@ internal sealed class RemoteVault(BackupWorld world, VaultProcess process) : IPr
     /// <summary>A file that this process does not see, as if it arrived late.</summary>
     public string? Hidden { get; set; }
 
-    /// <summary>Whether the creation of a pack took effect and was reported as failed.</summary>
-    public bool HasLostResponse { get; private set; }
-
     /// <summary>The files that this process has created.</summary>
     public List<string> Created { get; } = [];
 
@@ -97,7 +94,6 @@ internal sealed class RemoteVault(BackupWorld world, VaultProcess process) : IPr
         {
             var fails = _random.Chance(FailureRate);
             var result = fails && _random.Chance(0.5) ? Fail<T>(name) : apply();
-            HasLostResponse |= fails && !result.IsFaulted && verb == "create" && name.StartsWith(PackName.Folder, StringComparison.Ordinal);
             if (world.Regions.Network.Trace is not null)
                 world.Say($"{gate.Name} {verb} vault {name}{(fails || result.IsFaulted ? ": fails" : string.Empty)}");
             gate.Deliver(() => answer.SetFromTask(fails ? Fail<T>(name) : result));

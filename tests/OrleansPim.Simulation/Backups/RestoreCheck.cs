@@ -37,6 +37,8 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
         if (world.HarmsPacks && ledger is not null && account.Undamaged is { } undamaged && await ContainsAsync(subscriber, ledger, undamaged.Chain))
         {
             await CheckStateAsync(subscriber, ledger, undamaged.Chain, undamaged.State);
+            if (!IsReported)
+                await VerifyAsync(subscriber);
             world.Reach("a cache has what damaged packs lack");
             return;
         }
@@ -52,13 +54,18 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
             await CheckHistoryAsync(subscriber, ledger);
         if (account.Complaints is [var complaint, ..] && !IsReported)
             throw complaint;
+        await VerifyAsync(subscriber);
+        if (forked.Contains(_id.Value) && !account.IsDisputed && !IsReported)
+            throw new Violation("fork", $"The vault process takes {_id} for a fork after the restore.");
+        world.Reach("a subscriber is restored");
+    }
+
+    private async Task VerifyAsync(SubscriberLedger subscriber)
+    {
         await HealAsync(subscriber.Blobs.Keys.Head);
         await HealAsync(subscriber.Blobs.Keys.Existence);
         if ((await new SubscriberVerification(process.Settings).RunAsync(_id, CancellationToken.None)).Problems is [var problem, ..])
             throw new Violation("verification", $"{_id} after the restore: {problem}");
-        if (forked.Contains(_id.Value) && !account.IsDisputed && !IsReported)
-            throw new Violation("fork", $"The vault process takes {_id} for a fork after the restore.");
-        world.Reach("a subscriber is restored");
     }
 
     // A writer that is killed or fenced leaves one replica of a register behind, as anywhere else. The scrub repairs that.

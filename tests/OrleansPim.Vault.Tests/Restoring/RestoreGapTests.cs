@@ -111,7 +111,7 @@ public sealed class RestoreGapTests : IDisposable
 
     /// <summary>There are so many changes between the phases that the ledger drops the snapshot of the base.</summary>
     [Fact]
-    public Task A_lost_old_pack_does_not_cost_the_history_after_the_base() => GrainScheduler.RunAsync(async () =>
+    public Task A_lost_history_is_reported_up_to_the_snapshot_with_which_the_ledger_begins() => GrainScheduler.RunAsync(async () =>
     {
         await _aged.LiveAsync();
         File.Delete(_aged.FilesIn(PackName.Folder)[1]);

@@ -138,6 +138,8 @@ public sealed class TwoPhaseRestoreTests : IDisposable
         while (Enumerable.Range(0, 3).Any(region => cluster.RecordAt(region, "heads/ann") is null) && !running.IsCompleted)
             await Task.Yield();
         Assert.Null(await rival.AcquireAsync(Stop));
+        foreach (var region in cluster.Faults)
+            region.Latency = TimeSpan.Zero;
         await running;
 
         await _aged.AssertRestoredAsync(regions);
