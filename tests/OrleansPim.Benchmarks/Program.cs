@@ -62,6 +62,12 @@ if (args is ["commit", "--beside", var folder])
     return 0;
 }
 
+if (args is ["dav", "--beside", var other])
+{
+    await GetComparison.RunAsync(other, CancellationToken.None);
+    return 0;
+}
+
 // That of the vault may have fewer subscribers.
 if (args is ["vault", "--subscribers", var subscribers])
 {

@@ -11,6 +11,9 @@ public abstract class RegionStoreContract : RegionStoreListingContract
     /// <summary>How often each writer wins in the test of races; less where a race takes a request of its own.</summary>
     protected virtual int IncrementsPerWriter => 25;
 
+    /// <summary>The number of writers that create one blob at once.</summary>
+    protected virtual int Racers => 32;
+
     [Fact]
     public async Task Absent_blob_reads_as_nothing() =>
         Assert.Null(await Store.ReadAsync(Key, Stop));
@@ -137,12 +140,12 @@ public abstract class RegionStoreContract : RegionStoreListingContract
     [Fact]
     public async Task Lost_race_leaves_the_winners_content_and_version()
     {
-        var writes = Enumerable.Range(0, 32)
+        var writes = Enumerable.Range(0, Racers)
             .Select(number => Store.TryWriteAsync(Key, Content($"{number}"), null, Stop).AsTask());
 
         var versions = await Task.WhenAll(writes);
 
-        var winner = Assert.Single(Enumerable.Range(0, 32), number => versions[number] is not null);
+        var winner = Assert.Single(Enumerable.Range(0, Racers), number => versions[number] is not null);
         var blob = await Store.ReadAsync(Key, Stop);
         Assert.Equal(versions[winner], blob?.Version);
         Assert.Equal(Content($"{winner}"), blob?.Content.ToArray());

@@ -7,7 +7,7 @@ namespace OrleansPim.Benchmarks.Dav;
 /// <summary>What phones feel: the same requests to this node with three durable copies, to Radicale and to Xandikos, one after the other.</summary>
 internal static partial class DavBenchmark
 {
-    private const int Workers = 8;
+    public const int Workers = 8;
     private const int Contacts = 500;
     private const int Changes = 10;
 
@@ -40,6 +40,10 @@ internal static partial class DavBenchmark
         Print(results);
     }
 
+    /// <summary>The GET requests of one worker, for the contacts that <see cref="Fill"/> makes.</summary>
+    public static byte[][] NewGets(DavServer server, int worker) =>
+        [.. Enumerable.Range(0, Contacts).Select(count => server.NewRequest("GET", $"fixed-{((worker * 31) + count) % Contacts}.vcf"))];
+
     private static DavMeasurement[] Measure(DavServer server)
     {
         var token = Fill(server);
@@ -47,7 +51,7 @@ internal static partial class DavBenchmark
         // The collection keeps its 500 contacts until they are listed: new ones come last.
         var loads = new Func<int, byte[][]>[]
         {
-            worker => [.. Enumerable.Range(0, Contacts).Select(count => server.NewRequest("GET", $"fixed-{((worker * 31) + count) % Contacts}.vcf"))],
+            worker => NewGets(server, worker),
             _ => [server.NewRequest("PROPFIND", "", Propfind, "1")],
             _ => [SyncRequest(server, token)],
             worker => [.. Enumerable.Range(0, 500).Select(count => server.NewRequest("PUT", $"put-{worker}-{count % 50}.vcf", Card($"put-{worker}-{count % 50}", count)))],
@@ -61,7 +65,7 @@ internal static partial class DavBenchmark
     }
 
     /// <summary>Makes the contacts, takes a token, and changes some of them.</summary>
-    private static string Fill(DavServer server)
+    public static string Fill(DavServer server)
     {
         using var connection = server.Connect();
         connection.KeepsBody = true;

@@ -60,6 +60,13 @@ internal sealed class DavServer(string name, int port, string password, string b
         };
     }
 
+    /// <summary>An address book on a node that the caller stops.</summary>
+    public static async Task<DavServer> OpenAsync(BenchmarkNode node, CancellationToken cancellationToken)
+    {
+        var added = await node.Client.Subscriber(SubscriberId.Parse(User)).ProvisionAsync(new DeviceId("phone"), cancellationToken);
+        return new DavServer("OrleansPim", node.Gateway.Port, added.Credential!.Password, $"/dav/addressbooks/{User}/contacts/", () => ValueTask.CompletedTask);
+    }
+
     private static async Task<CollectionId> ShareAsync(BenchmarkNode node, CancellationToken cancellationToken)
     {
         var (owner, user, device, ids) = (SubscriberId.Parse("ben"), SubscriberId.Parse(User), new DeviceId("phone"), new RequestIdSource());

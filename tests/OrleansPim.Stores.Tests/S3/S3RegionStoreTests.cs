@@ -13,6 +13,9 @@ public sealed class S3RegionStoreTests(S3Fixture s3) : RegionStoreContract
 
     protected override int IncrementsPerWriter => 2;
 
+    // SeaweedFS admits about one racer a second, so the last of 32 would come close to the network timeout.
+    protected override int Racers => 8;
+
     public override async ValueTask InitializeAsync()
     {
         _server = await s3.GetAsync();
