@@ -15,6 +15,7 @@ internal sealed class VaultHistory(LedgerId subscriber)
     private List<StoredPiece> _others = [];
     private readonly List<StoredPiece> _forks = [];
     private Dictionary<BlobHash, StoredPiece> _content = [];
+    private List<StoredPiece> _superseded = [];
 
     /// <summary>Whose history it is.</summary>
     public LedgerId Subscriber { get; } = subscriber;
@@ -55,6 +56,9 @@ internal sealed class VaultHistory(LedgerId subscriber)
     /// <summary>Content chunks by their names.</summary>
     public IReadOnlyDictionary<BlobHash, StoredPiece> Content => _content;
 
+    /// <summary>The earlier copies of the chunks that were written more than once, oldest first.</summary>
+    public IReadOnlyList<StoredPiece> Superseded => _superseded;
+
     /// <summary>The verified state that stands for all pieces before <see cref="Pieces"/>; <see langword="null"/> if none is left out.</summary>
     public BaseState? Base { get; private set; }
 
@@ -92,6 +96,8 @@ internal sealed class VaultHistory(LedgerId subscriber)
                 break;
             case PieceKind.Content:
                 // Its name proves it, and it is written anew only where an earlier copy was found damaged.
+                if (_content.TryGetValue(stored.Piece.Sha256, out var earlier))
+                    _superseded.Add(earlier);
                 _content[stored.Piece.Sha256] = stored;
                 break;
             case PieceKind.Fork:
@@ -126,6 +132,7 @@ internal sealed class VaultHistory(LedgerId subscriber)
             _pieces = _pieces,
             _others = _others,
             _content = _content,
+            _superseded = _superseded,
             Tip = Tip,
             Former = Former,
             Acceptance = Acceptance,
@@ -142,7 +149,7 @@ internal sealed class VaultHistory(LedgerId subscriber)
     {
         if (piece.Last < Tip.Sequence)
             return;
-        (_pieces, _others, _content, ForkTip, Former, Acceptance, Base) = ([], [], [], null, null, null, null);
+        (_pieces, _others, _content, _superseded, ForkTip, Former, Acceptance, Base) = ([], [], [], [], null, null, null, null);
         _forks.Clear();
         Tip = new EntryChain(piece.Last, piece.LastHash ?? default);
         IsEnded = true;

@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 
 namespace OrleansPim.Vault.Restoring;
@@ -17,9 +18,9 @@ internal static class ContentCopy
     /// <exception cref="Replication.Errors.ReplicationException">A quorum did not take one.</exception>
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be read.</exception>
     public static async Task<IReadOnlyList<DamagedPackException>> RunAsync(
-        LedgerSettings settings, PackReader packs, LedgerId id, IEnumerable<StoredPiece> chunks, CancellationToken cancellationToken)
+        LedgerSettings settings, PackReader packs, VaultHistory history, IEnumerable<StoredPiece> chunks, CancellationToken cancellationToken)
     {
-        var damaged = new List<DamagedPackException>();
+        var (id, damaged) = (history.Subscriber, new List<DamagedPackException>());
         await foreach (var group in packs.FetchAsync(chunks, cancellationToken))
         {
             foreach (var together in group.Chunk(WriteConcurrency))
@@ -32,12 +33,33 @@ internal static class ContentCopy
         {
             try
             {
-                await WriteAsync(settings, id, new LedgerKeys(id).Content(stored.Piece.Sha256), await packs.ReadAsync(stored, cancellationToken), cancellationToken);
+                var content = await ReadAsync(packs, history, stored, cancellationToken);
+                await WriteAsync(settings, id, new LedgerKeys(id).Content(stored.Piece.Sha256), content, cancellationToken);
                 return null;
             }
             catch (DamagedPackException exception)
             {
                 return exception;
+            }
+        }
+    }
+
+    /// <summary>Reads a chunk's newest copy, or an earlier one if that is damaged.</summary>
+    /// <exception cref="DamagedPackException">No copy can be used.</exception>
+    /// <exception cref="Storage.VaultUnavailableException">The vault cannot be read.</exception>
+    public static async Task<byte[]> ReadAsync(PackReader packs, VaultHistory history, StoredPiece newest, CancellationToken cancellationToken)
+    {
+        using var earlier = history.Superseded.Where(stored => stored.Piece.Sha256 == newest.Piece.Sha256).GetEnumerator();
+        for (var copy = newest; ; copy = earlier.Current)
+        {
+            try
+            {
+                return await packs.ReadAsync(copy, cancellationToken);
+            }
+            catch (DamagedPackException)
+            {
+                if (!earlier.MoveNext())
+                    throw;
             }
         }
     }

@@ -52,7 +52,7 @@ internal sealed class HistoryWriteBack(LedgerSettings settings, PackReader packs
         if (lost is not null && !history.IsEnded)
             lacks.Add($"the history up to change {lost}, so earlier states cannot be restored. The current items are complete");
         var content = await SelectContentAsync(history, cancellationToken);
-        if (await ContentCopy.RunAsync(settings, packs, history.Subscriber, content, cancellationToken) is [var first, ..] damaged)
+        if (await ContentCopy.RunAsync(settings, packs, history, content, cancellationToken) is [var first, ..] damaged)
             lacks.Add($"{DescribeContent(damaged.Count)}. {first.Message.TrimEnd('.')}");
         return lacks;
     }

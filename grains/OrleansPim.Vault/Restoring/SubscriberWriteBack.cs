@@ -100,12 +100,13 @@ internal sealed class SubscriberWriteBack(LedgerSettings settings, PackReader pa
 
         // The bodies of long contacts and events are content too, and a phone cannot sync without them.
         var bodies = state.Collections.Values.Where(collection => collection.Id.Kind != CollectionId.Photos.Kind).SelectMany(SubscriberState.ChunksOf);
+        var copies = bodies.Distinct().Where(history.Content.ContainsKey).Select(hash => history.Content[hash]);
         await using var register = settings.NewRegister(blobs.Keys.Head);
         var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
         var opening = heads.OpenAsync(forWriting: true, cancellationToken);
         await Task.WhenAll(
             opening, laggards, new LedgerExistence(settings, id).ReachAsync(ExistenceStage.Active, cancellationToken),
-            ContentCopy.RunAsync(settings, packs, id, bodies.Distinct().Where(history.Content.ContainsKey).Select(hash => history.Content[hash]), cancellationToken));
+            ContentCopy.RunAsync(settings, packs, history, copies, cancellationToken));
         if (await opening is not null || await TryWriteAsync(register, heads, head))
             return;
 

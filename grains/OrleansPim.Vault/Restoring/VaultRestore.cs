@@ -50,7 +50,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         var condemnationsSeen = ledger.Head.Condemnations;
         var chunks = new ContentChunks(subscriber.Blobs);
         foreach (var chunk in past.Chunks().Except(state.Chunks()).Where(history.Content.ContainsKey))
-            await chunks.WriteAsync(await _packs.ReadAsync(history.Content[chunk].Pack, history.Content[chunk].Piece, cancellationToken), condemnationsSeen, cancellationToken);
+            await chunks.WriteAsync(await ContentCopy.ReadAsync(_packs, history, history.Content[chunk], cancellationToken), condemnationsSeen, cancellationToken);
         var restoration = new HistoryRestore(subscriber, new SubscriberChanges(subscriber), chunks);
         var identity = RestoreIdentity.OfWords("vault", past.Sequence, onlyMissing);
         return (past.Sequence, await restoration.BringBackAsync(ledger, past, scope, condemnationsSeen, identity, cancellationToken));

@@ -65,7 +65,10 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
         await HealAsync(subscriber.Blobs.Keys.Head);
         await HealAsync(subscriber.Blobs.Keys.Existence);
         if ((await new SubscriberVerification(process.Settings).RunAsync(_id, CancellationToken.None)).Problems is [var problem, ..])
-            throw new Violation("verification", $"{_id} after the restore: {problem}");
+        {
+            throw new Violation("verification", $"{_id} after the restore: {problem} The packs {(account.IsInPacks ? "have" : "lack")} its state or content. "
+                + $"The restore reported: {string.Join(' ', restore.Gaps.Concat(restore.Lacks))}");
+        }
     }
 
     // A writer that is killed or fenced leaves one replica of a register behind, as anywhere else. The scrub repairs that.

@@ -109,6 +109,22 @@ public sealed class RestoreGapTests : IDisposable
         Assert.Empty(regions.Audit!.Gaps);
     });
 
+    /// <summary>Seed 2000001246. A backup takes a photo again while its pack is unreadable.</summary>
+    [Fact]
+    public Task A_photo_is_restored_from_its_earlier_copy_if_the_newest_is_damaged() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var (index, keys) = (await _aged.Vault.ReadIndexAsync(), await _aged.Vault.OpenKeysAsync());
+        var again = new PackWriter(_aged.Vault.Store, VaultSample.Deployment, index.Newest, keys);
+        again.Add(new LedgerId("ann"), await new PackReader(_aged.Vault.Store, keys).ReadAsync(index.Subscribers["ann"].Content.Values.Single(), Stop));
+        AgedVault.Rot(Path.Combine(_aged.Vault.Root, (await again.WriteAsync(_aged.Cluster.Time.GetUtcNow(), Stop)).Name.Path));
+        var regions = new RestoredRegions(_aged.Vault.Store);
+
+        await regions.RunAsync();
+
+        await _aged.AssertRestoredAsync(regions);
+    });
+
     /// <summary>There are so many changes between the phases that the ledger drops the snapshot of the base.</summary>
     [Fact]
     public Task A_lost_history_is_reported_up_to_the_snapshot_with_which_the_ledger_begins() => GrainScheduler.RunAsync(async () =>
