@@ -19,25 +19,32 @@ internal sealed class IdleUpkeep(LedgerSettings settings, Func<bool> isDue, Func
     /// <summary>A ledger that is not busy waits only this fraction of <see cref="LedgerOptions.IdleDelay"/>.</summary>
     private const int ShortDelayDivisor = 10;
 
+    /// <summary>A burst of commits is expected to continue after a pause shorter than this multiple of <see cref="LedgerOptions.IdleDelay"/>.</summary>
+    private const int BurstPauseFactor = 12;
+
     private readonly TaskCompletionSource _stopped = new();
     private long _commits;
     private long _commitsInRow;
     private long _committedAt;
+    private bool _followsBurst;
 
     /// <summary>Whether commits follow each other so closely that their speed matters more than the size of what they write.</summary>
-    public bool IsBusy => _commitsInRow >= BusyCommits && SinceCommit < settings.Options.IdleDelay;
+    public bool IsBusy => SinceCommit < settings.Options.IdleDelay
+        ? _commitsInRow >= BusyCommits || _followsBurst
+        : _commitsInRow > BusyCommits && SinceCommit < BurstPauseFactor * settings.Options.IdleDelay;
 
     /// <summary>Completes when the timer has fired and everything that was due is done.</summary>
     public Task Pending { get; private set; } = Task.CompletedTask;
 
     private TimeSpan SinceCommit => settings.Time.GetElapsedTime(_committedAt);
 
-    private TimeSpan TimeLeft => (settings.Options.IdleDelay / (_commitsInRow > BusyCommits ? 1 : ShortDelayDivisor)) - SinceCommit;
+    private TimeSpan TimeLeft => (settings.Options.IdleDelay / (_commitsInRow > BusyCommits || _followsBurst ? 1 : ShortDelayDivisor)) - SinceCommit;
 
     /// <summary>Entries were committed.</summary>
     public void NoteCommit()
     {
-        _commitsInRow = _commits++ > 0 && SinceCommit < settings.Options.IdleDelay ? _commitsInRow + 1 : 1;
+        var isInRow = _commits++ > 0 && SinceCommit < settings.Options.IdleDelay;
+        (_commitsInRow, _followsBurst) = isInRow ? (_commitsInRow + 1, _followsBurst) : (1, IsBusy);
         _committedAt = settings.Time.GetTimestamp();
         if (Pending.IsCompleted && isDue())
             Pending = WaitAndRunAsync();

@@ -62,8 +62,8 @@ public sealed class IdleUpkeepTests
         Assert.Equal([.. contents, "newer"], (await _world.OpenAsync()).Committed.Contents);
     });
 
-    [Fact]
-    public Task Ledger_is_busy_from_several_commits_in_a_row_until_a_pause() => GrainScheduler.RunAsync(() =>
+    [Theory, InlineData(2, true), InlineData(12, false)]
+    public Task Ledger_is_busy_during_a_burst_of_commits_and_after_a_short_pause(int pause, bool isBusy) => GrainScheduler.RunAsync(() =>
     {
         var upkeep = new IdleUpkeep(_world.Settings, () => false, () => Task.CompletedTask);
         for (var commit = 0; commit < IdleUpkeep.BusyCommits; commit++)
@@ -73,6 +73,11 @@ public sealed class IdleUpkeepTests
         }
 
         Assert.True(upkeep.IsBusy);
+        upkeep.NoteCommit();
+        _world.Cluster.Time.Advance(pause * _world.Options.IdleDelay);
+        Assert.Equal(isBusy, upkeep.IsBusy);
+        upkeep.NoteCommit();
+        Assert.Equal(isBusy, upkeep.IsBusy);
         _world.Cluster.Time.Advance(_world.Options.IdleDelay);
         Assert.False(upkeep.IsBusy);
         return Task.CompletedTask;
