@@ -14,9 +14,6 @@ internal sealed class AdministrationOptions
     /// <summary>The shortest token, in characters.</summary>
     public const int MinimumTokenLength = 16;
 
-    /// <summary>The longest token, in characters.</summary>
-    public const int MaximumTokenLength = 512;
-
     /// <summary>What to listen on, default <c>http://127.0.0.1:8081</c>; port 0 takes any free one. <c>https://</c> needs <see cref="Certificate"/>.</summary>
     [ListenUrl(ErrorMessage = "Pim:Admin:Url must look like http://127.0.0.1:8081: an IP address or localhost, and no path.")]
     public string Url { get; set; } = "http://127.0.0.1:8081";

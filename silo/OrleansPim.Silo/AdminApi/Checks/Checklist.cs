@@ -6,7 +6,7 @@ internal static class Checklist
 {
     public static IReadOnlyList<ChecklistLine> Lines { get; } =
     [
-        new ChecklistLine<ClusterFacts>("processes", "All processes respond and run the same version.",
+        new ChecklistLine<ClusterFacts>("processes", "All processes respond, and all silos and gateways run one version.",
             "Run pim status. Restart the missing processes, or finish the upgrade.", facts => facts.CheckProcesses()),
         new ChecklistLine<ClusterFacts>("upgrade", "The upgrade is finalized.",
             "Run pim upgrade finalize, once you are sure that you will not roll back.", facts => facts.CheckUpgrade()),

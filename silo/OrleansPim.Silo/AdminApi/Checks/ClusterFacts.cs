@@ -1,4 +1,5 @@
 using OrleansPim.Client.Administration;
+using OrleansPim.Grains.Verification;
 using OrleansPim.Silo.Security.Roles;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.StatusPage;
@@ -12,9 +13,9 @@ namespace OrleansPim.Silo.AdminApi.Checks;
 /// <param name="Now">The time of the check.</param>
 /// <param name="Processes">The finding about its cluster's processes.</param>
 /// <param name="Operators">The operators; <see langword="null"/> if the regions could not be read.</param>
-/// <param name="LastCollection">When the last complete <c>pim gc</c> began; <see langword="null"/> if there was none or the regions could not be read.</param>
+/// <param name="Collection">The progress of <c>pim gc</c>; <see langword="null"/> if the regions could not be read.</param>
 internal sealed record ClusterFacts(
-    NodeOptions Node, RegionsReport Status, DateTimeOffset Now, CheckFinding Processes, OperatorList? Operators, DateTimeOffset? LastCollection)
+    NodeOptions Node, RegionsReport Status, DateTimeOffset Now, CheckFinding Processes, OperatorList? Operators, GarbageCursor? Collection)
 {
     private static readonly TimeSpan CollectionDeadline = TimeSpan.FromDays(2);
     private static readonly CheckFinding Unreadable = Unverified("The regions cannot be read now.");
@@ -51,10 +52,15 @@ internal sealed record ClusterFacts(
         _ => Fail("Unauthenticated records are accepted, so write access to one region is enough to forge history."),
     };
 
-    public CheckFinding CheckGarbage() => Operators is null ? Unreadable
-        : LastCollection is not { } last ? Fail("No complete run is recorded, so garbage and deleted accounts stay in the regions.")
-        : (Now - last).Duration() > CollectionDeadline ? Fail($"The last complete run began at {last.UtcDateTime:u}.")
-        : Pass($"The last complete run began {Ages.Duration(Now - last)} ago.");
+    public CheckFinding CheckGarbage() => Collection switch
+    {
+        null => Unreadable,
+        { Since: null, After: not null } when IsRecent(Collection.Started) => Unverified("A run that examines all subscribers has not finished."),
+        { Since: null } => Fail("No complete run is recorded, so garbage and deleted accounts stay in the regions."),
+        { Since: { } last } when !IsRecent(last) => Fail($"The last complete run began at {last.UtcDateTime:u}."),
+        { Unfinished.Count: > 0 and var count } => Unverified($"Subscribers whose collection failed or has to be continued: {count}. Run pim gc."),
+        { Since: { } last } => Pass($"The last complete run began {Ages.Duration(Now - last)} ago."),
+    };
 
     // A revoked owner keeps two-person approval on for a day, but cannot approve.
     public CheckFinding CheckOwners()
@@ -64,4 +70,6 @@ internal sealed record ClusterFacts(
         var active = new OperatorList([.. all.Entries.Where(one => one.IsValid(Now))]) { SignedIn = [.. all.SignedIn.Where(one => one.RevokedAt is null)] };
         return active.AsksForTwo(Now) ? Pass("Two owners can approve.") : Fail("Fewer than two owners have a valid token or a recent SSO sign-in.");
     }
+
+    private bool IsRecent(DateTimeOffset time) => (Now - time).Duration() <= CollectionDeadline;
 }

@@ -83,8 +83,8 @@ internal sealed class ProductionCheck(IServiceProvider node)
     {
         var status = node.GetRequiredService<StatusReader>().Report();
         var (processes, findings) = _settings.Node.Role == NodeRole.All ? CheckSingleNode() : await CheckClusterAsync(status, cancellationToken);
-        var (operators, lastCollection) = await ReadRegistersAsync(cancellationToken);
-        var facts = new ClusterFacts(_settings.Node, status, _time.GetUtcNow(), processes, operators, lastCollection);
+        var (operators, collection) = await ReadRegistersAsync(cancellationToken);
+        var facts = new ClusterFacts(_settings.Node, status, _time.GetUtcNow(), processes, operators, collection);
         findings.Add(ProcessFindings.For<ClusterFacts>(null, Checklist.Evaluate(facts)));
         return new CheckReport([.. Checklist.Lines.Select(line => line.Combine(findings))]);
     }
@@ -124,12 +124,12 @@ internal sealed class ProductionCheck(IServiceProvider node)
         }
     }
 
-    private async Task<(OperatorList?, DateTimeOffset?)> ReadRegistersAsync(CancellationToken cancellationToken)
+    private async Task<(OperatorList?, GarbageCursor?)> ReadRegistersAsync(CancellationToken cancellationToken)
     {
         try
         {
             var (cursor, _) = await new GarbageCursorStore(node.GetRequiredService<LedgerSettings>()).ReadAsync(cancellationToken);
-            return (await node.GetRequiredService<OperatorStore>().GetAsync(cancellationToken), cursor.Since);
+            return (await node.GetRequiredService<OperatorStore>().GetAsync(cancellationToken), cursor);
         }
         catch (ReplicationException)
         {

@@ -50,7 +50,8 @@ internal sealed partial class AuditLogMemory(string? path, ILogger<AuditLogMemor
     {
         try
         {
-            _mark = AuditCheckpoint.Find(File.ReadAllText(file)) ?? throw new IOException("It contains no checkpoint.");
+            var stored = AuditCheckpoint.Find(File.ReadAllText(file)) ?? throw new IOException("It contains no checkpoint.");
+            _mark = _mark?.Number > stored.Number ? _mark : stored;
             _problem = null;
         }
         catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException)

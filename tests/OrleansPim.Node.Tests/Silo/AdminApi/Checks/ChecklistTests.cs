@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Administration;
+using OrleansPim.Grains.Verification;
 using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Security.Roles;
@@ -23,7 +24,7 @@ public sealed class ChecklistTests(RunningNode node)
     private RegionsReport Status => node.Node.Services.GetRequiredService<StatusReader>().Report();
 
     private ClusterFacts Cluster =>
-        new(node.Node.Services.GetRequiredService<NodeSettings>().Node, Status, Now, CheckFinding.Pass(""), OperatorList.Empty, LastCollection: null);
+        new(node.Node.Services.GetRequiredService<NodeSettings>().Node, Status, Now, CheckFinding.Pass(""), OperatorList.Empty, new GarbageCursor());
 
     [Fact]
     public async Task Page_and_command_have_the_same_lines_in_the_same_order()
@@ -79,7 +80,15 @@ public sealed class ChecklistTests(RunningNode node)
 
     [Theory, InlineData(1, "pass"), InlineData(3, "fail"), InlineData(-3, "fail")]
     public void Collection_counts_for_two_days(int daysAgo, string result) =>
-        Assert.Equal(result, (Cluster with { LastCollection = Now.AddDays(-daysAgo) }).CheckGarbage().Result);
+        Assert.Equal(result, (Cluster with { Collection = new() { Since = Now.AddDays(-daysAgo) } }).CheckGarbage().Result);
+
+    [Fact]
+    public void Collection_that_failed_for_a_subscriber_does_not_pass() =>
+        Assert.Equal("unverified", (Cluster with { Collection = new() { Since = Now, Unfinished = ["ann"] } }).CheckGarbage().Result);
+
+    [Theory, InlineData(1, "unverified"), InlineData(3, "fail")]
+    public void Unfinished_collection_of_all_subscribers_fails_only_after_two_days(int daysAgo, string result) =>
+        Assert.Equal(result, (Cluster with { Collection = new() { Started = Now.AddDays(-daysAgo), After = "ann" } }).CheckGarbage().Result);
 
     [Theory, InlineData("sealed", "pass"), InlineData("sealing", "fail"), InlineData("unsealed", "fail"), InlineData(null, "unverified")]
     public void Only_completed_sealing_passes(string? stage, string result) =>

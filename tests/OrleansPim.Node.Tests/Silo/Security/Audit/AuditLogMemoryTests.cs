@@ -46,6 +46,19 @@ public sealed class AuditLogMemoryTests : IDisposable
     }
 
     [Fact]
+    public void Restoring_an_older_file_does_not_lower_the_checkpoint()
+    {
+        File.WriteAllText(Seen, "damaged");
+        var memory = New();
+        memory.Read();
+        memory.Write(Mark);
+
+        File.WriteAllText(Seen, $"{Mark with { Number = 3 }}\n");
+
+        Assert.Equal((Mark, null), (memory.Read(), memory.Problem));
+    }
+
+    [Fact]
     [Trait("Category", "Integration")]
     public async Task Damaged_file_fails_the_verification_and_blocks_no_admin_action()
     {
