@@ -15,7 +15,7 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     private const int SeedsForGarbage = 4;
 
     // Each of these runs takes a second, so a survivor must not get thousands.
-    private const int MaximumSeedsForBackups = 200;
+    private const int MaximumSeedsForBackups = 400;
 
     private readonly FieldInfo? _active = typeof(QuorumRegister).Assembly.GetType("OrleansPim.Replication.Mutation")?.GetField("Active");
     private readonly Stopwatch _watch = Stopwatch.StartNew();
