@@ -8,6 +8,7 @@ calendars/<calendar>/*.ics and photos/..., as they were when the vault was last 
 docs/reference/vault-format.md describes the format. Exit code 1: something is missing, and was named.
 """
 import collections
+import contextlib
 import getpass
 import hashlib
 import hmac
@@ -262,16 +263,28 @@ def escape(name):
     return name
 
 
+def read_content(copies):
+    """The newest intact copy of a part of a photo or long body."""
+    for piece in reversed(copies[1:]):
+        with contextlib.suppress(Damaged, OSError):
+            return read(piece)
+    return read(copies[0])
+
+
 def write(path, item, content):
     parts = message(item[12][0])[2] if item[12] else []
     if any(part.hex() not in content for part in parts):
         raise ValueError("a part of it is in no whole pack")
     os.makedirs(os.path.dirname(path), exist_ok=True)
-    with open(path, "xb") as file:
-        for part in parts:
-            file.write(read(content[part.hex()]))
-        if not parts:
-            file.write(b"".join(item[11]))
+    try:
+        with open(path, "xb") as file:
+            for part in parts:
+                file.write(read_content(content[part.hex()]))
+            if not parts:
+                file.write(b"".join(item[11]))
+    except Damaged:
+        os.remove(path)  # a truncated file would look like the item
+        raise
 
 
 def is_copy(path, footer, twins):
@@ -334,7 +347,7 @@ def main(vault, folder, *wanted):
         elif piece["kind"] in ("entries", "state"):
             newest[piece["subscriber"]] = max(newest[piece["subscriber"]], piece["last"])
         if piece["kind"] == "content":
-            contents[piece["subscriber"]][piece["sha256"]] = piece
+            contents[piece["subscriber"]].setdefault(piece["sha256"], []).append(piece)
         elif piece["kind"] == "accepted":  # an operator's word: a state that counts whatever was there before
             histories[piece["subscriber"]] = [{**piece, "kind": "state"}]
         elif piece["kind"] == "ended":  # the account was deleted for good

@@ -160,6 +160,38 @@ public sealed class UnpackTests : IDisposable
         Assert.Equal(["contacts/contacts/bob"], Unpacked().Keys);
     }
 
+    [Theory, InlineData(false, true), InlineData(true, false), InlineData(true, true)]
+    public async Task A_photo_that_was_backed_up_twice_is_read_from_any_intact_copy(bool isFirstDamaged, bool isSecondDamaged)
+    {
+        var (world, photo) = (new StateWorld(seed: 93), "the sea"u8.ToArray());
+        world.Change(NewPhoto("sea.jpg", photo));
+        await _vault.CreateAsync();
+        var pack = await _vault.WriteAsync(null, ("ann", world.Entries));
+        foreach (var isDamaged in (bool[])[isFirstDamaged, isSecondDamaged])
+        {
+            var writer = new PackWriter(_vault.Store, VaultSample.Deployment, pack);
+            writer.Add(Ann, photo);
+            pack = await writer.WriteAsync(VaultSample.Noon, Stop);
+            var bytes = await File.ReadAllBytesAsync(_vault.PathOf(pack), Stop);
+            bytes[PackReader.Magic.Length] ^= isDamaged ? (byte)1 : (byte)0;
+            await File.WriteAllBytesAsync(_vault.PathOf(pack), bytes, Stop);
+        }
+
+        var (exitCode, output) = await UnpackAsync();
+
+        if (isFirstDamaged && isSecondDamaged)
+        {
+            Assert.Equal(1, exitCode);
+            Assert.Contains("/sea.jpg: ", output, StringComparison.Ordinal);
+            Assert.Empty(Unpacked());
+        }
+        else
+        {
+            Assert.True(exitCode == 0, output);
+            Assert.Equal(ExpectedOf(world.State, photo), Unpacked());
+        }
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public async Task What_the_vault_s_own_process_did_not_write_is_left_out_and_named(bool isLocked)
     {
