@@ -763,6 +763,17 @@ groups:
           runbook: runbooks/PimNotScraped.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNotScraped.md'
 
+      - alert: PimBackgroundTaskFailing
+        expr: sum by (namespace, instance, task) (increase(pim_background_failures_total{kind="unexpected"}[15m])) > 0
+        for: 30m
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}The background task {{ $labels.task }} keeps failing on {{ $labels.instance }}.
+          runbook: runbooks/PimBackgroundTaskFailing.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimBackgroundTaskFailing.md'
+
   - name: orleanspim-capacity
     rules:
       # Background work is refused first, and runs again later.

@@ -320,3 +320,26 @@ tests:
       - {series: 'pim_mail_messages_total{result="failed",namespace="west"}', values: 0+1x12}
     alert_rule_test:
       - {alertname: PimMailFailing, eval_time: 30m, exp_alerts: []}
+
+  - name: PimBackgroundTaskFailing fires
+    interval: 5m
+    input_series:
+      - {series: 'pim_background_failures_total{task="LossWatch",kind="unexpected",instance="a"}', values: 0+5x12}
+    alert_rule_test:
+      - alertname: PimBackgroundTaskFailing
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a, task: LossWatch}
+            exp_annotations:
+              summary: The background task LossWatch keeps failing on a.
+              runbook: runbooks/PimBackgroundTaskFailing.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimBackgroundTaskFailing.md
+
+  - name: PimBackgroundTaskFailing is silent after a single failure, and during an outage
+    interval: 5m
+    input_series:
+      - {series: 'pim_background_failures_total{task="LossWatch",kind="unexpected",instance="a"}', values: 0 1x11}
+      - {series: 'pim_background_failures_total{task="LossWatch",kind="expected",instance="a"}', values: 0+5x12}
+    alert_rule_test:
+      - {alertname: PimBackgroundTaskFailing, eval_time: 10m, exp_alerts: []}
+      - {alertname: PimBackgroundTaskFailing, eval_time: 40m, exp_alerts: []}
