@@ -83,6 +83,27 @@ public sealed class IdleUpkeepTests
         return Task.CompletedTask;
     });
 
+    [Theory, InlineData(2, 0), InlineData(12, 1)]
+    public Task Commit_that_continues_a_burst_delays_upkeep_as_the_burst_did(int pause, int earlySteps) => GrainScheduler.RunAsync(async () =>
+    {
+        var (isDue, steps) = (false, 0);
+        var upkeep = new IdleUpkeep(_world.Settings, () => isDue, () => Task.FromResult((isDue, steps) = (false, steps + 1)));
+        for (var commit = 0; commit <= IdleUpkeep.BusyCommits; commit++)
+            upkeep.NoteCommit();
+        _world.Cluster.Time.Advance(pause * _world.Options.IdleDelay);
+        isDue = true;
+        upkeep.NoteCommit();
+
+        _world.Cluster.Time.Advance(_world.Options.IdleDelay / 2);
+
+        // A timer that has fired continues on this scheduler, before the code after the yield.
+        await Task.Yield();
+        Assert.Equal(earlySteps, steps);
+        _world.Cluster.Time.Advance(_world.Options.IdleDelay);
+        await upkeep.Pending;
+        Assert.Equal(1, steps);
+    });
+
     private static string[] Names(IEnumerable<ByteString> hashes) => [.. hashes.Select(hash => BlobHash.Of(hash).ToString()).Order(StringComparer.Ordinal)];
 
     private string[] StoredNames(string prefix) => [.. _world.KeysUnder(prefix).Select(key => key[^BlobHash.TextLength..]).Order(StringComparer.Ordinal)];
