@@ -121,6 +121,9 @@ internal sealed class VaultHistory(LedgerId subscriber)
         }
     }
 
+    /// <summary>The earlier copies of one chunk, oldest first.</summary>
+    public IEnumerable<StoredPiece> EarlierCopiesOf(StoredPiece chunk) => _superseded.Where(stored => stored.Piece.Sha256 == chunk.Piece.Sha256);
+
     /// <summary>What was history at a time; <see langword="null"/> stands for now.</summary>
     public VaultHistory At(DateTimeOffset? time) => time < Acceptance?.At && Former is { } former ? former.At(time) : this;
 

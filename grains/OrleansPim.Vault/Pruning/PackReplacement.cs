@@ -82,17 +82,16 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
         return await check.HasStateAsync(plan.OldPartOf(history), cancellationToken) && await check.HasContentAsync(history, subscriber.Old, cancellationToken);
     }
 
-    // A pack whose chunk cannot be read stays, since the failure may be temporary.
+    // The packs with the copies of a chunk that cannot be read stay, since the failure may be temporary.
     private async Task KeepNamedAsync(VaultHistory history, HashSet<PackName> earlier, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var subscriber = history.Subscriber;
-        vault.Keys.Forget(subscriber.Value, history.EndedKeys);
+        vault.Keys.Forget(history.Subscriber.Value, history.EndedKeys);
         foreach (var stored in await NamedContent.FindAsync(history, earlier, source.Packs, cancellationToken))
         {
-            if (await TryKeepAsync(subscriber, [stored], now, cancellationToken))
+            if (await TryKeepAsync(history, [stored], now, cancellationToken))
                 _hasNamed = true;
             else
-                _needed.Add(stored.Pack.Name);
+                _needed.UnionWith(history.EarlierCopiesOf(stored).Append(stored).Select(copy => copy.Pack.Name));
         }
     }
 
@@ -115,11 +114,11 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
     private async Task<bool> TryKeepAsync(VaultHistory current, bool isWhole, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var history = plan.OldPartOf(current);
-        var (pieces, content) = (history.Pieces.Concat(history.Others).ToList(), history.Content.Values.Where(IsOld).ToList());
+        var (pieces, content) = (history.Pieces.Concat(history.Others).ToList(), await FindContentAsync(history, cancellationToken));
 
         // Of a subscriber with nothing but photos in the old packs, all else lies in others that stay.
         if (pieces.Where(IsOld).Select(stored => stored.Piece).MaxBy(piece => piece.Last) is not { LastHash: { } hash, LastTime: { } time } last)
-            return await TryKeepAsync(history.Subscriber, content, now, cancellationToken);
+            return await TryKeepAsync(history, content, now, cancellationToken);
 
         var (replay, named) = (new HistoryReplay(source.Packs, history, SubscriberState.Empty, new HistoryMoment(last.Last, null)), new HashSet<BlobHash>());
         var (at, isReached) = (new EntryChain(last.Last, hash), false);
@@ -140,7 +139,7 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
         var kept = content.FindAll(stored => keepsAll || named.Contains(stored.Piece.Sha256));
 
         // A later entry may name a chunk again, so only the whole history can give one up.
-        if ((kept.Count < content.Count && !isWhole) || !await TryKeepAsync(history.Subscriber, kept, now, cancellationToken))
+        if ((kept.Count < content.Count && !isWhole) || !await TryKeepAsync(history, kept, now, cancellationToken))
             return false;
 
         // An interrupted pruning may have written the state already.
@@ -156,14 +155,34 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
         return true;
     }
 
-    private async Task<bool> TryKeepAsync(LedgerId subscriber, List<StoredPiece> chunks, DateTimeOffset now, CancellationToken cancellationToken)
+    // The newest copies of the chunks that depend on the old packs. A copy in another pack stands in for an old one only if it can be read.
+    private async Task<List<StoredPiece>> FindContentAsync(VaultHistory history, CancellationToken cancellationToken)
+    {
+        var content = history.Content.Values.Where(IsOld).ToList();
+        var newer = history.Superseded.Where(IsOld).Select(stored => stored.Piece.Sha256).Distinct().Select(chunk => history.Content[chunk]);
+        await foreach (var stored in source.Packs.FetchAsync(newer.Where(stored => !IsOld(stored)), cancellationToken).SelectMany(group => group))
+        {
+            try
+            {
+                await source.Packs.ReadAsync(stored, cancellationToken);
+            }
+            catch (DamagedPackException)
+            {
+                content.Add(history.Content[stored.Piece.Sha256]);
+            }
+        }
+
+        return content;
+    }
+
+    private async Task<bool> TryKeepAsync(VaultHistory history, List<StoredPiece> chunks, DateTimeOffset now, CancellationToken cancellationToken)
     {
         try
         {
             await foreach (var stored in source.Packs.FetchAsync(chunks, cancellationToken).SelectMany(group => group))
             {
-                var content = await source.Packs.ReadAsync(stored, cancellationToken);
-                await AddAsync(pack => pack.Add(subscriber, content), now, cancellationToken);
+                var content = await ContentCopy.ReadAsync(source.Packs, history, stored, cancellationToken);
+                await AddAsync(pack => pack.Add(history.Subscriber, content), now, cancellationToken);
             }
 
             return true;

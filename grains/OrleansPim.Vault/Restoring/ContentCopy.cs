@@ -49,7 +49,7 @@ internal static class ContentCopy
     /// <exception cref="Storage.VaultUnavailableException">The vault cannot be read.</exception>
     public static async Task<byte[]> ReadAsync(PackReader packs, VaultHistory history, StoredPiece newest, CancellationToken cancellationToken)
     {
-        using var earlier = history.Superseded.Where(stored => stored.Piece.Sha256 == newest.Piece.Sha256).GetEnumerator();
+        using var earlier = history.EarlierCopiesOf(newest).GetEnumerator();
         for (var copy = newest; ; copy = earlier.Current)
         {
             try
