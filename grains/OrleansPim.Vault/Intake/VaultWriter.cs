@@ -232,6 +232,10 @@ internal sealed class VaultWriter : IAsyncDisposable
     {
         if (!_forked.Contains(ledger.Value))
             return false;
+
+        // The next run looks only for packs that are newer than the one written here.
+        if (_isWriteUncertain && await HasUnseenPackAsync(cancellationToken))
+            await RenewAsync(cancellationToken);
         var sink = NewSink();
         var intake = new LedgerIntake(ReadOnlyRegions.Of(_settings), Index.Tips.Of(ledger), sink) { RetakesContent = Index.Damaged.Count > 0 };
         await intake.AcceptAsync(reason, cancellationToken);

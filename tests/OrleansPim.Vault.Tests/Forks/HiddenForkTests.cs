@@ -104,6 +104,32 @@ public sealed class HiddenForkTests : IDisposable
         Assert.True(writer!.Forked.Contains("ann"), $"No fork is reported, and a restore says: {string.Join(' ', regions.Lacks)}");
     });
 
+    /// <summary>The pack of the acceptance is newer than the pack whose write was reported as failed.</summary>
+    [Fact]
+    public Task Accepting_a_fork_does_not_hide_a_pack_that_was_stored_and_reported_as_failed() => GrainScheduler.RunAsync(async () =>
+    {
+        var (later, store) = (await RollBackAfterAsync(ann => ann.KeepAsync()), new WatchedVault(_vault.Store));
+        var bob = new VaultedSubscriber(_cluster, _vault.Store, "bob");
+        await _cluster.DriveAsync(bob.World.ProvisionAsync());
+        await bob.KeepAsync();
+        await using var writer = await VaultWriter.OpenAsync(later.World.Ledger.Settings, store, VaultSample.Deployment, Stop);
+        await writer.RunAsync(NoSecrets, Stop);
+        var old = _cluster.Stores.Select(region => region.TakeSnapshot()).ToList();
+        await bob.ChangeAsync("lost");
+        await _cluster.DriveAsync(bob.World.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+        store.LosesResponse = name => name.StartsWith($"{PackName.Folder}/", StringComparison.Ordinal);
+        await Assert.ThrowsAsync<VaultUnavailableException>(() => writer.RunAsync(NoSecrets, Stop));
+        store.LosesResponse = _ => false;
+        _cluster.Time.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.True(await writer.AcceptAsync(new LedgerId("ann"), "rolled back", Stop));
+        for (var region = 0; region < old.Count; region++)
+            _cluster.Stores[region].Restore(old[region]!);
+        await writer.RunAsync(NoSecrets, Stop);
+
+        Assert.Equal(["bob"], writer.Forked);
+    });
+
     // Backs up one change in the given way, rolls it back, and makes another.
     private async Task<VaultedSubscriber> RollBackAfterAsync(Func<VaultedSubscriber, Task> backUp)
     {
