@@ -19,6 +19,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
 
     private readonly LedgerBlobs _blobs = settings.NewBlobs(known.Subscriber);
     private readonly HashSet<BlobHash> _taken = [];
+    private bool _needsNewKey;
 
     /// <summary>Whether content is taken although the vault has it: an unreadable pack may end the account, and with it those copies.</summary>
     public bool RetakesContent { get; init; }
@@ -100,10 +101,19 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         var state = await new LedgerReplay<SubscriberState>(_blobs, head, settings.Logger).RunAsync(cancellationToken);
         var time = head.Tail is [.., var newest] ? Entry.Read(newest).Time : settings.Time.GetUtcNow();
 
-        // An accepted fork may be a new life too, if the pack with the end is unreadable. A ledger that cannot be replayed gets no key.
-        await sink.BeginAnewAsync(known.Subscriber.Value, cancellationToken);
+        // An accepted fork may be a new life too, if the pack with the end is unreadable.
+        _needsNewKey = true;
         await TakeContentAsync(state.Chunks(), cancellationToken);
-        await sink.AddAsync(pack => pack.Add(known.Subscriber, head.Chain, time, PackWriter.RecordsOf(state), reason), cancellationToken);
+        await AddAsync(pack => pack.Add(known.Subscriber, head.Chain, time, PackWriter.RecordsOf(state), reason), cancellationToken);
+    }
+
+    // The key is created with its first piece. Otherwise each run would add a key while the ledger or its content cannot be read.
+    private async Task AddAsync(Action<PackWriter> add, CancellationToken cancellationToken)
+    {
+        if (_needsNewKey)
+            await sink.BeginAnewAsync(known.Subscriber.Value, cancellationToken);
+        _needsNewKey = false;
+        await sink.AddAsync(add, cancellationToken);
     }
 
     private async Task<bool> TryContinueAsync(LedgerHead head, CancellationToken cancellationToken)
@@ -161,7 +171,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
         foreach (var chunk in chunks.Where(chunk => RetakesContent || !known.Has(chunk)))
         {
             if (_taken.Add(chunk) && await _blobs.Blobs.TryReadAsync(_blobs.Keys.Content(chunk), chunk, cancellationToken) is { } content)
-                await sink.AddAsync(pack => pack.Add(known.Subscriber, content), cancellationToken);
+                await AddAsync(pack => pack.Add(known.Subscriber, content), cancellationToken);
         }
     }
 

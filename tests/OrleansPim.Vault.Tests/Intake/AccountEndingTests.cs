@@ -252,6 +252,29 @@ public sealed class AccountEndingTests : IDisposable
         Assert.InRange(keys.IdsOf("ann").Except(writer.Index.Tips.EndedKeys).Count(), 0, 1);
     });
 
+    [Fact]
+    public Task A_new_life_whose_photo_is_damaged_does_not_get_another_key_in_each_run() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 42);
+        var cluster = _ann.World.Cluster;
+        await _ann.PutPhotoAsync();
+        await cluster.DriveAsync(_ann.World.Ledger.FinishAsync(TimeSpan.FromMinutes(1)));
+        var photo = _ann.World.Ledger.Blobs.Keys.Content((await _ann.ReadAsync()).Chunks().Single());
+        foreach (var region in cluster.Stores)
+            region.Damage(photo, bytes => bytes[..^1]);
+
+        await using var writer = await VaultWriter.OpenAsync(_ann.World.Ledger.Settings, _vault.Store, VaultSample.Deployment, Stop);
+        for (var run = 0; run < 5; run++)
+        {
+            Time.Advance(TimeSpan.FromDays(7));
+            Assert.False((await cluster.DriveAsync(writer.RunAsync(new Dictionary<string, byte[]>(), Stop))).IsComplete);
+        }
+
+        var keys = await _vault.OpenKeysAsync();
+        Assert.InRange(keys.IdsOf("ann").Except(writer.Index.Tips.EndedKeys).Count(), 0, 1);
+    });
+
     /// <summary>A process that had not seen the end backed up a photo with the old key. The new life does not have that photo.</summary>
     [Fact]
     public Task A_restore_does_not_miss_content_whose_key_was_erased() => GrainScheduler.RunAsync(async () =>
