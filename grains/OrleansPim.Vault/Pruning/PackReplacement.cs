@@ -41,7 +41,7 @@ internal sealed class PackReplacement(VaultReader vault, PruningSource source, P
     public async Task<IReadOnlyList<Pack>> RunAsync(IReadOnlyList<Pack> earlier, DateTimeOffset now, CancellationToken cancellationToken)
     {
         var names = earlier.Select(pack => pack.Name).ToHashSet();
-        var check = new ReplacementCheck(source.Packs, names);
+        var check = new ReplacementCheck(source.Packs, names, plan.Horizon);
         await foreach (var subscriber in source.ReadAsync(readsStates: old.Count > 0, cancellationToken))
         {
             if (subscriber.Old.Any(stored => names.Contains(stored.Pack.Name)) && !await IsReplacedAsync(subscriber, names, check, now, cancellationToken))

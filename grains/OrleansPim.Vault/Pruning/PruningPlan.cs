@@ -12,6 +12,9 @@ internal sealed class PruningPlan(VaultReader vault, DateTimeOffset horizon)
 {
     private readonly Dictionary<PackName, HashSet<PackName>> _overrules = [];
 
+    /// <summary>Packs before this time are old.</summary>
+    public DateTimeOffset Horizon => horizon;
+
     /// <summary>The packs that contain a subscriber whose history is disputed or has a gap, or the end of a key that is not erased yet.</summary>
     public HashSet<PackName> Disputed { get; } = [];
 

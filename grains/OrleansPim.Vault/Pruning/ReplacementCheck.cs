@@ -6,8 +6,9 @@ namespace OrleansPim.Vault.Pruning;
 /// <summary>Checks that what an earlier pruning wrote is still intact, before the packs that it replaced are deleted.</summary>
 /// <param name="packs">Reads each replacement once, whole.</param>
 /// <param name="replaced">The replaced packs that still exist.</param>
+/// <param name="horizon">Every moment since must stay restorable.</param>
 /// <remarks>Months may have passed, if the storage protected those packs. Not thread-safe.</remarks>
-internal sealed class ReplacementCheck(PackReader packs, IReadOnlySet<PackName> replaced)
+internal sealed class ReplacementCheck(PackReader packs, IReadOnlySet<PackName> replaced, DateTimeOffset horizon)
 {
     private readonly Dictionary<PackName, bool> _isIntact = [];
 
@@ -18,7 +19,10 @@ internal sealed class ReplacementCheck(PackReader packs, IReadOnlySet<PackName> 
         var pieces = history.Pieces.Concat(history.Others).ToLookup(stored => replaced.Contains(stored.Pack.Name));
         if (pieces[true].Max(stored => (long?)stored.Piece.Last) is not { } last)
             return true;
-        foreach (var state in pieces[false].Where(stored => stored.Piece.Kind == PieceKind.State && stored.Piece.Last >= last))
+
+        // A later state cannot restore the moments before it, so it counts only if those have expired.
+        var states = pieces[false].Where(stored => stored.Piece.Kind == PieceKind.State);
+        foreach (var state in states.Where(stored => stored.Piece.Last == last || (stored.Piece.Last > last && stored.Piece.LastTime <= horizon)))
         {
             if (await IsIntactAsync(state.Pack, cancellationToken))
                 return true;

@@ -1,9 +1,13 @@
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Pruning;
@@ -73,6 +77,35 @@ public sealed class ResumedPruningTests : IDisposable
         var regions = new RestoredRegions(_vault.Store);
         await regions.RunAsync();
         Assert.True(regions.Lacks.Count == 0, string.Join(' ', regions.Lacks));
+    });
+
+    /// <summary>A backup stores a state if the regions have dropped entries. That state cannot restore the moments before it.</summary>
+    [Fact]
+    public Task A_recent_state_does_not_make_up_for_a_replacement_that_has_rotted() => GrainScheduler.RunAsync(async () =>
+    {
+        var (time, id, stop) = (_ann.World.Cluster.Time, new LedgerId("ann"), TestContext.Current.CancellationToken);
+        await _ann.World.ProvisionAsync();
+        await _ann.ChangeAsync("eve");
+        await _ann.KeepAsync();
+        time.Advance(TimeSpan.FromDays(400));
+        await _ann.ChangeAsync("bob");
+        await _ann.KeepAsync();
+        var moment = new HistoryMoment((await _ann.ReadAsync()).Sequence, null);
+        await PruneAsync(new ProtectedVault(_vault.Store, deletions: 0));
+        var replacement = (await _vault.ReadIndexAsync()).Newest!.Name.Path;
+        await _ann.ChangeAsync("tom");
+        await _ann.KeepAsync();
+        var index = await _vault.ReadIndexAsync();
+        var pack = new PackWriter(_vault.Store, VaultSample.Deployment, index.Newest, await _vault.OpenKeysAsync());
+        pack.Add(id, index.Of(id).Tip, time.GetUtcNow(), PackWriter.RecordsOf(await _ann.ReadAsync()));
+        await pack.WriteAsync(time.GetUtcNow(), stop);
+        AgedVault.Rot(Path.Combine(_vault.Root, replacement));
+
+        await PruneAsync(_vault.Store);
+
+        var replay = new HistoryReplay(new PackReader(_vault.Store), (await _vault.ReadIndexAsync()).Of(id), SubscriberState.Empty, moment);
+        await replay.RunAsync(stop);
+        Assert.Empty(replay.Lost);
     });
 
     private async Task UploadAndDeleteAsync()
