@@ -4,6 +4,7 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
+using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Intake;
@@ -28,10 +29,8 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyR
         var written = sink.Written;
         foreach (var history in tips.Subscribers.Values.Where(tip => tip.IsEnded ? tip.IsRepeated : !onlyRepeated && tip.DeletedAt <= gone).ToList())
         {
-            if (!await IsGoneAsync(history, gone, cancellationToken))
-                continue;
-            foreach (var key in keys.IdsOf(history.Subscriber.Value).DefaultIfEmpty())
-                await sink.AddAsync(pack => pack.End(history.Subscriber, history.Tip, key), cancellationToken);
+            if (await IsGoneAsync(history, gone, cancellationToken))
+                await sink.AddAsync(pack => End(pack, history), cancellationToken);
         }
 
         await sink.FlushAsync(cancellationToken);
@@ -39,6 +38,13 @@ internal sealed class AccountEnding(LedgerSettings regions, VaultTips tips, KeyR
         // It hashes the keys of all subscribers.
         if (!onlyRepeated || sink.Written > written)
             keys.Forget(tips.EndedKeys);
+    }
+
+    // All keys end in one pack. After a crash between two packs, the account would count as ended while one of its keys stays.
+    private void End(PackWriter pack, SubscriberTip history)
+    {
+        foreach (var key in keys.IdsOf(history.Subscriber.Value).DefaultIfEmpty())
+            pack.End(history.Subscriber, history.Tip, key);
     }
 
     // The vault may have missed that the account came back.

@@ -20,7 +20,7 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
     /// <summary>A pack that has so many bytes is written, and the next one begun: until then it lies in the memory of a node that serves phones.</summary>
     public const int FullLength = 8 * 1024 * 1024;
 
-    /// <summary>The most pieces of one pack: its footer stays below some 16 MiB.</summary>
+    /// <summary>A pack with this many pieces is written, so that its footer stays below some 16 MiB.</summary>
     public const int MaximumPieces = 32 * 1024;
 
     private const int MaximumNames = 8;

@@ -296,6 +296,25 @@ public sealed class AccountEndingTests : IDisposable
         Assert.True(regions.Lacks.Count == 0, string.Join(' ', regions.Lacks));
     });
 
+    /// <summary>An account with one ended key counts as ended, so after a crash between two packs its other key would never be erased.</summary>
+    [Fact]
+    public Task All_keys_of_an_account_end_in_one_pack() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        Time.Advance(TimeSpan.FromDays(42));
+        var (index, keys) = (await VaultIndex.ReadScopeAsync(_vault.Store, [], IndexScope.Names with { Tips = new VaultTips() }, Stop), await _vault.OpenKeysAsync());
+        keys.AddNew("ann");
+        var written = new List<Pack>();
+        var sink = new PackSink(_vault.Store, index, keys, Time, written.Add);
+        var other = new LedgerId("bob");
+        for (var piece = 1; piece < PackWriter.MaximumPieces; piece++)
+            await sink.AddAsync(pack => pack.End(other, index.Tips.Of(other).Tip, key: null), Stop);
+
+        await _ann.World.Cluster.DriveAsync(new AccountEnding(_ann.World.Ledger.Settings, index.Tips, keys, sink).RunAsync(onlyRepeated: false, Stop));
+
+        Assert.Equal(2, Assert.Single(written).Footer.Pieces.Count(piece => piece.Subscriber == "ann"));
+    });
+
     private async Task<(Pack Pack, PackPiece Piece)> LiveAndDeleteAsync()
     {
         await _ann.World.ProvisionAsync();
