@@ -127,7 +127,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
             // Dated before the listing, so that the packs written since count later: a state after the end of an account would begin it anew.
             going = await replacement.RunAsync(replaced, horizon + retention, cancellationToken);
-            result = result with { Written = replacement.Length };
+            result = result with { Written = replacement.Length, Kept = replaced.Count + expired.Count - going.Count };
         }
 
         return await DeleteAsync([.. going.OrderBy(pack => pack.Name)], plan, result, isDryRun, cancellationToken);
@@ -166,4 +166,7 @@ internal sealed record PruningResult(DateTimeOffset Horizon, int Packs, long Byt
 {
     /// <summary>How many key sheets were deleted.</summary>
     public int Sheets { get; init; }
+
+    /// <summary>How many packs were due, but stay because a subscriber in them has no intact replacement.</summary>
+    public int Kept { get; init; }
 }

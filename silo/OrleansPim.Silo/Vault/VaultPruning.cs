@@ -42,5 +42,10 @@ internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
                 + $"with the keys of permanently deleted accounts. ")
             : "")}"
         + $"Every subscriber can be restored to any point in time since {result.Horizon.UtcDateTime:yyyy-MM-dd HH:mm} UTC."
-        + $"{(result.Protected > 0 ? string.Create(CultureInfo.InvariantCulture, $" The storage still protects {result.Protected:N0} packs; a later pruning deletes them.") : "")}");
+        + $"{(result.Protected > 0 ? string.Create(CultureInfo.InvariantCulture, $" The storage still protects {result.Protected:N0} packs; a later pruning deletes them.") : "")}"
+        + $"{(result.Kept > 0
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $" {result.Kept:N0} old packs stay, because a subscriber in them has no intact replacement. Run 'pim vault status' to look for damage.")
+            : "")}");
 }

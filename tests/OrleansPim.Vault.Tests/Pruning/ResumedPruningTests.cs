@@ -72,8 +72,9 @@ public sealed class ResumedPruningTests : IDisposable
         AgedVault.Rot(Path.Combine(_vault.Root, (await _vault.ReadIndexAsync()).Newest!.Name.Path));
         Assert.Equal(await _ann.ReadContentsAsync(), await (await new RestoredRegions(_vault.Store).RunAsync()).ReadContentsAsync());
 
-        await PruneAsync(_vault.Store);
+        var result = await PruneAsync(_vault.Store);
 
+        Assert.Equal((0, 1), (result.Packs, result.Kept));
         var regions = new RestoredRegions(_vault.Store);
         await regions.RunAsync();
         Assert.True(regions.Lacks.Count == 0, string.Join(' ', regions.Lacks));
