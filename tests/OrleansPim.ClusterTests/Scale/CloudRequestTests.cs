@@ -43,7 +43,7 @@ public sealed class CloudRequestTests
     {
         Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
         await using var server = await S3Process.StartNewAsync(Stop);
-        await Task.WhenAll(Names.Select(name => server.CreateBucketAsync(name, Stop)));
+        await Task.WhenAll(Names.Select(name => server.CreateWritableBucketAsync(name, Stop)));
         var stores = Names.Select(name => new S3RegionStore(new S3RegionStoreOptions
         {
             Bucket = name,

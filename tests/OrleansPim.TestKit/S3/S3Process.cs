@@ -88,7 +88,7 @@ internal sealed class S3Process : IAsyncDisposable
         _process.ErrorDataReceived += Log;
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        await WaitUntilWritableAsync(_process, cancellationToken);
+        await CreateWritableBucketAsync("start-check", cancellationToken);
     }
 
     /// <summary>Raises SeaweedFS's limit for a name from 255 bytes to S3's 1,024.</summary>
@@ -107,6 +107,29 @@ internal sealed class S3Process : IAsyncDisposable
 
     /// <summary>Creates an empty bucket.</summary>
     public Task CreateBucketAsync(string name, CancellationToken cancellationToken) => Admin.PutBucketAsync(name, cancellationToken);
+
+    /// <summary>Creates an empty bucket, and waits until it accepts writes.</summary>
+    /// <remarks>SeaweedFS allocates a bucket's volume at the first write, which can fail with 500 on a busy machine.</remarks>
+    public async Task CreateWritableBucketAsync(string name, CancellationToken cancellationToken)
+    {
+        for (var began = TimeProvider.System.GetTimestamp(); ; await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, cancellationToken))
+        {
+            try
+            {
+                if ((await Admin.ListBucketsAsync(cancellationToken)).Buckets?.Exists(found => found.BucketName == name) != true)
+                    await CreateBucketAsync(name, cancellationToken);
+                var write = new PutObjectRequest { BucketName = name, Key = "ready", ContentBody = "yes", UseChunkEncoding = false };
+                await Admin.PutObjectAsync(write, cancellationToken);
+                await Admin.DeleteObjectAsync(name, write.Key, cancellationToken);
+                return;
+            }
+            catch (Exception failure) when (failure is AmazonServiceException or HttpRequestException or IOException or SocketException)
+            {
+                if (_process!.HasExited || TimeProvider.System.GetElapsedTime(began) > StartLimit)
+                    throw new InvalidOperationException($"{_program.Name} accepts no write to {name}:\n{string.Join('\n', _log)}", failure);
+            }
+        }
+    }
 
     /// <summary>Deletes a bucket of SeaweedFS with all its objects.</summary>
     public Task DeleteBucketAsync(string name, CancellationToken cancellationToken) => Admin.DeleteBucketAsync(name, cancellationToken);
@@ -188,26 +211,5 @@ internal sealed class S3Process : IAsyncDisposable
         _log.Enqueue(line.Data ?? string.Empty);
         if (_log.Count > 20)
             _log.TryDequeue(out _);
-    }
-
-    private async Task WaitUntilWritableAsync(Process process, CancellationToken cancellationToken)
-    {
-        const string bucket = "start-check";
-        for (var began = TimeProvider.System.GetTimestamp(); ; await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, cancellationToken))
-        {
-            try
-            {
-                if ((await Admin.ListBucketsAsync(cancellationToken)).Buckets?.Exists(found => found.BucketName == bucket) != true)
-                    await CreateBucketAsync(bucket, cancellationToken);
-                var write = new PutObjectRequest { BucketName = bucket, Key = "ready", ContentBody = "yes", UseChunkEncoding = false };
-                await Admin.PutObjectAsync(write, cancellationToken);
-                return;
-            }
-            catch (Exception failure) when (failure is AmazonServiceException or HttpRequestException or IOException or SocketException)
-            {
-                if (process.HasExited || TimeProvider.System.GetElapsedTime(began) > StartLimit)
-                    throw new InvalidOperationException($"{_program.Name} did not start:\n{string.Join('\n', _log)}", failure);
-            }
-        }
     }
 }

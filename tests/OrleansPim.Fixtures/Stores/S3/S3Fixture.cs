@@ -41,7 +41,7 @@ public sealed class S3Fixture : IAsyncDisposable
     {
         var server = await GetAsync();
         var options = OptionsOf(server.Endpoint, NewName());
-        await server.CreateBucketAsync(options.Bucket, TestContext.Current.CancellationToken);
+        await server.CreateWritableBucketAsync(options.Bucket, TestContext.Current.CancellationToken);
         return options;
     }
 
