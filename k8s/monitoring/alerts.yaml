@@ -764,7 +764,7 @@ groups:
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNotScraped.md'
 
       - alert: PimBackgroundTaskFailing
-        expr: sum by (namespace, instance, task) (increase(pim_background_failures_total{kind="unexpected"}[15m])) > 0
+        expr: sum by (namespace, instance, task) (increase(pim_background_failures_total{kind="unexpected"}[15m])) > 5
         for: 30m
         labels:
           severity: ticket

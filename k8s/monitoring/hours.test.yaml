@@ -335,10 +335,10 @@ tests:
               runbook: runbooks/PimBackgroundTaskFailing.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimBackgroundTaskFailing.md
 
-  - name: PimBackgroundTaskFailing is silent after a single failure, and during an outage
+  - name: PimBackgroundTaskFailing is silent for occasional failures, and during an outage
     interval: 5m
     input_series:
-      - {series: 'pim_background_failures_total{task="LossWatch",kind="unexpected",instance="a"}', values: 0 1x11}
+      - {series: 'pim_background_failures_total{task="LossWatch",kind="unexpected",instance="a"}', values: 0 1 1 2 2 3 3 4 4 5 5}
       - {series: 'pim_background_failures_total{task="LossWatch",kind="expected",instance="a"}', values: 0+5x12}
     alert_rule_test:
       - {alertname: PimBackgroundTaskFailing, eval_time: 10m, exp_alerts: []}
