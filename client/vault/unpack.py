@@ -276,13 +276,14 @@ def write(path, item, content):
     if any(part.hex() not in content for part in parts):
         raise ValueError("a part of it is in no whole pack")
     os.makedirs(os.path.dirname(path), exist_ok=True)
+    file = open(path, "xb")
     try:
-        with open(path, "xb") as file:
+        with file:
             for part in parts:
                 file.write(read_content(content[part.hex()]))
             if not parts:
                 file.write(b"".join(item[11]))
-    except Damaged:
+    except (Damaged, OSError):
         os.remove(path)  # a truncated file would look like the item
         raise
 
