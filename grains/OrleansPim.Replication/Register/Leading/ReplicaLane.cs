@@ -64,9 +64,10 @@ internal sealed class ReplicaLane
         }
     }
 
-    // Whether the replica lacks only a value that the fenced leader did not get chosen. That value was not acknowledged, and the next leader overwrites it. So
-    // the register needs a check, but does not count as under-replicated.
-    private bool IsSuperseded => _leadership.IsFenced && _leadership.ChosenIndex <= (Volatile.Read(ref _delivered)?.Index ?? 0);
+    // Whether the register needs a check, but does not count as under-replicated. There are two cases:
+    // 1. The store has a new incarnation. This lane can no longer deliver, and the rebuild supplies the value.
+    // 2. The replica lacks only a value that the fenced leader did not get chosen. That value was not acknowledged, and the next leader overwrites it.
+    private bool IsSuperseded => !IsSameIncarnation || (_leadership.IsFenced && _leadership.ChosenIndex <= (Volatile.Read(ref _delivered)?.Index ?? 0));
 
     private Region Region => _context.Regions.Regions[_index];
 
