@@ -16,6 +16,8 @@ internal sealed class SiloRoll(
 
     public TimeSpan Period => membership.Value.GatewayListRefresh;
 
+    public int FailureEvent => 5012;
+
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {

@@ -12,6 +12,8 @@ internal sealed partial class DiagnosisWatch(SignReader signs, RegionSet regions
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
+    public int FailureEvent => 5032;
+
     /// <summary>What ails each region, in the order of the configuration.</summary>
     public IReadOnlyList<RegionDiagnosis> Diagnoses => _diagnoses ?? Look();
 

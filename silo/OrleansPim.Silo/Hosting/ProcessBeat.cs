@@ -21,6 +21,8 @@ internal sealed class ProcessBeat(
 
     public TimeSpan Period => ProcessListGrain.HeartbeatInterval;
 
+    public int FailureEvent => 5501;
+
     public bool RunsAtStart => true;
 
     /// <inheritdoc/>

@@ -30,6 +30,8 @@ internal sealed partial class GatewayWatch : IPeriodicJob
     /// <summary>Also the timeout of one check.</summary>
     public TimeSpan Period => TimeSpan.FromSeconds(2);
 
+    public int FailureEvent => 5505;
+
     // The silo that hosts the list may be gone. The last report stays.
     public bool IsExpected(Exception failure) => true;
 

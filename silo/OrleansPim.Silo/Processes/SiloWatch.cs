@@ -26,6 +26,8 @@ internal sealed partial class SiloWatch : IPeriodicJob
 
     public TimeSpan Period => TimeSpan.FromSeconds(5);
 
+    public int FailureEvent => 5503;
+
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {

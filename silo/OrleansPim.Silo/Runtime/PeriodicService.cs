@@ -6,7 +6,7 @@ namespace OrleansPim.Silo.Runtime;
 
 /// <summary>Runs a job on its timer. Any failure is logged and counted, and the job runs again at the next tick.</summary>
 /// <remarks>Runs never overlap. A job that must end the process uses <see cref="NodeStop"/>.</remarks>
-internal sealed partial class PeriodicService<TJob>(TJob job, IMeterFactory meters, TimeProvider time, ILogger<TJob> logger) : BackgroundService
+internal sealed class PeriodicService<TJob>(TJob job, IMeterFactory meters, TimeProvider time, ILogger<TJob> logger) : BackgroundService
     where TJob : IPeriodicJob
 {
     private readonly Counter<long> _failures =
@@ -45,16 +45,15 @@ internal sealed partial class PeriodicService<TJob>(TJob job, IMeterFactory mete
             var isExpected = job.IsExpected(failure);
             var isNews = !isExpected && _lastUnexpected != failure.GetType();
             _lastUnexpected = isExpected ? _lastUnexpected : failure.GetType();
-            LogFailed(logger, isNews ? LogLevel.Error : LogLevel.Debug, typeof(TJob).Name, failure.Message, isNews ? failure : null);
+            var log = LoggerMessage.Define<string, string>(
+                isNews ? LogLevel.Error : LogLevel.Debug, job.FailureEvent, "The background task {Task} failed and will run again: {Reason}");
+            log(logger, typeof(TJob).Name, failure.Message, isNews ? failure : null);
             Count(1, isExpected);
         }
     }
 
     private void Count(int failures, bool isExpected) =>
         _failures.Add(failures, new("task", typeof(TJob).Name), new("kind", isExpected ? "expected" : "unexpected"));
-
-    [LoggerMessage(EventId = 5060, Message = "The background task {Task} failed and will run again: {Reason}")]
-    private static partial void LogFailed(ILogger logger, LogLevel level, string task, string reason, Exception? exception);
 }
 
 /// <summary>Work that a <see cref="PeriodicService{TJob}"/> repeats while the node runs.</summary>
@@ -65,6 +64,9 @@ internal interface IPeriodicJob
 
     /// <summary>Whether the first run starts with the node, instead of one period later.</summary>
     bool RunsAtStart => false;
+
+    /// <summary>The log event id of a failure. A job overrides it only to keep a released id.</summary>
+    int FailureEvent => 5060;
 
     /// <summary>Does the work once.</summary>
     Task RunAsync(CancellationToken cancellationToken);

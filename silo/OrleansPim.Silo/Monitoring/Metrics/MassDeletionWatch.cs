@@ -14,6 +14,8 @@ internal sealed class MassDeletionWatch(IGrainFactory grains, CommitMeter meter,
 
     public TimeSpan Period => NodeHistory.Interval;
 
+    public int FailureEvent => 5549;
+
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {

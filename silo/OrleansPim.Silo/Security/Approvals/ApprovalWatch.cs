@@ -29,6 +29,8 @@ internal sealed partial class ApprovalWatch : IPeriodicJob
 
     public TimeSpan Period => TimeSpan.FromSeconds(15);
 
+    public int FailureEvent => 5411;
+
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
