@@ -26,7 +26,10 @@ internal static class CheckCommand
         }
         catch (AdministrationException exception) when (exception.Error == AdministrationError.NotFound)
         {
-            throw new CliException(ExitCode.Failed, "Nothing was verified: the process has no production check. Upgrade it to version 0.4.0 or later.");
+            throw new CliException(
+                ExitCode.Failed,
+                "Nothing was verified: this address has no production check. "
+                + "Use the admin port (8081 by default) of a single node or a silo, version 0.4.0 or later.");
         }
     }
 
@@ -35,11 +38,10 @@ internal static class CheckCommand
         foreach (var line in report.Lines)
         {
             printer.Line($"{(line.Result == CheckLineReport.Fail ? "FAIL" : line.Result),-12}{line.Name}: {line.Requirement}");
-            if (line.Step is null)
-                continue;
-            var prefix = line.Result == CheckLineReport.Fail ? "" : "Cannot be verified from here. ";
+            var prefix = line.Result == CheckLineReport.Unverified ? "Cannot be verified from here. " : "";
             printer.Line($"{"",-12}{prefix}{line.Detail}".TrimEnd());
-            printer.Line($"{"",-12}Next step: {line.Step}");
+            if (line.Step is not null)
+                printer.Line($"{"",-12}Next step: {line.Step}");
         }
 
         printer.Line("");

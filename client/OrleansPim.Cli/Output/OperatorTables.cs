@@ -30,7 +30,7 @@ internal static class OperatorTables
         printer.Show(table);
         printer.Hint("The node token also grants the role owner.");
         if (operators.Count(static one => one is { Role: "owner", IsValid: true }) < 2)
-            printer.Hint("Two-person approval is off: one person can do everything. With two owners in this list, high-impact actions need both.");
+            printer.Hint("Two-person approval needs two owners in this list. Without them it is off, except for one day after an owner was revoked.");
     }
 
     public static void PrintPasswords(Printer printer, KnownPasswords known)

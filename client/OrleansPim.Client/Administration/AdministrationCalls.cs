@@ -60,7 +60,7 @@ internal sealed class AdministrationCalls(HttpClient http, string token, string?
                 AdministrationError.Unreachable,
                 exception.InnerException is AuthenticationException distrust
                     ? $"The certificate of the node at {http.BaseAddress} is not trusted: {distrust.Message.TrimEnd('.')}. "
-                        + "If a private CA issued it, specify the CA certificate (pim --ca-file)."
+                        + "If a private CA issued it, specify the CA certificate (pim --ca-file). If the node has no certificate, use http://."
                     : $"No node responds at {http.BaseAddress}: {exception.Message}",
                 exception);
         }

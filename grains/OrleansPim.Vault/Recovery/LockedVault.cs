@@ -23,6 +23,7 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
 
     private readonly ConcurrentDictionary<string, IReadOnlyList<LockedFile>> _names = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, LockedName?> _newest = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _hasUnlocked = new(StringComparer.Ordinal);
     private volatile IReadOnlyList<RecoveryKey> _keys = keys;
 
     /// <summary>Where everything lies.</summary>
@@ -32,6 +33,9 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
 
     /// <summary>The key that locks what is new; <see langword="null"/> for none.</summary>
     public RecoveryKey? Key => _keys is [var first, ..] ? first : null;
+
+    /// <summary>Whether the last listing of the keys or the secrets had a file that can be read without a recovery key.</summary>
+    public bool HasUnlockedSecrets => _hasUnlocked.GetValueOrDefault(KeySheet.Folder) || _hasUnlocked.GetValueOrDefault(ServiceSecrets.Folder);
 
     /// <summary>Whether what other recovery keys lock is left out, in place of a refusal: an operator knows that somebody has forged it, or the seals of the vault say so.</summary>
     public bool IgnoresOtherKeys { get; set; }
@@ -72,6 +76,7 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
         if (newest is not null && FindKey(newest) is null)
             throw Refuse(newest.Name.KeyId, $"{newest.Name}");
         _newest[folder] = newest?.Name;
+        _hasUnlocked[folder] = locked.Count < files.Count;
 
         // What former keys have locked says nothing that the newest does not say.
         var open = locked.Where(file => FindKey(file) is not null).ToLookup(file => file.Name.Name, StringComparer.Ordinal);

@@ -54,6 +54,9 @@ internal sealed partial class VaultKeeper(
     /// <summary>The id of the recovery key that locks its keys and secrets; <see langword="null"/> while nobody asked for one.</summary>
     public string? RecoveryKey => (store as LockedVault)?.Key?.Id;
 
+    /// <inheritdoc cref="LockedVault.HasUnlockedSecrets"/>
+    public bool HasUnlockedSecrets => store is LockedVault { HasUnlockedSecrets: true };
+
     /// <summary>Whether it lies in a folder, and not in a container or a bucket.</summary>
     public bool IsInFolder => node.Vault.IsFolder;
 

@@ -29,6 +29,8 @@ public sealed class CheckCommandTests
         AssertResults(before, "fail", "upgrade", "regions-separate", "garbage-collection", "two-owners", "recovery-key", "tls", "fault-injection");
         AssertResults(before, "pass", "processes", "regions-vote", "lifecycle-rules", "record-authentication", "mtls", "admin-port", "sync-token-key");
 
+        // This backup leaves the secrets unlocked in the vault.
+        (await CommandLine.RunAsync(node, "vault", "run")).Succeeded();
         var key = RecoveryKey.New();
         using var http = node.NewAdministrationClient();
         await new AdministrationClient(http, node.Token).SetRecoveryKeyAsync(new RecoveryKeyReport(key.Id, key.Text), Stop);
@@ -37,9 +39,10 @@ public sealed class CheckCommandTests
             (await CommandLine.RunAsync(node, step)).Succeeded();
 
         var after = await AwaitAsync(() => CommandLine.RunAsync(node, "check", "--json"), "restore-time", "pass");
-        AssertResults(after, "pass", "upgrade", "garbage-collection", "two-owners", "recovery-key", "vault-recent");
+        AssertResults(after, "pass", "upgrade", "garbage-collection", "two-owners", "vault-recent");
         AssertResults(after, "fail", "regions-separate", "vault-separate");
-        AssertResults(after, "unverified", "pruning", "alerts");
+        AssertResults(after, "unverified", "pruning", "alerts", "recovery-key");
+        Assert.Contains("rotate the node token", Line(after, "recovery-key").Step, StringComparison.Ordinal);
         string[] secrets = [key.Text, node.Token, Read(node, "record.key"), Read(node, "sync-token.key")];
         Assert.All(secrets, secret => Assert.DoesNotContain(secret, after.Output, StringComparison.Ordinal));
 

@@ -302,7 +302,8 @@ public sealed class AccountEndingTests : IDisposable
     {
         await LiveAndDeleteAsync();
         Time.Advance(TimeSpan.FromDays(42));
-        var (index, keys) = (await VaultIndex.ReadScopeAsync(_vault.Store, [], IndexScope.Names with { Tips = new VaultTips() }, Stop), await _vault.OpenKeysAsync());
+        var index = await VaultIndex.ReadScopeAsync(_vault.Store, [], IndexScope.Names with { Tips = new VaultTips() }, Stop);
+        var keys = await _vault.OpenKeysAsync();
         keys.AddNew("ann");
         var written = new List<Pack>();
         var sink = new PackSink(_vault.Store, index, keys, Time, written.Add);

@@ -23,10 +23,11 @@ internal abstract record ChecklistLine(string Name, string Requirement, string S
             : CheckLineReport.Unverified;
         var details = found.Where(one => one.Finding!.Result == result).GroupBy(one => one.Finding!.Detail, one => one.Process)
             .Select(same => same.First() is null ? same.Key : $"{string.Join(", ", same)}: {same.Key}");
-        return Report(result, string.Join(' ', details));
+        return Report(result, string.Join(' ', details), found.Find(one => one.Finding!.Result == result).Finding?.Step);
     }
 
-    private CheckLineReport Report(string result, string detail) => new(Name, Requirement, result, detail, result == CheckLineReport.Pass ? null : Step);
+    private CheckLineReport Report(string result, string detail, string? step = null) =>
+        new(Name, Requirement, result, detail, result == CheckLineReport.Pass ? null : step ?? Step);
 }
 
 /// <summary>A line that no process can check, so an operator verifies it by hand.</summary>
@@ -41,6 +42,9 @@ internal sealed record CheckFinding(string Result, string Detail)
 {
     /// <summary>The hash of a value that must be the same in all processes. It is compared, but never reported.</summary>
     public string? Fingerprint { get; init; }
+
+    /// <summary>The next step, where the line's usual one does not fit the cause.</summary>
+    public string? Step { get; init; }
 
     public static CheckFinding Pass(string detail) => new(CheckLineReport.Pass, detail);
 

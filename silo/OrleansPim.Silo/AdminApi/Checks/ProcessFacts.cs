@@ -23,26 +23,29 @@ internal sealed record ProcessFacts(NodeSettings Settings, bool AllowsFaults, st
     }
 
     public CheckFinding? CheckTls() => !Settings.Node.Role.ServesPhones() ? null
-        : Settings.Gateway.Certificate.IsSet ? Pass("It serves HTTPS.")
-        : Settings.Gateway.Proxies.Count > 0 ? Unverified("It serves plain HTTP behind a proxy.")
-        : Fail("It serves plain HTTP, and no proxy is configured.");
+        : Settings.Gateway.Certificate.IsSet ? Pass("The gateway serves HTTPS.")
+        : Settings.Gateway.Proxies.Count > 0 ? Unverified("The gateway serves plain HTTP behind a proxy.") with
+        {
+            Step = "Check that the proxy accepts only HTTPS, and that only the proxy can reach the gateway.",
+        }
+        : Fail("The gateway serves plain HTTP, and no proxy is configured.");
 
     public CheckFinding? CheckMutualTls() => Settings.Node.Role switch
     {
         NodeRole.All => Pass("A single node's Orleans ports listen only on loopback."),
         NodeRole.Vault => null,
-        _ => Settings.UsesClusterTls ? Pass("It has a cluster certificate.") : Fail("It has no cluster certificate."),
+        _ => Settings.UsesClusterTls ? Pass("A cluster certificate is set.") : Fail("No cluster certificate is set."),
     };
 
     public CheckFinding CheckAdminPort() => new Uri(Settings.Administration.Url).IsLoopback
-        ? Pass("It listens only on loopback.")
-        : Unverified($"It listens on the network, {(Settings.Administration.Certificate.IsSet ? "with" : "without")} TLS.");
+        ? Pass("The admin port listens only on loopback.")
+        : Unverified($"The admin port listens on the network, {(Settings.Administration.Certificate.IsSet ? "with" : "without")} TLS.");
 
     // The key has at least 256 random bits, so its hash reveals nothing.
-    public CheckFinding? CheckSyncTokenKey() => SyncTokenKey is null ? null : Pass("It has the same key.") with
+    public CheckFinding? CheckSyncTokenKey() => SyncTokenKey is null ? null : Pass("The key is the same.") with
     {
         Fingerprint = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"pim check\n{SyncTokenKey.Trim()}")), 0, 8),
     };
 
-    public CheckFinding CheckFaults() => AllowsFaults ? Fail("It allows fault injection.") : Pass("It refuses fault injection.");
+    public CheckFinding CheckFaults() => AllowsFaults ? Fail("Pim:Faults:Allowed is set.") : Pass("Pim:Faults:Allowed is not set.");
 }

@@ -93,7 +93,8 @@ internal sealed class ProductionCheck(IServiceProvider node)
     [
         ProcessFindings.For<ProcessFacts>(null, EvaluateProcess(node)),
         ProcessFindings.For<VaultFacts>(
-            null, _settings.KeepsVault ? Checklist.Evaluate(VaultFacts.Read(node)) : null, Fail("The node keeps no vault: Pim:Vault:Enabled is false.")),
+            null, _settings.KeepsVault ? Checklist.Evaluate(VaultFacts.Read(node)) : null,
+            Fail("The node keeps no vault.") with { Step = "Remove the setting Pim:Vault:Enabled=false, and restart the node." }),
     ]);
 
     private async Task<(CheckFinding, List<ProcessFindings>)> CheckClusterAsync(RegionsReport status, CancellationToken cancellationToken)
@@ -105,7 +106,7 @@ internal sealed class ProductionCheck(IServiceProvider node)
             : "The vault process does not respond, or its version is older than 0.4.0.";
         var (processes, findings) = EvaluateList(status, await ListAsync(cancellationToken), problem);
         findings.Add(ProcessFindings.For<VaultFacts>(null, vault, problem is null ? null : Unverified(problem)));
-        findings.Add(ProcessFindings.For<ProcessFacts>("the vault process", vault, problem is null ? null : Unverified("It has not reported.")));
+        findings.Add(ProcessFindings.For<ProcessFacts>("the vault process", vault, problem is null ? null : Unverified("No report arrived.")));
         return (processes, findings);
     }
 

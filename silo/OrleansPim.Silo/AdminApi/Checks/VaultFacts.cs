@@ -23,6 +23,9 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
     /// <summary>The runtime derives this limit from a container's memory limit too.</summary>
     public bool HasHeapLimit { get; init; } = GC.GetConfigurationVariables().GetValueOrDefault("GCHeapHardLimit") is not 0L;
 
+    /// <inheritdoc cref="VaultKeeper.HasUnlockedSecrets"/>
+    public bool HasUnlockedSecrets { get; init; }
+
     // The limit of the alert PimVaultNotVerified, in seconds.
     private double VerificationDeadline => (1.1 * Vault.SecondsOfVerificationInterval) + (2 * Settings.Vault.Interval.TotalSeconds);
 
@@ -30,7 +33,10 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
     {
         var (keeper, view) = (node.GetRequiredService<VaultKeeper>(), node.GetRequiredService<StatusReader>().Read());
         var state = keeper.State;
-        return new VaultFacts(node.GetRequiredService<NodeSettings>(), VaultReporter.Describe(keeper, state), Adviser.Judge(view), view.Now - state.OldestPack);
+        return new VaultFacts(node.GetRequiredService<NodeSettings>(), VaultReporter.Describe(keeper, state), Adviser.Judge(view), view.Now - state.OldestPack)
+        {
+            HasUnlockedSecrets = keeper.HasUnlockedSecrets,
+        };
     }
 
     public CheckFinding CheckBackup()
@@ -58,8 +64,13 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
         return StorageLocation.CheckPairs(others.Select(other => (vault, other)));
     }
 
-    public CheckFinding CheckRecoveryKey() => Vault.RecoveryKey is null ? Fail("The vault's files are enough to decrypt the backups.")
+    public CheckFinding CheckRecoveryKey() => Vault.RecoveryKey is null ? Fail("No recovery key is set, so anyone who can read the vault can decrypt it.")
         : Vault.CompleteAt is null ? Unverified("A key is set, but no backup run has completed since the process started.")
+        : HasUnlockedSecrets ? Unverified("Files from before the key was set are still unlocked. They contain subscribers' keys or the service's secrets.") with
+        {
+            Step = "If others could read the vault, rotate the node token, the integrity key and the sync token key (docs/security.md). "
+                + "pim vault prune deletes the files once the key is 35 days old.",
+        }
         : Pass("The vault is locked.");
 
     public CheckFinding CheckRestoreTime()
