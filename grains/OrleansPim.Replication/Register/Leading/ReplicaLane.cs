@@ -31,6 +31,7 @@ internal sealed class ReplicaLane
     private LaneTarget? _delivered;
     private LaneState _state;
     private Lag _lag;
+    private int _queuedIndex;
     private Task _loop = Task.CompletedTask;
 
     public ReplicaLane(Leadership leadership, RegisterContext context, int index, Task<ReplicaAnswer> firstAnswer)
@@ -65,7 +66,7 @@ internal sealed class ReplicaLane
     }
 
     // Whether the register needs a check, but does not count as under-replicated. There are two cases:
-    // 1. The store has a new incarnation. This lane can no longer deliver, and the rebuild supplies the value.
+    // 1. The store has a new incarnation. This lane can no longer deliver. The rebuild supplies the value, or else the check does.
     // 2. The replica lacks only a value that the fenced leader did not get chosen. That value was not acknowledged, and the next leader overwrites it.
     private bool IsSuperseded => !IsSameIncarnation || (_leadership.IsFenced && _leadership.ChosenIndex <= (Volatile.Read(ref _delivered)?.Index ?? 0));
 
@@ -231,8 +232,19 @@ internal sealed class ReplicaLane
             Region.MissWrite(_context.Name.Key, _context.Clock.Timestamp);
         else if (!IsSuperseded)
             Region.Figures.Missed.Add(_context.Name.Key, _context.Clock.Timestamp);
+        else if (!IsSameIncarnation)
+            QueueCheck();
         if (_lag != Lag.Failed)
             _lag = step is LaneStep.Unavailable ? Lag.Failed : Lag.Hole;
+    }
+
+    // Once for each chosen value, not for each retry. A write that was in flight during the rebuild may be chosen after the rebuild and its comparison.
+    private void QueueCheck()
+    {
+        var chosen = _leadership.ChosenIndex;
+        if (chosen > _queuedIndex)
+            Region.Repairs.Add(_context.Name.Key);
+        _queuedIndex = chosen;
     }
 
     private void ClearLag()
