@@ -100,7 +100,7 @@ public sealed class AzureReplacementTests : IAsyncLifetime
 
         Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
         _s3 = await S3Process.StartNewAsync(Stop);
-        await _s3.CreateBucketAsync(S3Settings.Bucket, Stop);
+        await _s3.CreateWritableBucketAsync(S3Settings.Bucket, Stop);
     }
 
     private IEnumerable<(string Name, string Value)> Before() =>

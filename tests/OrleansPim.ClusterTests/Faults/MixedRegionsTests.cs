@@ -27,7 +27,7 @@ public sealed class MixedRegionsTests : IAsyncLifetime
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);
         Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
         _s3 = await S3Process.StartNewAsync(Stop);
-        await _s3.CreateBucketAsync(S3Settings.Bucket, Stop);
+        await _s3.CreateWritableBucketAsync(S3Settings.Bucket, Stop);
         _azurite = await AzuriteProcess.StartNewAsync(Stop);
         _container = new BlobContainerClient(_azurite.ConnectionString, "region");
         await _container.CreateAsync(cancellationToken: Stop);

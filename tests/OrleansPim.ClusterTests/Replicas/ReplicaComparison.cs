@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Witness;
@@ -11,10 +12,13 @@ internal static class ReplicaComparison
     // A store's own: they say who the store is, and what it has seen of the others.
     private static readonly string[] OwnKeys = [StoreMarker.Key.Value, WitnessRecord.Key.Value];
 
+    // A running scrub rewrites it between the reads of two regions. It holds only hints, so a replica that misses a write is not repaired.
+    private static readonly string ScrubProgress = MissedWrites.ScrubProgress.Value;
+
     /// <summary>Every difference, in words; empty when all regions hold the same.</summary>
     public static IReadOnlyList<string> Differences(IReadOnlyList<RegionCopy> copies)
     {
-        var keys = copies.SelectMany(copy => copy.Blobs.Keys).Where(key => !IsOwn(key)).Distinct().Order(StringComparer.Ordinal);
+        var keys = copies.SelectMany(copy => copy.Blobs.Keys).Where(key => !IsOwn(key) && key != ScrubProgress).Distinct().Order(StringComparer.Ordinal);
         return [.. keys.Select(key => Difference(key, copies)).OfType<string>()];
     }
 

@@ -16,7 +16,7 @@ public sealed class PrunedBucketTests
         Assert.SkipWhen(S3Program.SeaweedFs.Path is null, S3Program.SeaweedFs.Missing);
         using var clock = FakeClock.Require("-100d");
         await using var server = await S3Process.StartNewAsync(Stop);
-        await server.CreateBucketAsync("vault", Stop);
+        await server.CreateWritableBucketAsync("vault", Stop);
         await using var node = new NodeProcess([
             .. clock.Settings, ("Pim__Vault__Retention", "30.00:00:00"), ("Pim__Vault__S3__Bucket", "vault"), ("Pim__Vault__S3__Endpoint", server.Endpoint),
             ("Pim__Vault__S3__AccessKey", S3Process.AccessKey), ("Pim__Vault__S3__SecretKey", S3Process.SecretKey),
