@@ -37,7 +37,7 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
     }
 
     /// <summary>Runs only the vault, under a heap limit: the first backup, and two starts with ten times the packs.</summary>
-    /// <remarks>It uses the workstation collector, as the vault process must: the server collector fills the limit, and then refuses large arrays.</remarks>
+    /// <remarks>It sets the two variables that docs/capacity-planning.md requires of the vault process under a memory limit.</remarks>
     /// <exception cref="InvalidOperationException">A backup or a restore test failed.</exception>
     public static async Task RunVaultAsync(int size, CancellationToken cancellationToken)
     {
@@ -52,7 +52,9 @@ internal sealed class ScaleBenchmark(BenchmarkNode node, CancellationToken cance
 
         async Task MeasureAsync(string what)
         {
-            await node.RestartAsync(cancellationToken, ("Pim__Vault__Path", vault), ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"));
+            await node.RestartAsync(
+                cancellationToken, ("Pim__Vault__Path", vault), ("DOTNET_GCHeapHardLimit", $"{HeapLimit:x}"), ("DOTNET_gcServer", "0"),
+                ("DOTNET_GCLOHThreshold", "14C08"));
             await benchmark.MeasureAsync(what, size, size, ["vault", "run"], isCold: false);
             await benchmark.MeasureAsync("  then another run", size, size, ["vault", "run"], isCold: false);
             await benchmark.CheckVaultAsync(vault, size);

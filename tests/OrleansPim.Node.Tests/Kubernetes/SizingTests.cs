@@ -57,6 +57,7 @@ public sealed class SizingTests
         Assert.Contains("256 MiB plus 4 KiB for each subscriber", Repository.Read(Planning), StringComparison.Ordinal);
         Assert.InRange(request, planned, 2 * planned);
         Assert.Equal("0", PodSettings.Of("orleanspim-vault")["DOTNET_gcServer"]);
+        Assert.Equal("14C08", PodSettings.Of("orleanspim-vault")["DOTNET_GCLOHThreshold"]);
     }
 
     [Theory, InlineData("orleanspim-vault-restore"), InlineData("orleanspim-vault-pruner")]
