@@ -10,10 +10,17 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <summary>Goal: a silo that dies, hangs or is replaced costs seconds and no change. Method: real processes under load, on Azurite.</summary>
 [Collection(AzuriteClusterCollection.Name)]
 [Trait("Category", "Fault")]
-public sealed class SiloFaultTests(AzuriteCluster cluster)
+public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
 {
     private const int Subscribers = 9;
     private const int Warm = 60;
+
+    /// <summary>Adds the logs of the cluster to the output of a test that failed.</summary>
+    public void Dispose()
+    {
+        if (TestContext.Current.TestState?.Result == TestResult.Failed)
+            TestContext.Current.TestOutputHelper?.WriteLine(cluster.Processes.ToString());
+    }
 
     [Fact]
     [Trait("Category", "Slow")]
