@@ -128,7 +128,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         if (await _prunings.HasNewAsync(_keys.Seals, cancellationToken) || !Index.Tips.IsExact || await IsOldestGoneAsync(cancellationToken)
             || (_isWriteUncertain && await HasUnseenPackAsync(cancellationToken)))
         {
-            await RenewAsync(cancellationToken);
+            await RecheckAndRenewAsync(cancellationToken);
         }
 
         _isWriteUncertain = false;
@@ -167,6 +167,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async Task<bool> VerifyAsync(CancellationToken cancellationToken)
     {
+        await RecheckAsync(cancellationToken);
         await _round.GoOnAsync(Index, Pace, cancellationToken);
 
         // A pack that is back may contradict what was backed up without it.
@@ -235,7 +236,7 @@ internal sealed class VaultWriter : IAsyncDisposable
 
         // The next run looks only for packs that are newer than the one written here.
         if (_isWriteUncertain && await HasUnseenPackAsync(cancellationToken))
-            await RenewAsync(cancellationToken);
+            await RecheckAndRenewAsync(cancellationToken);
         var sink = NewSink();
         var intake = new LedgerIntake(ReadOnlyRegions.Of(_settings), Index.Tips.Of(ledger), sink) { RetakesContent = Index.Damaged.Count > 0 };
         await intake.AcceptAsync(reason, cancellationToken);
@@ -292,6 +293,15 @@ internal sealed class VaultWriter : IAsyncDisposable
         {
             return true;
         }
+    }
+
+    // An earlier failure to read a pack may be over. Excluding an intact pack would move the tips back, and a fork behind them would be stored as history.
+    private Task RecheckAsync(CancellationToken cancellationToken) => _round.RecheckAsync(except: _excluded, Pace, cancellationToken);
+
+    private async Task RecheckAndRenewAsync(CancellationToken cancellationToken)
+    {
+        await RecheckAsync(cancellationToken);
+        await RenewAsync(cancellationToken);
     }
 
     // What is missing then is taken again.

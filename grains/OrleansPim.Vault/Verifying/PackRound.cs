@@ -38,7 +38,7 @@ internal sealed class PackRound
     private PackRound(IVaultStore store, TimeProvider time, VerificationNote note) => (_store, _time, _reader, _note) =
         (store, time, new(new CheckedReads(store, maximumUnreadable: int.MaxValue)), note);
 
-    /// <summary>The packs that were found damaged, in the order of discovery. Only <see cref="RetryAsync"/> removes any.</summary>
+    /// <summary>The packs that were found damaged, in the order of discovery. Only a retry or a recheck removes any.</summary>
     public IReadOnlyList<DamagedPackException> Damaged => _damaged;
 
     /// <summary>Resumes the stored round. Packs that it found damaged are read again, because an operator may have put them back.</summary>
@@ -160,6 +160,29 @@ internal sealed class PackRound
 
         _damaged.RemoveAll(damage => intact.Contains(damage.Pack));
         return (intact, hasMore);
+    }
+
+    /// <summary>Reads the packs that were found unreadable again, and removes the intact ones from <see cref="Damaged"/>.</summary>
+    /// <param name="except">The names of packs that are not read.</param>
+    /// <param name="pace">Its <see cref="VerificationPace.Pause"/> ends the recheck.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async Task RecheckAsync(IReadOnlySet<string> except, VerificationPace pace, CancellationToken cancellationToken)
+    {
+        foreach (var damage in _damaged.FindAll(damage => damage.IsUnreadable && !except.Contains(damage.Pack)))
+        {
+            if (pace.Pause.IsCancellationRequested || !PackName.TryParse(damage.Pack, out var name))
+                continue;
+            try
+            {
+                await _reader.VerifyAsync(new Pack(name, damage.Length, PackFooter.Omitted), cancellationToken);
+                _damaged.Remove(damage);
+            }
+            catch (DamagedPackException)
+            {
+                // The finding stands.
+            }
+        }
     }
 
     /// <summary>Reads one pack out of turn, and adds it to <see cref="Damaged"/> if it is.</summary>

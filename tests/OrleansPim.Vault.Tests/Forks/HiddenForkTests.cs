@@ -39,6 +39,42 @@ public sealed class HiddenForkTests : IDisposable
         Assert.Empty(writer.Index.Damaged);
     });
 
+    /// <summary>Without that pack, the ledger would seem to continue the vault, and its entries would be stored as history.</summary>
+    [Theory, InlineData("verification"), InlineData("backup"), InlineData("acceptance")]
+    public Task A_pack_that_was_unreadable_only_during_a_restore_test_hides_no_fork(string renewedBy) => GrainScheduler.RunAsync(async () =>
+    {
+        var later = await RollBackAfterAsync(ann => ann.KeepAsync());
+        var lastPack = (await _vault.ReadIndexAsync()).Newest!.Name.Path;
+        var store = new WatchedVault(_vault.Store);
+        await using var writer = await VaultWriter.OpenAsync(later.World.Ledger.Settings, store, VaultSample.Deployment, Stop);
+        await writer.RunAsync(NoSecrets, Stop);
+        Assert.Equal(["ann"], writer.Forked);
+        store.IsUnreadable = name => name == lastPack;
+        Assert.NotEmpty((await writer.RehearseAsync(TimeSpan.FromDays(14), Stop)).Differing);
+        store.IsUnreadable = _ => false;
+
+        if (renewedBy == "verification")
+        {
+            await writer.VerifyAsync(Stop);
+        }
+        else
+        {
+            // After a lost response, the next backup or acceptance reads the index again.
+            await later.ChangeAsync("eve");
+            await _cluster.DriveAsync(later.World.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+            store.LosesResponse = name => name.StartsWith($"{PackName.Folder}/", StringComparison.Ordinal);
+            await Assert.ThrowsAsync<VaultUnavailableException>(() => writer.RunAsync(NoSecrets, Stop));
+            store.LosesResponse = _ => false;
+        }
+
+        if (renewedBy == "acceptance")
+            Assert.True(await writer.AcceptAsync(new LedgerId("ann"), "rolled back", Stop));
+        await writer.RunAsync(NoSecrets, Stop);
+
+        Assert.Equal(renewedBy == "acceptance" ? [] : ["ann"], writer.Forked);
+        Assert.Empty(writer.Index.Damaged);
+    });
+
     /// <summary>A second vault process stored the whole history in one piece, which begins before the tip.</summary>
     [Fact]
     public Task Entries_that_overlap_the_tip_reveal_a_fork() => GrainScheduler.RunAsync(async () =>

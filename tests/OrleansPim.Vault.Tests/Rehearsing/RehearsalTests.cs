@@ -9,6 +9,7 @@ using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Grains.State;
 using OrleansPim.Tests.Grains.Subscribers;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Rehearsing;
 using OrleansPim.Vault.Seals;
@@ -94,6 +95,26 @@ public sealed class RehearsalTests : IDisposable
         Assert.Contains("is missing the changes 1 to 2", rotten.Differing["ann"], StringComparison.Ordinal);
         Assert.True(mended.Differing.Count == 0, string.Concat(mended.Differing.Values));
         Assert.Equal("ann", mended.Last);
+    });
+
+    [Theory, InlineData(true), InlineData(false)]
+    public Task A_pack_that_a_test_could_not_read_is_backed_up_again_only_if_it_still_fails(bool stillFails) => GrainScheduler.RunAsync(async () =>
+    {
+        await _ann.World.ProvisionAsync();
+        await _ann.ChangeAsync("bob");
+        await _kept.RunAsync();
+        var (pack, store) = ((await _vault.ReadIndexAsync()).Newest!.Name.Path, new WatchedVault(_vault.Store));
+        await using var writer = await VaultWriter.OpenAsync(_ann.World.Ledger.Settings, store, VaultSample.Deployment, Stop);
+        store.IsUnreadable = name => name == pack;
+        Assert.NotEmpty((await writer.RehearseAsync(Interval, Stop)).Differing);
+        store.IsUnreadable = name => stillFails && name == pack;
+        _cluster.Time.Advance(Interval);
+
+        Assert.Equal(stillFails, await writer.VerifyAsync(Stop));
+        await writer.RunAsync(new Dictionary<string, byte[]>(), Stop);
+
+        Assert.Equal(stillFails ? 2 : 1, (await _vault.ReadIndexAsync()).Packs.Count);
+        Assert.Empty((await writer.RehearseAsync(Interval, Stop)).Differing);
     });
 
     [Fact]
