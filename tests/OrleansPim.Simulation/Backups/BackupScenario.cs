@@ -51,7 +51,8 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
         }
 
         // A run may have a copy of a state whose pack is damaged.
-        var written = world.HarmsPacks ? await (await PackReplay.OpenAsync(world.Archive)).ReplayAsync(account.Ledger) : replay;
+        var archive = world.HarmsPacks ? await PackReplay.OpenAsync(world.Archive) : null;
+        var written = archive is null ? replay : await archive.ReplayAsync(account.Ledger);
         var isOverruled = !isInPacks && (isForked || replay.Chain.Sequence > chain.Sequence);
         return new RestoredAccount(account, chain, state)
         {
@@ -60,6 +61,7 @@ internal sealed class BackupScenario(ulong seed, bool isTraced) : Scenario(new R
             Undamaged = written is { Lost.Count: 0, Chain.Sequence: > 0 } && (written.Chain != chain || isOverruled) ? written : null,
             Beginning = Math.Max(replay.Beginning?.Chain.Sequence ?? 0, written.Beginning?.Chain.Sequence ?? 0),
             IsInPacks = isInPacks && content.IsSupersetOf(state?.Chunks() ?? []),
+            HasLostEnd = state is { Stored.Deletion: not null, ItemCount: 0 } && archive?.Of(account.Ledger) is { IsEnded: true } ended && ended.Tip == chain,
             IsDisputed = account.WasReplaced && replay.Beginning?.Chain != history.Tip && !chains.Contains(history.Tip),
         };
     }

@@ -47,6 +47,12 @@ internal sealed class RestoreCheck(BackupWorld world, VaultProcess process, Rest
             throw new Violation("resurrection", $"{_id} was erased, and is back after the restore.");
         if (account.State is null)
             return;
+        if (ledger is null && account.HasLostEnd)
+        {
+            world.Reach("a cache has the end that damaged packs lack");
+            return;
+        }
+
         if (ledger is null)
             throw new Violation("restore", $"{_id} is unknown after the restore.");
         await CheckStateAsync(subscriber, ledger, account.Chain, account.State);

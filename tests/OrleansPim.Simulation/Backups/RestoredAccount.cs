@@ -18,6 +18,12 @@ internal sealed record RestoredAccount(Account Account, EntryChain Chain, Subscr
     /// <summary>Whether the packs held two histories before the disaster, so that a new vault process would have reported a fork then too.</summary>
     public bool IsDisputed { get; init; }
 
+    /// <summary>
+    /// Whether the account is deleted and empty, and was erased at exactly <see cref="Chain"/> by a pack that is harmed now. A run or base may still have that
+    /// end, and the restore must then leave the account out.
+    /// </summary>
+    public bool HasLostEnd { get; init; }
+
     /// <summary>The entry after which the restored history has to begin at the latest.</summary>
     public long Beginning { get; init; }
 

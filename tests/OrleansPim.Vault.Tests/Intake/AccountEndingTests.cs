@@ -13,6 +13,8 @@ using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Pruning;
+using OrleansPim.Vault.Runs;
+using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Intake;
 
@@ -294,6 +296,25 @@ public sealed class AccountEndingTests : IDisposable
         await regions.RunAsync();
 
         Assert.True(regions.Lacks.Count == 0, string.Join(' ', regions.Lacks));
+    });
+
+    /// <summary>The packs alone would bring back the deleted account, with the history that was to be erased.</summary>
+    [Fact]
+    public Task An_account_stays_erased_if_only_a_run_still_has_its_end() => GrainScheduler.RunAsync(async () =>
+    {
+        await LiveAndDeleteAsync();
+        await PassAsync(days: 42);
+        await new RunMerger(_vault.Store, ScratchSpace.In(), Time).RunAsync(Stop);
+        var end = (await _vault.ReadIndexAsync()).Packs.Single(pack => pack.Footer.Pieces is [{ Kind: PieceKind.Ended }]);
+        var path = Path.Combine(_vault.Root, end.Name.Path);
+        await File.WriteAllBytesAsync(path, new byte[end.Length], Stop);
+        Assert.True((await _vault.ReadIndexAsync()).Subscribers["ann"].HasData);
+
+        var regions = new RestoredRegions(_vault.Store);
+        var ann = await regions.RunAsync();
+
+        Assert.Null(await regions.Cluster.DriveAsync(ann.World.Ledger.TryOpenAsync(Stop).AsTask()));
+        Assert.Empty(regions.Lacks);
     });
 
     /// <summary>An account with one ended key counts as ended, so after a crash between two packs its other key would never be erased.</summary>
