@@ -4,7 +4,6 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
-using OrleansPim.Replication.Register.Acquiring;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Rebuild;
@@ -21,6 +20,8 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
 
     // Of the registers: what the regions do not answer together, whoever of them fails.
     private readonly Patience _patience = new();
+
+    private readonly UndecidableRegisters _undecidable = new(target, regions, context);
 
     // Asked last, or each blob would take another replica timeout.
     private readonly ConcurrentDictionary<Region, bool> _silent = [];
@@ -146,37 +147,16 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     public RegisterRecord NewBlank(RegisterName name) =>
         new(name, regions.ConfigurationId, Incarnation, Ballot.Zero.Next(new ProposerId(context.Ids.NextId())), AcceptedAt.Nothing, Guid.Empty, default);
 
-    // A register may be undecidable while its regions answer: damage in one of them, and the store that is rebuilt knew the rest. That is the fault of this
-    // register, and everybody else's must not wait for it. Nobody may ever take what is put here for a place where nothing was (rule V2e).
+    // One undecidable register must not delay all others. The mark keeps anyone from reading its place as absent (rule V2e).
     private async Task<RegisterRecord?> FindUndecidedAsync(RegisterName name, Blob observed, RegisterRecord? there, CancellationToken cancellationToken)
     {
-        if (BlobCatalog.MethodOf(name.Key) != RepairMethod.Register)
-            return null;
-        var others = regions.Regions.Where(region => region != target).ToList();
-        var answers = await Task.WhenAll(others.Select(
-            region => ReplicaReader.ReadAsync(region, name, regions.ConfigurationId, context.Clock, cancellationToken)));
-        var remembered = answers.Where((_, index) => !others[index].Standing.IsForgetful).ToList();
-        var isItsOwnFault = remembered.Exists(static answer => answer.Kind is AnswerKind.Damaged or AnswerKind.Foreign or AnswerKind.Undecided)
-            || AwaitsRehydration(remembered);
-
-        // What nobody here can read in several regions was not damaged: it is this process that lacks a key, or is too old.
-        if (!isItsOwnFault || answers.Count(answer => answer.IsForOthers) > 1)
-            return null;
-
-        // The failure was transient: with this store as one more fault, the regions decide the register (rule V2b). The mark would prevent that for good.
-        var own = new ReplicaAnswer(AnswerKind.Damaged, null, observed.Version, "is being rebuilt");
-        if (new Votes([.. answers, own], regions.Quorum).Acquire is AcquireDecision.Finish)
+        if (await _undecidable.ConfirmAsync(name, cancellationToken) is not { } answers)
             return null;
 
         // The store may have kept an older copy of its own, which is written over now.
         RegisterRecordCodec.TryRead(observed.Content, name, target.Seals, out var former);
         return RegisterRemains.Keep(there ?? NewBlank(name), RegisterRemains.FindNewest(answers.Select(answer => answer.Record).Append(former)));
     }
-
-    // Only if the others will be a quorum of records once rehydrated: with fewer, the undecided mark would need an operator to accept a loss.
-    private bool AwaitsRehydration(List<ReplicaAnswer> answers) =>
-        answers.Exists(static answer => answer.IsArchived)
-        && answers.Count(static answer => answer.IsArchived || answer.Kind == AnswerKind.Record) >= regions.Quorum.Size;
 
     // The others have just said that nothing was ever chosen, so the place was empty after all.
     private async Task DecideBlankAsync(RegisterName name, CancellationToken cancellationToken)

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Regions;
 
@@ -13,40 +15,85 @@ public sealed class DecidableRegisterTests
 
     private static readonly CancellationToken Stop = CancellationToken.None;
 
-    /// <summary>Subscriber seed 79. With one lagging replica, the undecided mark put the subscriber on hold until an operator accepted a loss.</summary>
-    [Theory, InlineData(Patience.MaximumTries), InlineData(Patience.MaximumTries + 1)]
+    private readonly SimulatedCluster _cluster = new(5, seed: 79, isFormed: false);
+    private readonly HookedRegionStore _failing;
+    private readonly RegionSet _regions;
+    private readonly RegionSupervisor _supervisor;
+
+    public DecidableRegisterTests()
+    {
+        _failing = new HookedRegionStore(_cluster.Faults[0]);
+        _regions = _cluster.NewProcess(_cluster.Seals, index => index == 0 ? _failing : _cluster.Faults[index]);
+        _supervisor = new RegionSupervisor(_regions, _cluster.Ids, _cluster.Time, _cluster.Options, new SupervisorOptions(), NullLogger.Instance);
+    }
+
+    /// <summary>Seeds 79 and 10139. With one lagging replica, the undecided mark put the subscriber on hold until an operator accepted a loss.</summary>
+    [Theory, InlineData(Patience.MaximumTries), InlineData(Patience.MaximumTries + 1), InlineData(Patience.MaximumTries + 2)]
+    [InlineData(3 * Patience.MaximumTries)]
     public async Task Transient_failure_beside_a_damaged_record_does_not_leave_the_register_undecided(int failedReads)
     {
-        var cluster = new SimulatedCluster(5, seed: 79, isFormed: false);
-        var lagging = new HookedRegionStore(cluster.Faults[0]);
-        var regions = cluster.NewProcess(cluster.Seals, index => index == 0 ? lagging : cluster.Faults[index]);
-        var supervisor = new RegionSupervisor(regions, cluster.Ids, cluster.Time, cluster.Options, new SupervisorOptions(), NullLogger.Instance);
-        await cluster.DriveAsync(supervisor.FormAsync(Stop));
-        cluster.Faults[0].DropsWrites = true;
-        await using (var writer = cluster.NewRegister(Head, regions))
+        await DamageAndWipeAsync(isLagging: true, Head);
+        var reads = 0;
+        FailReads(key => key == Head && ++reads <= failedReads);
+
+        await RebuildAsync();
+
+        Assert.Equal("v1"u8.ToArray(), await ReadAsync(Head));
+    }
+
+    [Fact]
+    public async Task Rebuild_waits_once_for_a_region_that_keeps_failing_and_the_registers_are_readable_when_it_responds()
+    {
+        string[] heads = [Head, "heads/bob", "heads/eve"];
+        await DamageAndWipeAsync(isLagging: false, heads);
+        FailReads(heads.Contains);
+        var began = _cluster.Time.GetTimestamp();
+
+        await RebuildAsync();
+
+        Assert.InRange(_cluster.Time.GetElapsedTime(began), UndecidableRegisters.MaximumWait, 2 * UndecidableRegisters.MaximumWait);
+        FailReads(_ => false);
+        foreach (var head in heads)
+            Assert.Equal("v1"u8.ToArray(), await ReadAsync(head));
+    }
+
+    // Region 2 gets damaged records and region 4 is wiped. Region 0, whose reads the tests fail, may have missed the value.
+    private async Task DamageAndWipeAsync(bool isLagging, params string[] heads)
+    {
+        await _cluster.DriveAsync(_supervisor.FormAsync(Stop));
+        _cluster.Faults[0].DropsWrites = isLagging;
+        foreach (var head in heads)
         {
-            await cluster.DriveAsync(writer.AcquireAsync(Stop).AsTask());
-            await cluster.DriveAsync(writer.WriteAsync("v1"u8.ToArray(), cluster.Ids.NextId(), Stop).AsTask());
-            await cluster.DriveAsync(writer.FlushAsync(TimeSpan.FromSeconds(1)).AsTask());
+            await using var writer = _cluster.NewRegister(head, _regions);
+            await _cluster.DriveAsync(writer.AcquireAsync(Stop).AsTask());
+            await _cluster.DriveAsync(writer.WriteAsync("v1"u8.ToArray(), _cluster.Ids.NextId(), Stop).AsTask());
+            await _cluster.DriveAsync(writer.FlushAsync(TimeSpan.FromSeconds(1)).AsTask());
+            _cluster.Stores[2].Damage(new BlobKey(head), static bytes => bytes[..^1]);
         }
 
-        cluster.Faults[0].DropsWrites = false;
-        cluster.Stores[2].Damage(new BlobKey(Head), static bytes => bytes[..^1]);
-        cluster.Wipe(4);
-        var reads = 0;
-        lagging.BeforeRead = key => key.Value == Head && ++reads <= failedReads
-            ? throw new RegionUnavailableException(RegionFailure.Unreachable, "The connection was reset.")
-            : Task.CompletedTask;
+        _cluster.Faults[0].DropsWrites = false;
+        _cluster.Wipe(4);
+    }
 
-        // Each inspection resumes an interrupted rebuild.
+    private void FailReads(Func<string, bool> fails) => _failing.BeforeRead = key => fails(key.Value)
+        ? throw new RegionUnavailableException(RegionFailure.Unreachable, "The connection was reset.")
+        : Task.CompletedTask;
+
+    // Each inspection resumes an interrupted rebuild.
+    private async Task RebuildAsync()
+    {
         for (var inspection = 0; inspection < 5; inspection++)
         {
-            await cluster.DriveAsync(supervisor.InspectAsync(Stop));
-            await cluster.DriveAsync(supervisor.WaitForRebuildAsync());
+            await _cluster.DriveAsync(_supervisor.InspectAsync(Stop));
+            await _cluster.DriveAsync(_supervisor.WaitForRebuildAsync());
         }
 
-        Assert.True(regions.Regions[4].Standing.HasVote);
-        await using var reader = cluster.NewRegister(Head, regions);
-        Assert.Equal("v1"u8.ToArray(), (await cluster.DriveAsync(reader.ReadAsync(Stop).AsTask()))!.Payload.ToArray());
+        Assert.True(_regions.Regions[4].Standing.HasVote);
+    }
+
+    private async Task<byte[]> ReadAsync(string head)
+    {
+        await using var reader = _cluster.NewRegister(head, _regions);
+        return (await _cluster.DriveAsync(reader.ReadAsync(Stop).AsTask()))!.Payload.ToArray();
     }
 }

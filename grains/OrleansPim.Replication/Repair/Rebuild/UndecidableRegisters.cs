@@ -1,0 +1,75 @@
+using System.Collections.Concurrent;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Register.Acquiring;
+
+namespace OrleansPim.Replication.Repair.Rebuild;
+
+/// <summary>Determines whether a rebuild may mark a register undecided (rule V2e), or must try it again.</summary>
+/// <param name="target">The region that is being rebuilt.</param>
+/// <param name="regions">All regions, including that one.</param>
+/// <param name="context">The clock.</param>
+/// <remarks>
+/// Both results are safe. A needless mark costs availability: it rules out V2b, so a register without a quorum of records then needs an operator. A missing
+/// mark costs redundancy, because the rebuild cannot finish. This type is thread-safe.
+/// </remarks>
+internal sealed class UndecidableRegisters(Region target, RegionSet regions, RepairContext context)
+{
+    /// <summary>How long a rebuild waits for a region whose response would make a register decidable. It waits once for each outage.</summary>
+    public static readonly TimeSpan MaximumWait = TimeSpan.FromMinutes(5);
+
+    private readonly Region[] _others = [.. regions.Regions.Where(region => region != target)];
+    private readonly ConcurrentDictionary<Region, Silence> _outages = [];
+
+    /// <summary>Reads the other replicas of a register that could not be repaired.</summary>
+    /// <returns>Their responses if the register is undecidable; <see langword="null"/> if the repair must be tried again.</returns>
+    public async Task<ReplicaAnswer[]?> ConfirmAsync(RegisterName name, CancellationToken cancellationToken)
+    {
+        if (BlobCatalog.MethodOf(name.Key) != RepairMethod.Register)
+            return null;
+        while (true)
+        {
+            var answers = await Task.WhenAll(_others.Select(
+                region => ReplicaReader.ReadAsync(region, name, regions.ConfigurationId, context.Clock, cancellationToken)));
+            var expected = answers.Zip(_others, ExpectedResponse).ToArray();
+
+            // Records that this process cannot read in several regions are not damaged: the process lacks a key or is too old.
+            if (!IsDefective(answers) || answers.Count(answer => answer.IsForOthers) > 1 || IsDecidable(answers))
+                return null;
+            if (!IsDecidable(expected))
+                return answers;
+            await context.Clock.DelayAsync(context.Clock.ReplicaTimeout, cancellationToken);
+        }
+    }
+
+    // Whether the cause is in this register's replicas. Other causes, such as an outage, affect all registers.
+    private bool IsDefective(ReplicaAnswer[] answers)
+    {
+        var trusted = answers.Where((_, index) => !_others[index].Standing.IsForgetful).ToList();
+        return trusted.Exists(static answer => answer.Kind is AnswerKind.Damaged or AnswerKind.Foreign or AnswerKind.Undecided) || AwaitsRehydration(trusted);
+    }
+
+    // Only if the others will be a quorum of records once rehydrated: with fewer, the undecided mark would need an operator to accept a loss.
+    private bool AwaitsRehydration(List<ReplicaAnswer> answers) =>
+        answers.Exists(static answer => answer.IsArchived)
+        && answers.Count(static answer => answer.IsArchived || answer.Kind == AnswerKind.Record) >= regions.Quorum.Size;
+
+    // The target counts as one more damaged replica.
+    private bool IsDecidable(ReplicaAnswer[] others) =>
+        new Votes([.. others, new ReplicaAnswer(AnswerKind.Damaged, null, null, "is being rebuilt")], regions.Quorum).Acquire
+            is AcquireDecision.Promise or AcquireDecision.Finish or AcquireDecision.Create;
+
+    // A region that has only just failed is expected to respond again, at worst without a record. Then the register needs all N responses (rule V2b).
+    private ReplicaAnswer ExpectedResponse(ReplicaAnswer answer, Region region)
+    {
+        var outage = _outages.GetOrAdd(region, static _ => new Silence());
+        if (answer.Kind != AnswerKind.Unavailable)
+        {
+            outage.End();
+            return answer;
+        }
+
+        var isBrief = !answer.IsArchived && !region.Standing.IsQuarantined && context.Clock.ElapsedSince(outage.Extend(context.Clock.Timestamp)) < MaximumWait;
+        return isBrief ? ReplicaAnswer.Absent with { IsForgetful = region.Standing.IsForgetful } : answer;
+    }
+}
