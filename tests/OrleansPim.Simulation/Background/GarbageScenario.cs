@@ -41,6 +41,11 @@ internal sealed class GarbageScenario(ulong seed, bool isTraced) : BackgroundSce
             World.Network.SetOutage(Random.Next(World.Stores.Length), isOut);
             if (Random.Chance(0.4))
                 Collect(isKilled: true);
+
+            // A killed collector's last requests may leave the cursor's first value in one region. Only all regions can finish that creation (rule V2b).
+            Pass(TimeSpan.FromSeconds(1));
+            if (Enumerable.Range(0, World.Stores.Length).Count(store => World.Vote(store, GarbageCursorStore.Name) is not null) == 1)
+                World.Network.Heal();
             Collect(isKilled: false);
             World.Network.Heal();
             if (Photos.Exists(photo => Array.Exists(World.Stores, store => store.Peek(photo) is null)))

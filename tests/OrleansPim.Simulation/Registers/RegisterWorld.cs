@@ -245,11 +245,16 @@ internal sealed class RegisterWorld
     public RegisterRecord? Vote(int region, RegisterName name) =>
         IsGood(region) && Record(region, name) is { IsBlank: false } record && record.Incarnation == LifeOf(region) ? record : null;
 
+    // A copy that a power cut may still undo was never confirmed, so it does not count.
     private bool IsOnQuorum(RegisterRecord configuration)
     {
         var holders = 0;
         for (var region = 0; region < Stores.Length; region++)
-            holders += Record(region, ConfigurationRegister.Name)?.WriteId == configuration.WriteId ? 1 : 0;
+        {
+            if (Record(region, ConfigurationRegister.Name)?.WriteId == configuration.WriteId && Stores[region].IsDurable(ConfigurationRegister.Name.Key))
+                holders++;
+        }
+
         return holders >= Quorum;
     }
 }

@@ -20,6 +20,7 @@ internal sealed class StoreFaults(RegisterWorld world)
     private readonly HashSet<(int Region, RegisterName Name)> _harmed = [];
     private readonly Dictionary<(int Region, BlobKey Key), byte[]> _harmedBlobs = [];
     private readonly HashSet<int> _forgetting = [];
+    private readonly Dictionary<int, StoreIncarnation?> _forgedIdentities = [];
     private readonly List<(StoreIncarnation? Incarnation, IReadOnlyDictionary<BlobKey, Blob>? Blobs)>[] _copies =
         [.. world.Stores.Select(_ => new List<(StoreIncarnation?, IReadOnlyDictionary<BlobKey, Blob>?)>())];
 
@@ -41,7 +42,7 @@ internal sealed class StoreFaults(RegisterWorld world)
     public void Inject(FaultKind kind, int region)
     {
         // What was mended on a disk that stores nothing may be as it was after a power cut.
-        _forgetting.RemoveWhere(harmed => IsLasting(harmed) && world.IsGood(harmed));
+        _forgetting.RemoveWhere(harmed => IsLasting(harmed) && world.IsGood(harmed) && !MayBeQuarantined(harmed));
         _harmed.RemoveWhere(harm => IsLasting(harm.Region) && (world.Vote(harm.Region, harm.Name) is not null || !world.IsGood(harm.Region)));
         foreach (var (harm, content) in _harmedBlobs.Where(harm => IsLasting(harm.Key.Region) && IsMended(harm.Key.Region, harm.Key.Key, harm.Value)).ToList())
             _harmedBlobs.Remove(harm);
@@ -63,6 +64,9 @@ internal sealed class StoreFaults(RegisterWorld world)
     }
 
     private bool IsLasting(int region) => !world.Stores[region].HasFailingDisk;
+
+    // A late write may mend a forged witness. A process that has read the forgery still quarantines the store, until it has a new incarnation.
+    private bool MayBeQuarantined(int region) => _forgedIdentities.TryGetValue(region, out var forged) && forged == world.LifeOf(region);
 
     private void ForgetStore(FaultKind kind, int region)
     {
@@ -96,6 +100,7 @@ internal sealed class StoreFaults(RegisterWorld world)
         if (IsAnyRolledBack || store.Peek(StoreMarker.Key) is not { } marker || store.Peek(WitnessRecord.Key) is not { } witness
             || !world.IsWitnessed(region, new Dictionary<BlobKey, Blob> { [StoreMarker.Key] = marker }))
             return;
+        _forgedIdentities[region] = world.LifeOf(region);
         if (kind == FaultKind.MarkerForged)
             world.ForgeIdentity(region, StoreMarker.Key, StoreForgery.OfMarker(marker.Content.Span, world.Ids));
         else
@@ -131,7 +136,8 @@ internal sealed class StoreFaults(RegisterWorld world)
     private void HarmBlob(FaultKind kind, int region)
     {
         var name = _random.Pick(world.Histories).Name;
-        var others = Enumerable.Range(0, world.Stores.Length).Count(other => other != region && world.Vote(other, name) is not null);
+        var others = Enumerable.Range(0, world.Stores.Length).Count(
+            other => other != region && world.Vote(other, name) is not null && world.Stores[other].IsDurable(name.Key));
         if (world.Vote(region, name) is null || others < world.Quorum)
             return;
         switch (kind)
@@ -166,7 +172,8 @@ internal sealed class StoreFaults(RegisterWorld world)
         var key = _random.Pick(keys);
         var content = world.Stores[region].Peek(key)!.Value.Content.ToArray();
         var others = Enumerable.Range(0, world.Stores.Length).Count(
-            other => other != region && world.IsGood(other) && world.Stores[other].Peek(key) is { } copy && copy.Content.Span.SequenceEqual(content));
+            other => other != region && world.IsGood(other) && world.Stores[other].IsDurable(key)
+                && world.Stores[other].Peek(key) is { } copy && copy.Content.Span.SequenceEqual(content));
         if (others < world.Quorum)
             return;
         if (kind == FaultKind.BlobDeleted)

@@ -113,6 +113,13 @@ public sealed class SimulatedRegionStore : IRegionStore
             return _blobs is not null && _blobs.TryGetValue(key, out var blob) ? blob : null;
     }
 
+    /// <summary>Whether the blob under a key would be the same after a power cut.</summary>
+    public bool IsDurable(BlobKey key)
+    {
+        lock (_lock)
+            return _onFailingDisk is null || (_onFailingDisk.TryGetValue(key, out var stored) && stored.Version == Peek(key)?.Version);
+    }
+
     /// <summary>Whether what is written now may be gone after a power cut.</summary>
     public bool HasFailingDisk
     {
