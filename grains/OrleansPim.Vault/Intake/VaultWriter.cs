@@ -296,7 +296,8 @@ internal sealed class VaultWriter : IAsyncDisposable
     }
 
     // An earlier failure to read a pack may be over. Excluding an intact pack would move the tips back, and a fork behind them would be stored as history.
-    private Task RecheckAsync(CancellationToken cancellationToken) => _round.RecheckAsync(except: _excluded, Pace, cancellationToken);
+    // A pause of the verification does not skip this, because the exclusion follows even then.
+    private Task RecheckAsync(CancellationToken cancellationToken) => _round.RecheckAsync(except: _excluded, cancellationToken);
 
     private async Task RecheckAndRenewAsync(CancellationToken cancellationToken)
     {

@@ -164,14 +164,13 @@ internal sealed class PackRound
 
     /// <summary>Reads the packs that were found unreadable again, and removes the intact ones from <see cref="Damaged"/>.</summary>
     /// <param name="except">The names of packs that are not read.</param>
-    /// <param name="pace">Its <see cref="VerificationPace.Pause"/> ends the recheck.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task RecheckAsync(IReadOnlySet<string> except, VerificationPace pace, CancellationToken cancellationToken)
+    public async Task RecheckAsync(IReadOnlySet<string> except, CancellationToken cancellationToken)
     {
         foreach (var damage in _damaged.FindAll(damage => damage.IsUnreadable && !except.Contains(damage.Pack)))
         {
-            if (pace.Pause.IsCancellationRequested || !PackName.TryParse(damage.Pack, out var name))
+            if (!PackName.TryParse(damage.Pack, out var name))
                 continue;
             try
             {
