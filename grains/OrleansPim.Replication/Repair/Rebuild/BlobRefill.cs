@@ -89,6 +89,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         // blank, then a quorum of others accepts, and only then the record goes in under the blank's token. A must-not-exist write
         // of a record could land late, after a newer one was acknowledged here and lost again.
         await using var register = NewRegister(name);
+        var isRetry = false;
         for (var attempt = 1; attempt <= MaximumAttempts; attempt++)
         {
             var found = await Store.ReadAsync(name.Key, cancellationToken);
@@ -119,9 +120,11 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
                     return;
 
                 // Whoever goes on without a register may do so only where it is marked: this one has to be asked for again.
-                if (await FindUndecidedAsync(name, observed, there, cancellationToken) is not { } undecided)
+                var undecided = await FindUndecidedAsync(name, observed, there, isRetry, cancellationToken);
+                if (undecided is null && isRetry)
                     throw new QuorumUnavailableException($"The value of register {name} cannot currently be determined: {exception.Message}", exception);
-                if (!await WriteAsync(undecided, observed.Version, cancellationToken))
+                isRetry = true;
+                if (undecided is null || !await WriteAsync(undecided, observed.Version, cancellationToken))
                     continue;
                 RepairLog.LeftUndecided(context.Logger, target.Name, name.Key, exception.Message);
                 return;
@@ -148,9 +151,10 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         new(name, regions.ConfigurationId, Incarnation, Ballot.Zero.Next(new ProposerId(context.Ids.NextId())), AcceptedAt.Nothing, Guid.Empty, default);
 
     // One undecidable register must not delay all others. The mark keeps anyone from reading its place as absent (rule V2e).
-    private async Task<RegisterRecord?> FindUndecidedAsync(RegisterName name, Blob observed, RegisterRecord? there, CancellationToken cancellationToken)
+    private async Task<RegisterRecord?> FindUndecidedAsync(
+        RegisterName name, Blob observed, RegisterRecord? there, bool isRetry, CancellationToken cancellationToken)
     {
-        if (await _undecidable.ConfirmAsync(name, cancellationToken) is not { } answers)
+        if (await _undecidable.ConfirmAsync(name, isRetry, cancellationToken) is not { } answers)
             return null;
 
         // The store may have kept an older copy of its own, which is written over now.

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Register.Acquiring;
@@ -15,15 +14,19 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 /// </remarks>
 internal sealed class UndecidableRegisters(Region target, RegionSet regions, RepairContext context)
 {
-    /// <summary>How long a rebuild waits for a region whose response would make a register decidable. It waits once for each outage.</summary>
+    /// <summary>The sum of the pauses in which one rebuild waits for regions whose responses would make a register decidable.</summary>
     public static readonly TimeSpan MaximumWait = TimeSpan.FromMinutes(5);
 
     private readonly Region[] _others = [.. regions.Regions.Where(region => region != target)];
-    private readonly ConcurrentDictionary<Region, Silence> _outages = [];
+    private readonly AsyncLock _pauseLock = new();
+    private TimeSpan _waited;
 
     /// <summary>Reads the other replicas of a register that could not be repaired.</summary>
-    /// <returns>Their responses if the register is undecidable; <see langword="null"/> if the repair must be tried again.</returns>
-    public async Task<ReplicaAnswer[]?> ConfirmAsync(RegisterName name, CancellationToken cancellationToken)
+    /// <param name="name">The register.</param>
+    /// <param name="isRetry">Whether the repair has failed twice. Readable replicas then prove nothing, because a region may refuse writes.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <returns>Their responses if the register may be marked; <see langword="null"/> if the repair must be tried again.</returns>
+    public async Task<ReplicaAnswer[]?> ConfirmAsync(RegisterName name, bool isRetry, CancellationToken cancellationToken)
     {
         if (BlobCatalog.MethodOf(name.Key) != RepairMethod.Register)
             return null;
@@ -31,14 +34,33 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
         {
             var answers = await Task.WhenAll(_others.Select(
                 region => ReplicaReader.ReadAsync(region, name, regions.ConfigurationId, context.Clock, cancellationToken)));
-            var expected = answers.Zip(_others, ExpectedResponse).ToArray();
 
             // Records that this process cannot read in several regions are not damaged: the process lacks a key or is too old.
-            if (!IsDefective(answers) || answers.Count(answer => answer.IsForOthers) > 1 || IsDecidable(answers))
+            if (!IsDefective(answers) || answers.Count(answer => answer.IsForOthers) > 1)
                 return null;
-            if (!IsDecidable(expected))
+            if (IsDecidable(answers))
+                return isRetry && Decide(answers) != AcquireDecision.Finish ? answers : null;
+            var expected = answers.Zip(_others, ExpectedResponse).ToArray();
+            if (!IsDecidable(expected) || !await TryPauseAsync(cancellationToken))
                 return answers;
+        }
+    }
+
+    // One register pauses at a time, so that concurrent registers do not use up the limit sooner.
+    private async Task<bool> TryPauseAsync(CancellationToken cancellationToken)
+    {
+        await _pauseLock.TakeAsync(cancellationToken);
+        try
+        {
+            if (_waited >= MaximumWait)
+                return false;
+            _waited += context.Clock.ReplicaTimeout;
             await context.Clock.DelayAsync(context.Clock.ReplicaTimeout, cancellationToken);
+            return true;
+        }
+        finally
+        {
+            _pauseLock.Release();
         }
     }
 
@@ -54,22 +76,15 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
         answers.Exists(static answer => answer.IsArchived)
         && answers.Count(static answer => answer.IsArchived || answer.Kind == AnswerKind.Record) >= regions.Quorum.Size;
 
+    private bool IsDecidable(ReplicaAnswer[] others) => Decide(others) is AcquireDecision.Promise or AcquireDecision.Finish or AcquireDecision.Create;
+
     // The target counts as one more damaged replica.
-    private bool IsDecidable(ReplicaAnswer[] others) =>
-        new Votes([.. others, new ReplicaAnswer(AnswerKind.Damaged, null, null, "is being rebuilt")], regions.Quorum).Acquire
-            is AcquireDecision.Promise or AcquireDecision.Finish or AcquireDecision.Create;
+    private AcquireDecision Decide(ReplicaAnswer[] others) =>
+        new Votes([.. others, new ReplicaAnswer(AnswerKind.Damaged, null, null, "is being rebuilt")], regions.Quorum).Acquire;
 
-    // A region that has only just failed is expected to respond again, at worst without a record. Then the register needs all N responses (rule V2b).
-    private ReplicaAnswer ExpectedResponse(ReplicaAnswer answer, Region region)
-    {
-        var outage = _outages.GetOrAdd(region, static _ => new Silence());
-        if (answer.Kind != AnswerKind.Unavailable)
-        {
-            outage.End();
-            return answer;
-        }
-
-        var isBrief = !answer.IsArchived && !region.Standing.IsQuarantined && context.Clock.ElapsedSince(outage.Extend(context.Clock.Timestamp)) < MaximumWait;
-        return isBrief ? ReplicaAnswer.Absent with { IsForgetful = region.Standing.IsForgetful } : answer;
-    }
+    // An unreachable region is expected to respond again, at worst without a record. Then the register needs all N responses (rule V2b).
+    private static ReplicaAnswer ExpectedResponse(ReplicaAnswer answer, Region region) =>
+        answer is { Kind: AnswerKind.Unavailable, IsArchived: false } && !region.Standing.IsQuarantined
+            ? ReplicaAnswer.Absent with { IsForgetful = region.Standing.IsForgetful }
+            : answer;
 }

@@ -57,6 +57,18 @@ public sealed class DecidableRegisterTests
             Assert.Equal("v1"u8.ToArray(), await ReadAsync(head));
     }
 
+    /// <summary>The reads show a quorum of records, but no repair gets its promises.</summary>
+    [Fact]
+    public async Task Rebuild_finishes_beside_a_damaged_record_and_a_region_that_stores_no_write()
+    {
+        await DamageAndWipeAsync(isLagging: false, Head);
+        _cluster.Faults[0].DropsWrites = true;
+
+        await RebuildAsync();
+
+        Assert.Equal("v1"u8.ToArray(), await ReadAsync(Head));
+    }
+
     // Region 2 gets damaged records and region 4 is wiped. Region 0, whose reads the tests fail, may have missed the value.
     private async Task DamageAndWipeAsync(bool isLagging, params string[] heads)
     {
