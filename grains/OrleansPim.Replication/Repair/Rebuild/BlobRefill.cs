@@ -83,11 +83,11 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         return await register.FenceAsync(cancellationToken) is { } chosen ? chosen with { Incarnation = Incarnation } : null;
     }
 
+    // Another process may have admitted the store meanwhile, so this obeys rule B4 as every lane does: a hole is seen, becomes a
+    // blank, then a quorum of others accepts, and only then the record goes in under the blank's token. A must-not-exist write
+    // of a record could land late, after a newer one was acknowledged here and lost again.
     private async Task FillRegisterAsync(RegisterName name, CancellationToken cancellationToken)
     {
-        // Another process may have admitted the store meanwhile, so this obeys rule B4 as every lane does: a hole is seen, becomes a
-        // blank, then a quorum of others accepts, and only then the record goes in under the blank's token. A must-not-exist write
-        // of a record could land late, after a newer one was acknowledged here and lost again.
         await using var register = NewRegister(name);
         var isRetry = false;
         for (var attempt = 1; attempt <= MaximumAttempts; attempt++)

@@ -30,7 +30,7 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
     {
         if (BlobCatalog.MethodOf(name.Key) != RepairMethod.Register)
             return null;
-        while (true)
+        for (var hasPaused = false; ; hasPaused = true)
         {
             var answers = await Task.WhenAll(_others.Select(
                 region => ReplicaReader.ReadAsync(region, name, regions.ConfigurationId, context.Clock, cancellationToken)));
@@ -38,8 +38,10 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
             // Records that this process cannot read in several regions are not damaged: the process lacks a key or is too old.
             if (!IsDefective(answers) || answers.Count(answer => answer.IsForOthers) > 1)
                 return null;
+
+            // After a pause, the outage explains the failures.
             if (IsDecidable(answers))
-                return isRetry && Decide(answers) != AcquireDecision.Finish ? answers : null;
+                return isRetry && !hasPaused && Decide(answers) != AcquireDecision.Finish ? answers : null;
             var expected = answers.Zip(_others, ExpectedResponse).ToArray();
             if (!IsDecidable(expected) || !await TryPauseAsync(cancellationToken))
                 return answers;
