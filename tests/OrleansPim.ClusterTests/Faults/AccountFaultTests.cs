@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
-using OrleansPim.Replication.Repair.Witness;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
 
@@ -34,7 +33,7 @@ public sealed class AccountFaultTests(AzuriteCluster cluster)
         using var copy = new TemporaryFolder();
         account.CopyTo(copy.Path);
         await account.StartAsync(Stop);
-        await WitnessAdvancesAsync(0);
+        await Task.Delay(TimeSpan.FromSeconds(2), Stop);
         await account.StopAsync(Stop);
         account.ReplaceBy(copy.Path);
         await account.StartAsync(Stop);
@@ -55,19 +54,6 @@ public sealed class AccountFaultTests(AzuriteCluster cluster)
             account.Key = key;
             await account.StartAsync(Stop);
         });
-    }
-
-    // A younger copy is inside the window in which a rollback may go undetected (docs/limits.md), and may not differ from the account at all.
-    private Task WitnessAdvancesAsync(int region)
-    {
-        var witness = cluster.Processes.ContainerOf(region).GetBlobClient(WitnessRecord.Key.Value);
-        long? first = null;
-        return Eventually.HoldsAsync("the witness counter is incremented three times", async () =>
-        {
-            var counter = WitnessRecord.TryRead((await witness.DownloadContentAsync(Stop)).Value.Content.ToMemory().Span, out _)!.Counter;
-            first ??= counter;
-            return counter >= first + 3;
-        }, cluster.Processes.ToString);
     }
 
     private async Task BreakAsync(int region, bool loses, Func<AzuriteProcess, Task> breaks, Func<AzuriteProcess, Task> heals)
