@@ -1,6 +1,9 @@
 using System.Diagnostics;
 using OrleansPim.ClusterTests.Clusters;
 using OrleansPim.ClusterTests.Nodes;
+using OrleansPim.Replication.Repair.Witness;
+using OrleansPim.Replication.Stores;
+using OrleansPim.Stores.Azure;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
 
@@ -33,7 +36,7 @@ public sealed class AccountFaultTests(AzuriteCluster cluster)
         using var copy = new TemporaryFolder();
         account.CopyTo(copy.Path);
         await account.StartAsync(Stop);
-        await Task.Delay(TimeSpan.FromSeconds(2), Stop);
+        await PulseAdvancesAsync(account);
         await account.StopAsync(Stop);
         account.ReplaceBy(copy.Path);
         await account.StartAsync(Stop);
@@ -54,6 +57,19 @@ public sealed class AccountFaultTests(AzuriteCluster cluster)
             account.Key = key;
             await account.StartAsync(Stop);
         });
+    }
+
+    // A younger copy is inside the window in which a rollback may go undetected (docs/limits.md), and may not differ from the account at all.
+    private async Task PulseAdvancesAsync(AzuriteProcess account)
+    {
+        using var store = new AzureRegionStore(new AzureRegionStoreOptions { ConnectionString = account.ConnectionString, Container = ClusterProcesses.Container });
+        long? first = null;
+        await Eventually.HoldsAsync("the pulse counter is incremented three times", async () =>
+        {
+            var counter = await store.ReadAsync(IRegionStore.Pulse, Stop) is { } pulse ? WitnessRecord.TryRead(pulse.Content.Span, out _)?.Counter : null;
+            first ??= counter;
+            return counter >= first + 3;
+        }, cluster.Processes.ToString);
     }
 
     private async Task BreakAsync(int region, bool loses, Func<AzuriteProcess, Task> breaks, Func<AzuriteProcess, Task> heals)
