@@ -74,7 +74,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         await using var reader = await VaultReader.OpenAsync(vault, scratch, shard.Range, cancellationToken);
         await report.WaitAsync(RefuseEmptyAsync(reader, shard, cancellationToken), () => RestoreAllReport.DescribeReading(reader), time, cancellationToken);
         var secrets = await ServiceSecrets.ReadAsync(vault, cancellationToken);
-        var (note, regions, attempt) = await ClaimAsync(reader.View.Identity.Deployment, shard, secrets, report, cancellationToken);
+        var (note, attempt) = await ClaimAsync(reader.View.Identity.Deployment, shard, secrets, report, cancellationToken);
 
         // Silos run beside it: a region may lose its vote, or get one.
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -82,7 +82,8 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         try
         {
             var documents = node.GetRequiredService<DocumentPool>();
-            var trust = await regions.RetryAsync(() => new TrustWriteBack(vault, documents, time).RunAsync(secrets, cancellationToken), cancellationToken);
+            var trust = await new RestoreRetry(shard, time).RunAsync(
+                () => new TrustWriteBack(vault, documents, time).RunAsync(secrets, cancellationToken), cancellationToken);
             var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard);
             var state = await WriteBackAsync(reader, board, attempt, shard, note, report, cancellationToken);
             var audit = (await AuditAsync(reader, shard, attempt, report, cancellationToken)).With(state);
@@ -137,7 +138,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             $"No subscriber can be restored from the vault {vault.Place}, and nothing was changed. {RestoreAllReport.DescribeEmpty(reader.Findings, hasAny)}");
     }
 
-    private async Task<(RestoreNote Note, RestoreRegions Regions, RestoreAttempt Attempt)> ClaimAsync(
+    private async Task<(RestoreNote Note, RestoreAttempt Attempt)> ClaimAsync(
         Guid deployment, RestoreShard shard, ServiceSecrets? secrets, RestoreAllReport report, CancellationToken cancellationToken)
     {
         var isNew = RestoreNote.Read(settings.Node) is null;
@@ -164,7 +165,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
 
         if (isNew)
             _access.Clear();
-        return (_folder.Join(note, attempt), regions, attempt);
+        return (_folder.Join(note, attempt), attempt);
     }
 
     private async Task<RestoreState> WriteBackAsync(

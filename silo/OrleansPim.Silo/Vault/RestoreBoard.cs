@@ -16,20 +16,11 @@ internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recov
     private static readonly TimeSpan HeartbeatInterval = RecoveryReporter.LongestSilence / 4;
 
     private readonly SharedDocument<RestoreState> _progress = new(documents, "restore/progress", RestoreState.Empty);
+    private readonly RestoreRetry _retry = new(shard, documents.Time);
 
     /// <inheritdoc/>
-    public async Task<RestoreState> ChangeAsync(Func<RestoreState, RestoreState> change, CancellationToken cancellationToken)
-    {
-        var state = (await _progress.ChangeAsync(change, cancellationToken))!;
-        var (now, areAllServed) = (documents.Time.GetUtcNow(), state.Current.Covers(IdRange.All));
-        var unfinished = state.FindUnfinished(areAllServed ? RestorePhase.History : RestorePhase.Current, shard.Count);
-        var (servedAt, completeAt) = (areAllServed ? null : now + state.Current.EstimateRemaining(now), now + state.History.EstimateRemaining(now));
-        var outlook = new RestoreOutlook(
-            state.History.Subscribers, servedAt, completeAt < servedAt ? servedAt : completeAt,
-            shard.Count > 1 ? shard.Name(unfinished) : string.Empty, now);
-        await recoverer.ReportRestoreAsync(attempt.Id, areAllServed, state.Current.Subscribers, state.CountAll(), outlook, cancellationToken);
-        return state;
-    }
+    public Task<RestoreState> ChangeAsync(Func<RestoreState, RestoreState> change, CancellationToken cancellationToken) =>
+        _retry.RunAsync(() => ReportAsync(change, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> ReadWaitingAsync(CancellationToken cancellationToken) => WaitingPhones.In(documents).ReadAsync(cancellationToken);
@@ -41,7 +32,7 @@ internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recov
         {
             try
             {
-                await ChangeAsync(static state => state, cancellationToken);
+                await ReportAsync(static state => state, cancellationToken);
             }
             catch (ReplicationException)
             {
@@ -52,9 +43,25 @@ internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recov
 
     /// <summary>Ends the recovery, and forgets which subscribers waited.</summary>
     /// <exception cref="ReplicationException">It has not ended, or the outcome is unknown.</exception>
-    public async Task EndAsync(CancellationToken cancellationToken)
+    public Task EndAsync(CancellationToken cancellationToken) => _retry.RunAsync(
+        async () =>
+        {
+            await recoverer.EndAsync(attempt.Id, cancellationToken);
+            return await WaitingPhones.In(documents).ChangeAsync(static ids => ids.Count == 0 ? ids : [], cancellationToken);
+        },
+        cancellationToken);
+
+    // A retry repeats both writes, so that it does not report a state that other shards have since advanced.
+    private async Task<RestoreState> ReportAsync(Func<RestoreState, RestoreState> change, CancellationToken cancellationToken)
     {
-        await recoverer.EndAsync(attempt.Id, cancellationToken);
-        await WaitingPhones.In(documents).ChangeAsync(static ids => ids.Count == 0 ? ids : [], cancellationToken);
+        var state = (await _progress.ChangeAsync(change, cancellationToken))!;
+        var (now, areAllServed) = (documents.Time.GetUtcNow(), state.Current.Covers(IdRange.All));
+        var unfinished = state.FindUnfinished(areAllServed ? RestorePhase.History : RestorePhase.Current, shard.Count);
+        var (servedAt, completeAt) = (areAllServed ? null : now + state.Current.EstimateRemaining(now), now + state.History.EstimateRemaining(now));
+        var outlook = new RestoreOutlook(
+            state.History.Subscribers, servedAt, completeAt < servedAt ? servedAt : completeAt,
+            shard.Count > 1 ? shard.Name(unfinished) : string.Empty, now);
+        await recoverer.ReportRestoreAsync(attempt.Id, areAllServed, state.Current.Subscribers, state.CountAll(), outlook, cancellationToken);
+        return state;
     }
 }

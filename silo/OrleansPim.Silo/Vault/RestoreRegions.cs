@@ -11,8 +11,6 @@ namespace OrleansPim.Silo.Vault;
 /// <remarks>The regions themselves say which restore is in progress, so any machine can share or resume it.</remarks>
 internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervisor, RestoreShard shard, TimeProvider time)
 {
-    private const int MaximumAttempts = 6;
-
     /// <summary>A shard waits this long for each lower one to create the regions, up to <see cref="MaximumTurns"/> times.</summary>
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
 
@@ -35,27 +33,15 @@ internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervi
             await supervisor.InspectAsync(cancellationToken);
         }
 
-        var recovery = await RetryAsync(() => FormAsync(deployment, fresh, cancellationToken), cancellationToken);
+        // A single process has no rival before silos may start, so it reports a wrong setting at once.
+        var recovery = await (shard.Count == 1
+            ? FormAsync(deployment, fresh, cancellationToken)
+            : new RestoreRetry(shard, time).RunAsync(() => FormAsync(deployment, fresh, cancellationToken), cancellationToken));
+
         // Another shard may have ended the restore while this one was interrupted.
         return recovery is { IsFromVault: true } && (recovery.IsUnderWay || recovery.Id == note.Id || (isResumed && shard.Count > 1))
             ? new RestoreAttempt(recovery.Id, recovery.Since)
             : null;
-    }
-
-    /// <summary>Repeats a step that all shards take, since they may get in each other's way.</summary>
-    public async Task<T> RetryAsync<T>(Func<Task<T>> step, CancellationToken cancellationToken)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await step();
-            }
-            catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException && shard.Count > 1 && attempt < MaximumAttempts)
-            {
-                await Task.Delay(Turn * attempt * (1 + ((double)shard.Index / shard.Count)) / 2, time, cancellationToken);
-            }
-        }
     }
 
     private async Task<ClusterRecovery?> FormAsync(Guid deployment, RestoreAttempt fresh, CancellationToken cancellationToken)
