@@ -62,7 +62,8 @@ public sealed class AccountFaultTests(AzuriteCluster cluster)
     // A younger copy is inside the window in which a rollback may go undetected (docs/limits.md), and may not differ from the account at all.
     private async Task PulseAdvancesAsync(AzuriteProcess account)
     {
-        using var store = new AzureRegionStore(new AzureRegionStoreOptions { ConnectionString = account.ConnectionString, Container = ClusterProcesses.Container });
+        using var store = new AzureRegionStore(
+            new AzureRegionStoreOptions { ConnectionString = account.ConnectionString, Container = ClusterProcesses.Container });
         long? first = null;
         await Eventually.HoldsAsync("the pulse counter is incremented three times", async () =>
         {

@@ -46,7 +46,8 @@ public sealed class RestoreBoardTests
         }
 
         var board = BoardOf(slow, new RestoreShard(0, 2));
-        await _trial.Cluster.DriveAsync(isEnding ? board.EndAsync(Stop) : board.ChangeAsync(state => state.Add(RestorePhase.Current, new(IdRange.All, 7, 0)), Stop));
+        await _trial.Cluster.DriveAsync(
+            isEnding ? board.EndAsync(Stop) : board.ChangeAsync(state => state.Add(RestorePhase.Current, new(IdRange.All, 7, 0)), Stop));
 
         Assert.True(overtaking.IsValueCreated);
         await _trial.InspectAsync(fast);
@@ -81,7 +82,8 @@ public sealed class RestoreBoardTests
         await Assert.ThrowsAsync<QuorumUnavailableException>(() => ChangeAsync(process, state => state));
     }
 
-    private Task<RecoveryTrial.Process> FormRestoreAsync() => _trial.FormAsync(new ClusterRecovery(Id, _trial.Cluster.Time.GetUtcNow(), RecoveryCause.Restored));
+    private Task<RecoveryTrial.Process> FormRestoreAsync() =>
+        _trial.FormAsync(new ClusterRecovery(Id, _trial.Cluster.Time.GetUtcNow(), RecoveryCause.Restored));
 
     private Task<RestoreState> ChangeAsync(RecoveryTrial.Process process, Func<RestoreState, RestoreState> change) =>
         _trial.Cluster.DriveAsync(BoardOf(process, new RestoreShard(0, 1)).ChangeAsync(change, Stop));
