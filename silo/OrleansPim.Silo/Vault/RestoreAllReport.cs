@@ -62,6 +62,10 @@ internal sealed class RestoreAllReport(TextWriter console)
     /// <summary>Names what a subscriber lacks at once, because a killed pod loses its data folder.</summary>
     public void TellLack(string lack) => _console.WriteLine($"Incomplete: {lack}");
 
+    /// <summary>Says why a step is repeated.</summary>
+    public Task TellRetryAsync(int attempt, int attempts, Exception failure) =>
+        _console.WriteLineAsync($"Retrying a request to the regions after attempt {Count(attempt)} of {Count(attempts)}: {failure.Message}");
+
     /// <summary>Says that the vault is newer than this machine's clock.</summary>
     public Task TellClockAsync(DateTimeOffset newest, DateTimeOffset now) => _console.WriteLineAsync(
         FormattableString.Invariant($"The newest pack is dated {newest:u}, but this machine's clock shows {now:u}. Check the clocks."));

@@ -82,9 +82,9 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
         try
         {
             var documents = node.GetRequiredService<DocumentPool>();
-            var trust = await new RestoreRetry(shard, time).RunAsync(
-                () => new TrustWriteBack(vault, documents, time).RunAsync(secrets, cancellationToken), cancellationToken);
-            var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard);
+            var retry = new RestoreRetry(shard, report, ids, time);
+            var trust = await retry.RunAsync(() => new TrustWriteBack(vault, documents, time).RunAsync(secrets, cancellationToken), cancellationToken);
+            var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard, retry);
             var state = await WriteBackAsync(reader, board, attempt, shard, note, report, cancellationToken);
             var audit = (await AuditAsync(reader, shard, attempt, report, cancellationToken)).With(state);
             var access = _access.Finish();
@@ -151,7 +151,8 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             RecoveryKeyFile.Write(settings.Node, RecoveryKeyFile.Read(settings));
         await report.TellSecretsAsync(secrets);
 
-        var regions = new RestoreRegions(node.GetRequiredService<RegionSet>(), node.GetRequiredService<RegionSupervisor>(), shard, time);
+        var regions = new RestoreRegions(
+            node.GetRequiredService<RegionSet>(), node.GetRequiredService<RegionSupervisor>(), shard, new RestoreRetry(shard, report, ids, time), time);
 
         // Only the last shard removes its note, so a note may be left from an earlier restore. Its id would repeat that restore's epochs.
         var fresh = isNew ? new RestoreAttempt(note.Id, note.StartedAt) : new RestoreAttempt(ids.NextId(), time.GetUtcNow());

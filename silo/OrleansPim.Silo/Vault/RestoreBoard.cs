@@ -11,16 +11,16 @@ namespace OrleansPim.Silo.Vault;
 
 /// <summary>Keeps the progress of a full restore in the regions, and repeats it in their configuration, where every silo sees it.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recoverer, RestoreAttempt attempt, RestoreShard shard) : IRestoreBoard
+internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recoverer, RestoreAttempt attempt, RestoreShard shard, RestoreRetry retry)
+    : IRestoreBoard
 {
     private static readonly TimeSpan HeartbeatInterval = RecoveryReporter.LongestSilence / 4;
 
     private readonly SharedDocument<RestoreState> _progress = new(documents, "restore/progress", RestoreState.Empty);
-    private readonly RestoreRetry _retry = new(shard, documents.Time);
 
     /// <inheritdoc/>
     public Task<RestoreState> ChangeAsync(Func<RestoreState, RestoreState> change, CancellationToken cancellationToken) =>
-        _retry.RunAsync(() => ReportAsync(change, cancellationToken), cancellationToken);
+        retry.RunAsync(() => ReportAsync(change, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> ReadWaitingAsync(CancellationToken cancellationToken) => WaitingPhones.In(documents).ReadAsync(cancellationToken);
@@ -43,7 +43,7 @@ internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recov
 
     /// <summary>Ends the recovery, and forgets which subscribers waited.</summary>
     /// <exception cref="ReplicationException">It has not ended, or the outcome is unknown.</exception>
-    public Task EndAsync(CancellationToken cancellationToken) => _retry.RunAsync(
+    public Task EndAsync(CancellationToken cancellationToken) => retry.RunAsync(
         async () =>
         {
             await recoverer.EndAsync(attempt.Id, cancellationToken);

@@ -9,7 +9,7 @@ namespace OrleansPim.Silo.Vault;
 
 /// <summary>Creates the regions of a full restore, or joins the restore that they already belong to.</summary>
 /// <remarks>The regions themselves say which restore is in progress, so any machine can share or resume it.</remarks>
-internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervisor, RestoreShard shard, TimeProvider time)
+internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervisor, RestoreShard shard, RestoreRetry retry, TimeProvider time)
 {
     /// <summary>A shard waits this long for each lower one to create the regions, up to <see cref="MaximumTurns"/> times.</summary>
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(2);
@@ -33,10 +33,10 @@ internal sealed class RestoreRegions(RegionSet regions, RegionSupervisor supervi
             await supervisor.InspectAsync(cancellationToken);
         }
 
-        // A single process has no rival before silos may start, so it reports a wrong setting at once.
+        // A single process has no rival before silos may start, so a wrong setting stops it at once.
         var recovery = await (shard.Count == 1
             ? FormAsync(deployment, fresh, cancellationToken)
-            : new RestoreRetry(shard, time).RunAsync(() => FormAsync(deployment, fresh, cancellationToken), cancellationToken));
+            : retry.RunAsync(() => FormAsync(deployment, fresh, cancellationToken), cancellationToken));
 
         // Another shard may have ended the restore while this one was interrupted.
         return recovery is { IsFromVault: true } && (recovery.IsUnderWay || recovery.Id == note.Id || (isResumed && shard.Count > 1))

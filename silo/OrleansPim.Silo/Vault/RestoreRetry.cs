@@ -1,4 +1,4 @@
-using System.Security.Cryptography;
+using OrleansPim.Replication;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Stores;
 
@@ -6,8 +6,11 @@ namespace OrleansPim.Silo.Vault;
 
 /// <summary>Repeats a step of a full restore that writes a register which other shards and the silos write too, and so may lose a race.</summary>
 /// <param name="shard">This process's shard. The more shards there are, the longer the delays become.</param>
+/// <param name="report">Names each failure at once, because a lasting one stops the process only after minutes.</param>
+/// <param name="ids">The source of the random delays, which a test can replay.</param>
 /// <param name="time">The clock.</param>
-internal sealed class RestoreRetry(RestoreShard shard, TimeProvider time)
+/// <remarks>Every failure is retried: while other shards create the regions, even a missing container or a corrupt register can be temporary.</remarks>
+internal sealed class RestoreRetry(RestoreShard shard, RestoreAllReport report, IIdSource ids, TimeProvider time)
 {
     private const int MaximumAttempts = 14;
 
@@ -27,8 +30,9 @@ internal sealed class RestoreRetry(RestoreShard shard, TimeProvider time)
             }
             catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException && attempt < MaximumAttempts)
             {
-                var seconds = Math.Min(1 << (attempt - 1), SecondsPerShard * shard.Count);
-                await Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(seconds * 1000)), time, cancellationToken);
+                await report.TellRetryAsync(attempt, MaximumAttempts, exception);
+                var limit = TimeSpan.FromSeconds(Math.Min(1 << (attempt - 1), SecondsPerShard * shard.Count));
+                await Task.Delay(limit * BitConverter.ToUInt16(ids.NextId().ToByteArray()) / ushort.MaxValue, time, cancellationToken);
             }
         }
     }

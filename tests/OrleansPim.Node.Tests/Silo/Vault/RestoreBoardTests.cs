@@ -11,13 +11,16 @@ using OrleansPim.Vault.Sorted;
 namespace OrleansPim.Tests.Silo.Vault;
 
 /// <summary>Goal: the processes of a restore share their progress, also when they race. Method: a new board for each process, on simulated regions.</summary>
-public sealed class RestoreBoardTests
+public sealed class RestoreBoardTests : IDisposable
 {
     private static readonly Guid Id = new("00000000-0000-0000-0000-000000000001");
 
     private readonly RecoveryTrial _trial = new();
+    private readonly StringWriter _console = new();
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _console.Dispose();
 
     [Fact]
     public async Task A_process_that_resumes_reports_the_packs_that_earlier_processes_skipped()
@@ -73,13 +76,15 @@ public sealed class RestoreBoardTests
     }
 
     [Fact]
-    public async Task A_lasting_loss_of_the_quorum_stops_the_shard()
+    public async Task A_lasting_loss_of_the_quorum_is_printed_and_stops_the_shard()
     {
         var process = await FormRestoreAsync();
         _trial.Cluster.Lose(0);
         _trial.Cluster.Lose(1);
 
-        await Assert.ThrowsAsync<QuorumUnavailableException>(() => ChangeAsync(process, state => state));
+        var failure = await Assert.ThrowsAsync<QuorumUnavailableException>(() => ChangeAsync(process, state => state));
+
+        Assert.Contains($"Retrying a request to the regions after attempt 13 of 14: {failure.Message}", _console.ToString(), StringComparison.Ordinal);
     }
 
     private Task<RecoveryTrial.Process> FormRestoreAsync() =>
@@ -92,6 +97,7 @@ public sealed class RestoreBoardTests
     {
         var cluster = _trial.Cluster;
         var documents = new DocumentPool(process.Regions, cluster.Ids, cluster.Time, cluster.Options, NullLogger<DocumentPool>.Instance);
-        return new RestoreBoard(documents, process.Recoverer, new RestoreAttempt(Id, cluster.Time.GetUtcNow()), shard);
+        var retry = new RestoreRetry(shard, new RestoreAllReport(_console), cluster.Ids, cluster.Time);
+        return new RestoreBoard(documents, process.Recoverer, new RestoreAttempt(Id, cluster.Time.GetUtcNow()), shard, retry);
     }
 }
