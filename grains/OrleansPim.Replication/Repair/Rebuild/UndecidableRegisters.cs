@@ -19,7 +19,7 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
 
     private readonly Region[] _others = [.. regions.Regions.Where(region => region != target)];
     private readonly AsyncLock _pauseLock = new();
-    private TimeSpan _waited;
+    private volatile int _pauses;
 
     /// <summary>Reads the other replicas of a register that could not be repaired.</summary>
     /// <param name="name">The register.</param>
@@ -32,6 +32,8 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
             return null;
         for (var hasPaused = false; ; hasPaused = true)
         {
+            // Counted before the reads, so that a mark rests on responses from after the last pause.
+            var pauses = _pauses;
             var answers = await Task.WhenAll(_others.Select(
                 region => ReplicaReader.ReadAsync(region, name, regions.ConfigurationId, context.Clock, cancellationToken)));
 
@@ -41,24 +43,24 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
 
             // After a pause, the outage explains the failures.
             if (IsDecidable(answers))
-                return isRetry && !hasPaused && Decide(answers) != AcquireDecision.Finish ? answers : null;
+                return isRetry && !hasPaused && Decide(answers) == AcquireDecision.Promise ? answers : null;
             var expected = answers.Zip(_others, ExpectedResponse).ToArray();
-            if (!IsDecidable(expected) || !await TryPauseAsync(cancellationToken))
+            if (!IsDecidable(expected) || pauses * context.Clock.ReplicaTimeout >= MaximumWait)
                 return answers;
+            await PauseAsync(pauses, cancellationToken);
         }
     }
 
-    // One register pauses at a time, so that concurrent registers do not use up the limit sooner.
-    private async Task<bool> TryPauseAsync(CancellationToken cancellationToken)
+    // Concurrent registers share one pause, so that they do not use up the limit sooner.
+    private async Task PauseAsync(int pausesBefore, CancellationToken cancellationToken)
     {
         await _pauseLock.TakeAsync(cancellationToken);
         try
         {
-            if (_waited >= MaximumWait)
-                return false;
-            _waited += context.Clock.ReplicaTimeout;
+            if (_pauses != pausesBefore)
+                return;
             await context.Clock.DelayAsync(context.Clock.ReplicaTimeout, cancellationToken);
-            return true;
+            _pauses = pausesBefore + 1;
         }
         finally
         {

@@ -69,6 +69,34 @@ public sealed class DecidableRegisterTests
         Assert.Equal("v1"u8.ToArray(), await ReadAsync(Head));
     }
 
+    [Fact]
+    public async Task Register_that_never_had_a_value_is_not_marked_after_two_failed_repairs()
+    {
+        await _cluster.DriveAsync(_supervisor.FormAsync(Stop));
+        await _cluster.Stores[2].TryWriteAsync(new BlobKey(Head), "damaged"u8.ToArray(), null, Stop);
+
+        Assert.Null(await _cluster.DriveAsync(NewUndecidableRegisters().ConfirmAsync(new RegisterName(new BlobKey(Head)), isRetry: true, Stop)));
+    }
+
+    /// <summary>There are more registers than the limit has pauses.</summary>
+    [Fact]
+    public async Task Registers_that_wait_together_are_not_marked_after_a_brief_outage()
+    {
+        await DamageAndWipeAsync(isLagging: false, Head);
+        var (began, pause) = (_cluster.Time.GetTimestamp(), _cluster.Options.ReplicaTimeout);
+        FailReads(_ => _cluster.Time.GetElapsedTime(began) < 3 * pause);
+        var registers = NewUndecidableRegisters();
+
+        var marks = await _cluster.DriveAsync(Task.WhenAll(Enumerable.Range(0, 2 * (int)(UndecidableRegisters.MaximumWait / pause))
+            .Select(_ => registers.ConfirmAsync(new RegisterName(new BlobKey(Head)), isRetry: true, Stop))));
+
+        Assert.All(marks, Assert.Null);
+        Assert.InRange(_cluster.Time.GetElapsedTime(began), 3 * pause, 10 * pause);
+    }
+
+    private UndecidableRegisters NewUndecidableRegisters() => new(_regions.Regions[4], _regions, new RepairContext(
+        _cluster.Ids, _cluster.Time, _cluster.Options, new ReplicaClock(_cluster.Time, _cluster.Options.ReplicaTimeout), NullLogger.Instance));
+
     // Region 2 gets damaged records and region 4 is wiped. Region 0, whose reads the tests fail, may have missed the value.
     private async Task DamageAndWipeAsync(bool isLagging, params string[] heads)
     {
