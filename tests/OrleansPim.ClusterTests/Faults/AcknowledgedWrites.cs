@@ -33,7 +33,7 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
     public Action<TimeSpan, HttpStatusCode?>? Answered { get; init; }
 
     /// <summary>The pause after each acknowledged write. Without one, the writers saturate the machine.</summary>
-    public TimeSpan Pause { get; init; }
+    public TimeSpan Pause { get; set; }
 
     /// <summary>How many writes were acknowledged so far.</summary>
     public int Count => Volatile.Read(ref _count);

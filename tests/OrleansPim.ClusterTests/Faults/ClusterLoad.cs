@@ -70,6 +70,9 @@ internal sealed class ClusterLoad : IAsyncDisposable
             () => Task.FromResult(_writers.Zip(before).All(writer => writer.First.Count >= writer.Second + 2)), cluster.ToString);
     }
 
+    /// <summary>Makes each phone pause after every further write.</summary>
+    public void Pace(TimeSpan pause) => _writers.ForEach(writer => writer.Pause = pause);
+
     /// <summary>Goes on for a while.</summary>
     public static Task ForAsync(TimeSpan duration) => Task.Delay(duration, TestContext.Current.CancellationToken);
 
