@@ -9,7 +9,7 @@ namespace OrleansPim.Silo.Vault;
 /// <param name="report">Names each failure at once, because a lasting one stops the process only after minutes.</param>
 /// <param name="ids">The source of the random delays, which a test can replay.</param>
 /// <param name="time">The clock.</param>
-/// <remarks>Every failure is retried: while other shards create the regions, even a missing container or a corrupt register can be temporary.</remarks>
+/// <remarks>Every failure of the regions is retried: while other shards create them, even a missing container or a corrupt register can be temporary.</remarks>
 internal sealed class RestoreRetry(RestoreShard shard, RestoreAllReport report, IIdSource ids, TimeProvider time)
 {
     private const int MaximumAttempts = 14;

@@ -94,6 +94,36 @@ public sealed class DecidableRegisterTests
         Assert.InRange(_cluster.Time.GetElapsedTime(began), 3 * pause, 10 * pause);
     }
 
+    [Fact]
+    public async Task Register_whose_read_failed_during_the_last_pause_is_read_again()
+    {
+        await DamageAndWipeAsync(isLagging: false, Head, "heads/bob");
+        var (registers, pause, lastPause) = (NewUndecidableRegisters(), _cluster.Options.ReplicaTimeout, new TaskCompletionSource());
+        var (annReads, bobReads) = (0, 0);
+        _failing.BeforeRead = async key =>
+        {
+            if (key.Value == Head && ++annReads == (int)(UndecidableRegisters.MaximumWait / pause))
+                lastPause.SetResult();
+            if (key.Value != Head && ++bobReads > 1)
+                return;
+            await Task.Delay(key.Value == Head ? TimeSpan.Zero : 0.75 * pause, _cluster.Time);
+            throw new RegionUnavailableException(RegionFailure.Unreachable, "The connection was reset.");
+        };
+
+        var marks = await _cluster.DriveAsync(
+            Task.WhenAll(registers.ConfirmAsync(new RegisterName(new BlobKey(Head)), isRetry: false, Stop), ConfirmLateAsync()));
+
+        Assert.NotNull(marks[0]);
+        Assert.Null(marks[1]);
+
+        async Task<ReplicaAnswer[]?> ConfirmLateAsync()
+        {
+            await lastPause.Task;
+            await Task.Delay(0.5 * pause, _cluster.Time);
+            return await registers.ConfirmAsync(new RegisterName(new BlobKey("heads/bob")), isRetry: false, Stop);
+        }
+    }
+
     private UndecidableRegisters NewUndecidableRegisters() => new(_regions.Regions[4], _regions, new RepairContext(
         _cluster.Ids, _cluster.Time, _cluster.Options, new ReplicaClock(_cluster.Time, _cluster.Options.ReplicaTimeout), NullLogger.Instance));
 
