@@ -144,9 +144,15 @@ public sealed class RegionRecoverer
     private async Task<string?> DeclareAsync(RecoveryCause cause, CancellationToken cancellationToken)
     {
         var declared = New(cause);
+
+        // A repeated attempt must not start this recovery again if an operator has already ended it.
         var now = await VersionAfterLoss.ChangeAfterLossAsync(
-            _regions, _context, before => before.Recovery is { IsUnderWay: true } ? before : before with { Recovery = declared }, cancellationToken);
-        RecoveryLog.Begun(_context.Logger, now.Recovery!.Id, now.Recovery.Cause);
+            _regions,
+            _context,
+            before => before.Recovery is { } last && (last.IsUnderWay || last.Id == declared.Id) ? before : before with { Recovery = declared },
+            cancellationToken);
+        if (now.Recovery is { IsUnderWay: true } recovery)
+            RecoveryLog.Begun(_context.Logger, recovery.Id, recovery.Cause);
         return null;
     }
 

@@ -17,6 +17,8 @@ namespace OrleansPim.Replication.Recovery;
 /// </remarks>
 internal static class VersionAfterLoss
 {
+    private const int MaximumAttempts = 4;
+
     /// <summary>Raises the version. Call this before a ledger continues from a possibly incomplete history, or is created again.</summary>
     /// <exception cref="ReplicationException">It is unknown whether the version was raised, so the caller must not write yet.</exception>
     public static async Task ChooseAsync(LedgerSettings settings, CancellationToken cancellationToken)
@@ -41,7 +43,10 @@ internal static class VersionAfterLoss
     /// <summary>Changes the configuration and raises its version by the margin.</summary>
     /// <param name="regions">The regions, of which a quorum must have a vote.</param>
     /// <param name="context">The clock, ids and options.</param>
-    /// <param name="change">A pure function from the current configuration to the new one. If it returns its argument, nothing is written.</param>
+    /// <param name="change">
+    /// A pure function from the current configuration to the new one. If it returns its argument, nothing is written. It is applied again after a lost race,
+    /// possibly to its own result.
+    /// </param>
     /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns>The resulting configuration.</returns>
     /// <exception cref="ReplicationException">The change failed, or its outcome is unknown.</exception>
@@ -61,7 +66,24 @@ internal static class VersionAfterLoss
         RegionSet regions, RepairContext context, Func<ClusterConfiguration, ClusterConfiguration> change, CancellationToken cancellationToken) =>
         ChangeAsync(regions, context, change, outranked: 0, cancellationToken);
 
+    // During a recovery, other silos and the rebuilds of regions write this register too, and may overtake an attempt.
     private static async Task<ClusterConfiguration> ChangeAsync(
+        RegionSet regions, RepairContext context, Func<ClusterConfiguration, ClusterConfiguration> change, long outranked, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await ChangeOnceAsync(regions, context, change, outranked, cancellationToken);
+            }
+            catch (ReplicationException exception) when (exception is FencedException or OutcomeUnknownException && attempt < MaximumAttempts)
+            {
+                await context.Clock.DelayAsync(context.Options.LaneDelay * (1 << attempt) * context.Ids.NextFraction(), cancellationToken);
+            }
+        }
+    }
+
+    private static async Task<ClusterConfiguration> ChangeOnceAsync(
         RegionSet regions, RepairContext context, Func<ClusterConfiguration, ClusterConfiguration> change, long outranked, CancellationToken cancellationToken)
     {
         var register = new ConfigurationRegister(regions, context.Ids, context.Time, context.Options, context.Logger);

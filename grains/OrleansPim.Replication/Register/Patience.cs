@@ -97,8 +97,7 @@ internal sealed class Patience(Silence silence)
     // Random, so that those who failed together do not come back together; from the id source, so that it can be replayed.
     private static TimeSpan DelayAfter(int failures, RegionUnavailableException? failure, RepairContext context)
     {
-        var share = BitConverter.ToUInt16(context.Ids.NextId().ToByteArray()) / (double)ushort.MaxValue;
-        var delay = (context.Options.LaneDelay * (1 << failures) * share) + (failure?.RetryAfter ?? TimeSpan.Zero);
+        var delay = (context.Options.LaneDelay * (1 << failures) * context.Ids.NextFraction()) + (failure?.RetryAfter ?? TimeSpan.Zero);
         var longest = IsBusy(failure) ? context.Options.LaneMaximumDelay : context.Clock.ReplicaTimeout / 4;
         return delay < longest ? delay : longest;
     }

@@ -354,7 +354,6 @@ public sealed class QuorumRegister : IAsyncDisposable
     {
         // The jitter keeps two proposers from fencing each other in lockstep. It comes from the id source, so a simulation can replay it.
         var longest = _context.Options.LaneDelay * attempt;
-        var fraction = BitConverter.ToUInt16(_context.Ids.NextId().ToByteArray()) / (double)ushort.MaxValue;
-        return _context.Clock.DelayAsync(longest * fraction, cancellationToken);
+        return _context.Clock.DelayAsync(longest * _context.Ids.NextFraction(), cancellationToken);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class RestoreRetry(RestoreShard shard, RestoreAllReport report, 
             {
                 await report.TellRetryAsync(attempt, MaximumAttempts, exception);
                 var limit = TimeSpan.FromSeconds(Math.Min(1 << (attempt - 1), SecondsPerShard * shard.Count));
-                await Task.Delay(limit * BitConverter.ToUInt16(ids.NextId().ToByteArray()) / ushort.MaxValue, time, cancellationToken);
+                await Task.Delay(limit * ids.NextFraction(), time, cancellationToken);
             }
         }
     }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
@@ -77,6 +78,64 @@ public sealed class VersionAfterLossTests
 
         await trial.InspectAsync(process);
         Assert.Equal(before + ClusterRecovery.VersionMargin, process.Supervisor.Configuration!.Version);
+    }
+
+    [Theory, InlineData("declare"), InlineData("accept a loss"), InlineData("end")]
+    public async Task Change_of_the_configuration_that_another_process_overtakes_is_repeated(string change)
+    {
+        var trial = new RecoveryTrial();
+        var recovery = new ClusterRecovery(Guid.NewGuid(), trial.Cluster.Time.GetUtcNow(), RecoveryCause.GoneOn);
+        var process = await trial.FormAsync(change == "end" ? recovery : null);
+        var before = process.Supervisor.Configuration!.Version;
+        var races = Overtake(trial, process, await trial.StartAsync(Stop), times: 1);
+
+        await trial.Cluster.DriveAsync(change switch
+        {
+            "declare" => process.Recoverer.BeginAsync(RecoveryCause.Declared, Stop),
+            "end" => process.Recoverer.EndAsync(recovery.Id, Stop),
+            _ => VersionAfterLoss.ChooseAsync(SettingsOf(trial, process), Stop),
+        });
+
+        Assert.Single(races, race => race.IsValueCreated);
+        var after = (await trial.StartAsync(Stop)).Supervisor.Configuration!;
+        Assert.Equal(change == "declare", after.Recovery is { IsUnderWay: true });
+        Assert.Equal(change != "end", after.Version >= before + ClusterRecovery.VersionMargin);
+    }
+
+    [Fact]
+    public async Task Change_of_the_configuration_that_is_always_overtaken_fails_after_four_attempts()
+    {
+        var trial = new RecoveryTrial();
+        var process = await trial.FormAsync();
+        var races = Overtake(trial, process, await trial.StartAsync(Stop), times: 10);
+
+        await Assert.ThrowsAnyAsync<ReplicationException>(() => trial.Cluster.DriveAsync(VersionAfterLoss.ChooseAsync(SettingsOf(trial, process), Stop)));
+
+        Assert.Equal(4, races.Count(race => race.IsValueCreated));
+    }
+
+    [Fact]
+    public async Task Repeated_declaration_does_not_restart_a_recovery_that_an_operator_has_ended()
+    {
+        var trial = new RecoveryTrial();
+        var (process, rival) = (await trial.FormAsync(), await trial.StartAsync(Stop));
+        var context = SettingsOf(trial, rival).NewContext();
+        var now = trial.Cluster.Time.GetUtcNow();
+        process.OvertakeConfigurationWrites(
+            times: 1,
+            () => VersionAfterLoss.ChangeAsync(rival.Regions, context, before => before with { Recovery = before.Recovery! with { EndedAt = now } }, Stop));
+
+        // The declaration reaches one region, where the rival finds it and ends it.
+        process.Stores[0].Way = _ => Task.CompletedTask;
+        await trial.Cluster.DriveAsync(process.Recoverer.BeginAsync(RecoveryCause.Declared, Stop));
+
+        Assert.Equal(now, (await trial.StartAsync(Stop)).Supervisor.Configuration!.Recovery!.EndedAt);
+    }
+
+    private static List<Lazy<Task>> Overtake(RecoveryTrial trial, RecoveryTrial.Process process, RecoveryTrial.Process rival, int times)
+    {
+        var context = SettingsOf(trial, rival).NewContext();
+        return process.OvertakeConfigurationWrites(times, () => VersionAfterLoss.ChangeAsync(rival.Regions, context, same => same, Stop));
     }
 
     private static async Task WriteOftenAsync(RecoveryTrial trial, RecoveryTrial.Process process, string value)

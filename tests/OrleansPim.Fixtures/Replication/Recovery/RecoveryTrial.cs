@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Regions;
 using OrleansPim.Tests.Replication.Repair;
@@ -18,7 +19,25 @@ internal sealed class RecoveryTrial(int regions = 3, int seed = 1)
     public SimulatedCluster Cluster { get; } = new(regions, seed, isFormed: false);
 
     /// <summary>One process.</summary>
-    public sealed record Process(IReadOnlyList<HookedRegionStore> Stores, RegionSet Regions, RegionSupervisor Supervisor, RegionRecoverer Recoverer);
+    public sealed record Process(IReadOnlyList<HookedRegionStore> Stores, RegionSet Regions, RegionSupervisor Supervisor, RegionRecoverer Recoverer)
+    {
+        /// <summary>Runs a rival during each of the next attempts to change the configuration, between the attempt's promise and its value.</summary>
+        /// <returns>One race for each attempt. Its value is created when the race takes place.</returns>
+        public List<Lazy<Task>> OvertakeConfigurationWrites(int times, Func<Task> rival)
+        {
+            List<Lazy<Task>> races = [.. Enumerable.Range(0, times).Select(_ => new Lazy<Task>(rival))];
+            foreach (var store in Stores)
+            {
+                var writes = 0;
+                store.Way = key =>
+                    key == ConfigurationRegister.Name.Key && Interlocked.Increment(ref writes) is var write && write % 2 == 0 && write <= 2 * times
+                        ? races[(write / 2) - 1].Value
+                        : Task.CompletedTask;
+            }
+
+            return races;
+        }
+    }
 
     /// <summary>Forms it.</summary>
     /// <param name="recovery">What is under way from the first moment on; <see langword="null"/> if nothing is.</param>

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using OrleansPim.Clustering.Documents;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
-using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Silo.Vault;
 using OrleansPim.Tests.Replication.Recovery;
 using OrleansPim.Vault.Restoring;
@@ -40,19 +39,16 @@ public sealed class RestoreBoardTests : IDisposable
     public async Task A_shard_continues_when_another_overtakes_its_write_to_the_configuration(bool isEnding)
     {
         var (slow, fast) = (await FormRestoreAsync(), await _trial.StartAsync(Stop));
-        var overtaking = new Lazy<Task>(() => BoardOf(fast, new RestoreShard(1, 2)).ChangeAsync(state => state, Stop));
-        foreach (var store in slow.Stores)
-        {
-            // The first write is the promise, and the second is the new value.
-            var writes = 0;
-            store.Way = key => key == ConfigurationRegister.Name.Key && Interlocked.Increment(ref writes) == 2 ? overtaking.Value : Task.CompletedTask;
-        }
+
+        // One lost race for each attempt of the configuration change, so that only the shard's own retry is left.
+        var races = slow.OvertakeConfigurationWrites(times: 4, () => BoardOf(fast, new RestoreShard(1, 2)).ChangeAsync(state => state, Stop));
 
         var board = BoardOf(slow, new RestoreShard(0, 2));
         await _trial.Cluster.DriveAsync(
             isEnding ? board.EndAsync(Stop) : board.ChangeAsync(state => state.Add(RestorePhase.Current, new(IdRange.All, 7, 0)), Stop));
 
-        Assert.True(overtaking.IsValueCreated);
+        Assert.All(races, race => Assert.True(race.IsValueCreated));
+        Assert.Contains("Retrying a request to the regions after attempt 1 of 14", _console.ToString(), StringComparison.Ordinal);
         await _trial.InspectAsync(fast);
         var recovery = fast.Supervisor.Configuration!.Recovery!;
         Assert.Equal(isEnding ? (false, 0) : (true, 7), (recovery.IsUnderWay, recovery.Back));
