@@ -151,6 +151,7 @@ internal sealed class DrillRun
         var from = Now;
         await HoldAsync(cancellationToken).ConfigureAwait(false);
         await _injection.InspectAsync(cancellationToken).ConfigureAwait(false);
+        await _injection.PrepareHealingAsync(Say).ConfigureAwait(false);
         Say("healing");
         _healingFrom = Now;
         await _injection.HealAsync(Say).ConfigureAwait(false);

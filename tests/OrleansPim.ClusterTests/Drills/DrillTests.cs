@@ -44,6 +44,43 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     }
 
     [Fact]
+    public async Task Recovery_drill_counts_its_deliberate_hold_as_part_of_the_fault_and_ends_the_recovery()
+    {
+        using var folder = new TemporaryFolder();
+        await _node.AllRegionsVoteAsync();
+
+        var output = await TellAsync(folder, Ok, "run", "--file", ShortDrill.Write(folder, "recover-from-one", 5));
+
+        Assert.Matches("(?s): starting forced recovery.*: healing.*: lifting the hold", output);
+        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "recover-from-one-*.json"))));
+        Assert.Contains(report.Checks, check => check is { Criterion: "the recovery ends", Passed: true });
+        Assert.Equal(RecoveryReport.None, (await _node.Administration.GetRecoveryAsync(Stop)).State);
+    }
+
+    [Fact]
+    public async Task Recovery_drill_lifts_the_hold_again_if_a_brief_outage_interrupts_it()
+    {
+        using var folder = new TemporaryFolder();
+        await _node.AllRegionsVoteAsync();
+        string[] regions = ["beta", "gamma"];
+        using var output = new TriggeringWriter(
+            ("lifting the hold", () => Task.WhenAll(regions.Select(region => _node.Administration.InjectFaultAsync(region, new("errors", 60), Stop)))),
+            ("repeating the step", () => Task.WhenAll(regions.Select(region => _node.Administration.HealAsync(region, Stop)))));
+
+        try
+        {
+            await TellAsync(output, folder, Ok, "run", "--file", ShortDrill.Write(folder, "recover-from-one", 5));
+        }
+        finally
+        {
+            await Task.WhenAll(regions.Select(region => _node.Administration.HealAsync(region, Stop)));
+        }
+
+        Assert.Matches("(?s): lifting the hold.*: repeating the step", output.ToString());
+        Assert.Equal(RecoveryReport.None, (await _node.Administration.GetRecoveryAsync(Stop)).State);
+    }
+
+    [Fact]
     public async Task Drill_is_refused_if_its_Prometheus_does_not_respond()
     {
         using var folder = new TemporaryFolder();
@@ -333,6 +370,11 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     private async Task<string> TellAsync(TemporaryFolder folder, int expected, params string[] arguments)
     {
         using var output = new StringWriter();
+        return await TellAsync(output, folder, expected, arguments);
+    }
+
+    private async Task<string> TellAsync(StringWriter output, TemporaryFolder folder, int expected, params string[] arguments)
+    {
         var console = TextWriter.Synchronized(output);
         string[] where = arguments is ["run", ..] ? ["--folder", folder.Path] : [];
         var code = await PimProgram.RunAsync(

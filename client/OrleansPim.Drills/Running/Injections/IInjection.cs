@@ -19,6 +19,9 @@ internal interface IInjection
     /// <summary>Looks at the damage for the last time before it is healed.</summary>
     Task InspectAsync(CancellationToken cancellationToken);
 
+    /// <summary>Runs the first steps of a repair that leave the service down on purpose, and so count as part of the fault.</summary>
+    Task PrepareHealingAsync(Action<string> say) => Task.CompletedTask;
+
     /// <summary>Heals what is broken, if anything is; never throws and is never interrupted.</summary>
     Task HealAsync(Action<string> say);
 

@@ -21,11 +21,21 @@ internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<stri
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long the regions may take to be brought together.</summary>
+    private static readonly TimeSpan RepeatPause = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long each step of the recovery is repeated.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    /// <summary>The longest time from the order of the recovery until the regions are merged and vote again.</summary>
+    private static readonly TimeSpan MergeLimit = TimeSpan.FromSeconds(15);
 
     private bool _isBroken;
     private bool _wasNeeded;
+    private bool _isPrepared;
+    private bool _isOrdered;
+    private bool _hasEnded;
+    private int _repeats;
+    private Guid? _recovery;
     private double? _unitedSeconds;
     private double _releaseSeconds;
     private long _released;
@@ -41,19 +51,20 @@ internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<stri
             _wasNeeded ? "`pim recover` reported that a recovery is needed" : "`pim recover` reported no problem"),
         new DrillCheck(
             "forced recovery resumes from the remaining data",
-            _unitedSeconds is not null,
-            _unitedSeconds is { } seconds ? Text($"{seconds:0.0} s after the command") : "it did not resume"),
+            _unitedSeconds <= MergeLimit.TotalSeconds,
+            _unitedSeconds is { } seconds ? Text($"{seconds:0.0} s after the command, limit {MergeLimit.TotalSeconds:0} s") : "it did not resume"),
         new DrillCheck(
             "all subscribers are served once the hold is lifted",
             _left == 0,
             Text($"hold lifted for {_released} in {_releaseSeconds:0.0} s, {_left} remaining")),
+        new DrillCheck("the recovery ends", _hasEnded, _hasEnded ? Text($"ended; repeated steps: {_repeats}") : "not ended; run `pim recover`"),
     ]);
 
     private AdministrationClient Silo => silos.All[0].Administration;
 
     public async Task BreakAsync(int pulse, CancellationToken cancellationToken)
     {
-        _isBroken = true;
+        (_isBroken, _isPrepared, _isOrdered, _hasEnded, _recovery, _left) = (true, false, false, false, null, -1);
         var request = new FaultRequest(injection.Fault, injection.Seconds + GraceSeconds);
         await Task.WhenAll(regions.Select(region => Silo.InjectFaultAsync(region, request, cancellationToken))).ConfigureAwait(false);
     }
@@ -63,53 +74,122 @@ internal sealed class LossInjection(DrillInjection injection, IReadOnlyList<stri
     public async Task InspectAsync(CancellationToken cancellationToken) =>
         _wasNeeded = await Silo.GetRecoveryAsync(cancellationToken).ConfigureAwait(false) is { State: RecoveryReport.Needed, Refusal: null };
 
+    // The recovery holds all subscribers, so the recovery time counts from when the drill starts to lift the hold.
+    public async Task PrepareHealingAsync(Action<string> say)
+    {
+        _isPrepared = true;
+        try
+        {
+            foreach (var region in regions)
+                await Silo.HealAsync(region, CancellationToken.None).ConfigureAwait(false);
+            await StartRecoveryAsync(say).ConfigureAwait(false);
+        }
+        catch (AdministrationException exception)
+        {
+            say(Interrupted(exception));
+        }
+    }
+
     public async Task HealAsync(Action<string> say)
     {
         if (!_isBroken)
             return;
         _isBroken = false;
+        if (!_isPrepared)
+            await PrepareHealingAsync(say).ConfigureAwait(false);
+        if (_recovery is not { } recovery)
+            return;
         try
         {
-            foreach (var region in regions)
-                await Silo.HealAsync(region, CancellationToken.None).ConfigureAwait(false);
-            await RecoverAsync(say).ConfigureAwait(false);
+            say("lifting the hold for all subscribers");
+            var begin = time.GetTimestamp();
+            await RepeatAsync(ReleaseAsync, say).ConfigureAwait(false);
+            _releaseSeconds = time.GetElapsedTime(begin).TotalSeconds;
+            _hasEnded = _left == 0 && await RepeatAsync(() => EndAsync(recovery), say).ConfigureAwait(false);
         }
         catch (AdministrationException exception)
         {
-            say($"the recovery was interrupted; resume it with pim recover: {exception.Message}");
+            say(Interrupted(exception));
         }
     }
 
-    private async Task RecoverAsync(Action<string> say)
+    private async Task StartRecoveryAsync(Action<string> say)
     {
         say("starting forced recovery");
         var begin = time.GetTimestamp();
-        var report = await Silo.BeginRecoveryAsync(CancellationToken.None).ConfigureAwait(false);
-        while (report.State != RecoveryReport.Recovering)
-        {
-            if (time.GetElapsedTime(begin) > Patience)
-                return;
-            await Task.Delay(Step, time, CancellationToken.None).ConfigureAwait(false);
-            report = await Silo.GetRecoveryAsync(CancellationToken.None).ConfigureAwait(false);
-        }
-
+        if (!await RepeatAsync(() => MergeAsync(begin), say).ConfigureAwait(false) || _recovery is null)
+            return;
         _unitedSeconds = time.GetElapsedTime(begin).TotalSeconds;
         await Task.Delay(Look, time, CancellationToken.None).ConfigureAwait(false);
-        say("lifting the hold for all subscribers");
-        await ReleaseAsync().ConfigureAwait(false);
-        if (_left == 0)
-            await Silo.EndRecoveryAsync(report.Id!.Value, CancellationToken.None).ConfigureAwait(false);
     }
 
-    private async Task ReleaseAsync()
+    // Each step of a recovery can be resumed, and `pim recover` tells an operator to repeat one that a slow region interrupted.
+    private async Task<bool> RepeatAsync(Func<Task<string?>> step, Action<string> say)
     {
         var begin = time.GetTimestamp();
-        _left = 0;
+        while (true)
+        {
+            string? obstacle;
+            try
+            {
+                obstacle = await step().ConfigureAwait(false);
+            }
+            catch (AdministrationException exception) when (exception.Error == AdministrationError.Unavailable && time.GetElapsedTime(begin) <= Patience)
+            {
+                obstacle = exception.Message;
+            }
+
+            if (obstacle is null || time.GetElapsedTime(begin) > Patience)
+                return obstacle is null;
+            _repeats++;
+            say($"repeating the step: {obstacle}");
+            await Task.Delay(RepeatPause, time, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    // The three steps return a transient obstacle, or null. The merge is ordered only once, so the drill fails if it breaks off.
+    private async Task<string?> MergeAsync(long begin)
+    {
+        while (time.GetElapsedTime(begin) <= Patience)
+        {
+            var report = await Silo.GetRecoveryAsync(CancellationToken.None).ConfigureAwait(false);
+            if (!_isOrdered && report.State is not (RecoveryReport.Uniting or RecoveryReport.Recovering))
+                report = await Silo.BeginRecoveryAsync(CancellationToken.None).ConfigureAwait(false);
+            _isOrdered = true;
+            if (report.State == RecoveryReport.Recovering)
+            {
+                _recovery = report.Id;
+                break;
+            }
+
+            await Task.Delay(Step, time, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    // A subscriber with lost or corrupt data stays on hold however often the step is repeated.
+    private async Task<string?> ReleaseAsync()
+    {
+        long left = 0, unreached = 0;
         await foreach (var page in Paging.ReadAsync(
             (string? after) => Silo.RecoverAsync(new RecoveryRequest { After = after, Release = true }, CancellationToken.None), page => page.After))
-            (_released, _left) = (_released + page.Released, _left + page.Checked - page.Served);
-        _releaseSeconds = time.GetElapsedTime(begin).TotalSeconds;
+        {
+            (_released, left) = (_released + page.Released, left + page.Checked - page.Served);
+            unreached += page.Waiting + page.Affected.Count(one => one.State == AffectedSubscriber.Unknown);
+        }
+
+        _left = left;
+        return unreached == 0 ? null : $"{unreached} subscribers could not be reached";
     }
+
+    private async Task<string?> EndAsync(Guid recovery)
+    {
+        await Silo.EndRecoveryAsync(recovery, CancellationToken.None).ConfigureAwait(false);
+        return null;
+    }
+
+    private static string Interrupted(AdministrationException exception) => $"the recovery was interrupted; resume it with pim recover: {exception.Message}";
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }
