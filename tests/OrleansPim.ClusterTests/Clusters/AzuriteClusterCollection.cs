@@ -1,9 +1,12 @@
 namespace OrleansPim.ClusterTests.Clusters;
 
-/// <summary>The tests that break one running cluster, and leave it whole.</summary>
-/// <remarks>Its eight processes and their load need the whole machine, so no other test runs beside it.</remarks>
+/// <summary>The tests that break a running cluster, and leave it whole.</summary>
+/// <remarks>
+/// Its eight processes and their load need the whole machine, so no other test runs beside it. Each class gets a new cluster, because Azurite slows down
+/// with every blob: a rebuild of the thousands that a failover measurement leaves takes minutes.
+/// </remarks>
 [CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class AzuriteClusterCollection : ICollectionFixture<AzuriteCluster>
+public sealed class AzuriteClusterCollection : IClassFixture<AzuriteCluster>
 {
     /// <summary>The collection's name.</summary>
     public const string Name = "A running cluster on Azurite";

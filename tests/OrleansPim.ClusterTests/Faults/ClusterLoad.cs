@@ -6,7 +6,8 @@ using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Phones of several subscribers, so that every silo of a cluster has some, that write without pause and read what they were told is stored.</summary>
+/// <summary>Phones that write, without a pause until <see cref="Pace"/> is called, and read back what was acknowledged.</summary>
+/// <remarks>They belong to several subscribers, so that every silo of a cluster serves some.</remarks>
 internal sealed class ClusterLoad : IAsyncDisposable
 {
     private static int _loads;

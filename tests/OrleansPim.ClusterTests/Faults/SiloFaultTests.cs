@@ -10,16 +10,20 @@ namespace OrleansPim.ClusterTests.Faults;
 /// <summary>Goal: a silo that dies, hangs or is replaced costs seconds and no change. Method: real processes under load, on Azurite.</summary>
 [Collection(AzuriteClusterCollection.Name)]
 [Trait("Category", "Fault")]
-public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
+public sealed class SiloFaultTests(AzuriteCluster cluster) : IAsyncDisposable
 {
     private const int Subscribers = 9;
     private const int Warm = 60;
 
-    /// <summary>Adds the logs of the cluster to the output of a test that failed.</summary>
-    public void Dispose()
+    private NodeProcess? _extraSilo;
+
+    /// <summary>After a failure, prints the cluster's logs and ends the test's own silo, which would disturb the later tests.</summary>
+    public async ValueTask DisposeAsync()
     {
         if (TestContext.Current.TestState?.Result == TestResult.Failed)
             TestContext.Current.TestOutputHelper?.WriteLine(cluster.Processes.ToString());
+        if (_extraSilo is { HasExited: false })
+            await _extraSilo.KillAsync();
     }
 
     [Fact]
@@ -93,7 +97,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IDisposable
         await load.AcknowledgesAsync(Warm, cluster.Processes);
 
         var begun = Stopwatch.GetTimestamp();
-        var ahead = cluster.Processes.NewSilo(AzuriteCluster.Name, clock.Settings);
+        var ahead = _extraSilo = cluster.Processes.NewSilo(AzuriteCluster.Name, clock.Settings);
         await ahead.StartAsync();
         await Task.WhenAll(cluster.Silos.Select(silo => silo.StopAsync()));
         await load.AcknowledgesAsync(Warm, cluster.Processes);

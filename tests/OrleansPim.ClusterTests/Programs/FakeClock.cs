@@ -30,6 +30,9 @@ internal sealed class FakeClock : IDisposable
     [
         ("LD_PRELOAD", _library), ("FAKETIME_TIMESTAMP_FILE", File), ("FAKETIME_CACHE_DURATION", "1"),
         ("FAKETIME_DONT_FAKE_MONOTONIC", "1"), ("DONT_FAKE_MONOTONIC", "1"),
+
+        // Otherwise every timed wait returns at once, and each waiting thread of the runtime spins.
+        ("FAKETIME_FORCE_MONOTONIC_FIX", "0"),
     ];
 
     /// <summary>Sets it, as a time server does; the process notices within a second.</summary>
