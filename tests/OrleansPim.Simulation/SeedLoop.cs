@@ -15,6 +15,9 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     /// <summary>For so many seeds, one run of backups and a restore is added.</summary>
     private const int SeedsPerBackupRun = 50;
 
+    /// <summary>For so many seeds, one rebuild beside a busy subscriber is added.</summary>
+    private const int SeedsPerBusyRebuild = 200;
+
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
     private readonly Lock _gate = new();
     private readonly Coverage _coverage = new();
@@ -24,11 +27,14 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     private long _next = -1;
     private int _passed;
 
-    private bool IsOfBackups => settings.FirstSeed >= BackupScenario.FirstSeed;
+    // A range that starts among the added runs plays only that kind.
+    private bool IsOfOneKind => settings.FirstSeed >= BackgroundScenario.FirstSeed;
 
-    private int BackgroundRuns => IsOfBackups ? 0 : settings.Seeds / SeedsPerBackgroundRun;
+    private int BackgroundRuns => IsOfOneKind ? 0 : settings.Seeds / SeedsPerBackgroundRun;
 
-    private int Runs => settings.Seeds + BackgroundRuns + (IsOfBackups ? 0 : settings.Seeds / SeedsPerBackupRun);
+    private int BusyRebuilds => IsOfOneKind ? 0 : settings.Seeds / SeedsPerBusyRebuild;
+
+    private int Runs => settings.Seeds + BackgroundRuns + BusyRebuilds + (IsOfOneKind ? 0 : settings.Seeds / SeedsPerBackupRun);
 
     /// <summary>Runs all seeds.</summary>
     /// <returns>How many passed and how many failed.</returns>
@@ -47,7 +53,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     // A fault that is never injected any more, or a schedule that never comes about, proves nothing, and nobody would notice.
     private bool MeetsAll()
     {
-        List<string> unmet = IsOfBackups || settings.Seeds < RunSettings.SeedsThatMeetAll ? [] :
+        List<string> unmet = IsOfOneKind || settings.Seeds < RunSettings.SeedsThatMeetAll ? [] :
             [.. _coverage.Unmet.Select(kind => $"met no fault of the kind {kind}"), .. _coverage.Unplayed.Select(name => $"never went as the transcript of '{name}' says")];
         foreach (var what in unmet)
             output.WriteLine($"FAILED: {settings.Seeds} seeds {what}.");
@@ -61,7 +67,8 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
             var added = index - settings.Seeds;
             var offset = added < 0 ? (ulong)index
                 : added < BackgroundRuns ? BackgroundScenario.FirstSeed + (ulong)added
-                : BackupScenario.FirstSeed + (ulong)(added - BackgroundRuns);
+                : added < BackgroundRuns + BusyRebuilds ? BusyRebuildScenario.FirstSeed + (ulong)(added - BackgroundRuns)
+                : BackupScenario.FirstSeed + (ulong)(added - BackgroundRuns - BusyRebuilds);
             Take(SeedResult.Run(settings.FirstSeed + offset, isTraced: false, settings.Limits));
         }
     }

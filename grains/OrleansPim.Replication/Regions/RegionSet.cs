@@ -66,6 +66,21 @@ public sealed class RegionSet
         internal set => _isUpgradeFinalized = value;
     }
 
+    /// <summary>Whether every region has a vote. Every commit reads this, so it allocates nothing.</summary>
+    internal bool AllVote
+    {
+        get
+        {
+            for (var index = 0; index < Regions.Count; index++)
+            {
+                if (!Regions[index].Standing.HasVote)
+                    return false;
+            }
+
+            return true;
+        }
+    }
+
     /// <summary>The newest version of the configuration that this process knows; 0 before the first.</summary>
     internal long Version => Volatile.Read(ref _version);
 

@@ -33,6 +33,9 @@ internal sealed class Patience(Silence silence)
     {
     }
 
+    /// <summary>Whether a lost race for a register is retried here. Otherwise it is thrown at once, and counts as a response.</summary>
+    public bool RetriesLostRaces { get; init; } = true;
+
     /// <summary>Asks until there is an answer, or a failure that will not pass.</summary>
     /// <param name="ask">Tries once.</param>
     /// <param name="context">The clock, the ids and the delays.</param>
@@ -51,6 +54,11 @@ internal sealed class Patience(Silence silence)
                 var answer = await ask(attempt);
                 silence.End();
                 return answer;
+            }
+            catch (QuorumUnavailableException exception) when (exception.IsLostRace && !RetriesLostRaces)
+            {
+                silence.End();
+                throw;
             }
             catch (Exception exception) when (MayPass(exception))
             {

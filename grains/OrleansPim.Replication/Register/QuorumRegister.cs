@@ -35,6 +35,9 @@ public sealed class QuorumRegister : IAsyncDisposable
     private readonly RegisterContext _context;
     private Leadership? _leadership;
 
+    // Exists only while a region has no vote.
+    private LeaderPauses? _pauses;
+
     // When the last write started, if it failed. The next acquisition counts its timeout from then, because the caller has already waited for the stores.
     private long? _failedWriteBegan;
 
@@ -146,6 +149,7 @@ public sealed class QuorumRegister : IAsyncDisposable
     }
 
     /// <summary>Writes the next value, in one round trip to the nearest quorum.</summary>
+    /// <remarks>While a region has no vote, continuous writes are occasionally delayed by up to one second, so that the region can be rebuilt.</remarks>
     /// <param name="payload">
     /// The value, of at most <see cref="RegisterRecord.MaximumPayloadLength"/> bytes. Do not modify it afterwards, because lagging replicas receive it later.
     /// </param>
@@ -166,11 +170,15 @@ public sealed class QuorumRegister : IAsyncDisposable
         await _operationLock.TakeAsync(cancellationToken);
         try
         {
+            _pauses = _context.Regions.AllVote ? null : _pauses ?? new LeaderPauses(_context.Clock);
+            if (_pauses is not null)
+                await _pauses.PauseIfDueAsync(cancellationToken);
             if (_leadership is not { IsAlive: true } leadership)
                 throw new FencedException($"Register {Name} must be acquired before it is written.");
             var version = Math.Max(leadership.Version + 1, atLeast);
             var began = _context.Clock.Timestamp;
             var (outcome, description) = await leadership.WriteAsync(version, writeId, payload);
+            _pauses?.NoteWrite(began);
             _failedWriteBegan = outcome == WriteOutcome.Chosen ? null : began;
             return outcome switch
             {
@@ -335,7 +343,8 @@ public sealed class QuorumRegister : IAsyncDisposable
         if (acquisition.QuorumFailure is { } quorumFailure)
             throw new QuorumUnavailableException(quorumFailure);
         throw new QuorumUnavailableException(
-            $"Register {Name} could not be acquired: other proposers won the race {_context.Options.MaximumAcquireAttempts} times.");
+            $"Register {Name} could not be acquired: other proposers won the race {_context.Options.MaximumAcquireAttempts} times.")
+        { IsLostRace = true };
     }
 
     // An acquisition may return only a chosen value, because a value that only a minority holds could vanish after a caller has seen it.

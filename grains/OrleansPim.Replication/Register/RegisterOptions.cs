@@ -25,4 +25,12 @@ public sealed class RegisterOptions
     /// <summary>Gets or sets the maximum number of attempts to acquire a contended register. The range is 1 to 100; the default is 10.</summary>
     [Range(1, 100)]
     public int MaximumAcquireAttempts { get; set; } = 10;
+
+    /// <summary>Returns a copy that makes at most the given number of attempts to acquire a register.</summary>
+    internal RegisterOptions LimitAcquireAttempts(int attempts)
+    {
+        var copy = (RegisterOptions)MemberwiseClone();
+        copy.MaximumAcquireAttempts = Math.Min(MaximumAcquireAttempts, attempts);
+        return copy;
+    }
 }

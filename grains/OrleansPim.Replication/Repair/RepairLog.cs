@@ -24,6 +24,10 @@ internal static partial class RepairLog
     [LoggerMessage(1103, LogLevel.Error, "The rebuild of region {Region} was interrupted and will resume: {Reason}")]
     public static partial void RebuildBrokeOff(ILogger logger, RegionName region, string reason);
 
+    [LoggerMessage(1192, LogLevel.Warning, "The rebuild of region {Region} is waiting for a pause in the writes to {Count} registers, such as {Key}. "
+        + "Silos before version 0.5.0 do not pause; if one is running, finish the upgrade.")]
+    public static partial void RebuildWaitsForLeaders(ILogger logger, RegionName region, int count, BlobKey key);
+
     [LoggerMessage(1104, LogLevel.Warning, "Region {Region} is not responding: {Reason}")]
     public static partial void Unavailable(ILogger logger, RegionName region, string reason);
 

@@ -86,9 +86,6 @@ public sealed class AccountFaultTests(AzuriteCluster cluster)
         await load.AcknowledgesAsync(Warm, cluster.Processes);
         await heals(cluster.Processes.Accounts[region]);
         await load.AcknowledgesAsync(Warm, cluster.Processes);
-
-        // The phones keep writing during the rebuild, but must leave it a share of the emulators.
-        load.Pace(TimeSpan.FromSeconds(2));
         if (loses)
             await Eventually.HoldsAsync($"{name} begins another incarnation", async () => (await IncarnationsAsync(name)).All(incarnation => incarnation is not null && incarnation != incarnations[0]), cluster.Processes.ToString);
         await load.StopAsync(fault, $"{TestContext.Current.TestMethod!.MethodName}");

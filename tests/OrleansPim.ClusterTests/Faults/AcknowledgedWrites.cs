@@ -7,7 +7,7 @@ using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Writes versions of contacts, and remembers which of them were acknowledged.</summary>
+/// <summary>Writes versions of contacts without a pause, and remembers which of them were acknowledged.</summary>
 /// <remarks>
 /// The writes are conditional, like a phone's. A write that got 503 may still complete, for example when a hung silo resumes (docs/limits.md). Without a
 /// condition it would then replace later versions.
@@ -31,9 +31,6 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
 
     /// <summary>Is told of every answer how long it took, and what it was; <see langword="null"/> if the connection broke.</summary>
     public Action<TimeSpan, HttpStatusCode?>? Answered { get; init; }
-
-    /// <summary>The pause after each acknowledged write. Without one, the writers saturate the machine.</summary>
-    public TimeSpan Pause { get; set; }
 
     /// <summary>How many writes were acknowledged so far.</summary>
     public int Count => Volatile.Read(ref _count);
@@ -66,7 +63,6 @@ internal sealed class AcknowledgedWrites(Phone client, int writer)
                 _acknowledged[contact.Uid] = version;
                 _history.Enqueue((contact.Uid, version, Stopwatch.GetTimestamp()));
                 Interlocked.Increment(ref _count);
-                await Task.Delay(Pause, CancellationToken.None);
             }
             else
             {

@@ -16,9 +16,6 @@ public sealed class AzureReplacementTests : IAsyncLifetime
 {
     private const int Writers = 4;
 
-    // A replacement yields to commits. Writers that saturate the emulators would create blobs about as fast as it copies them.
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
-
     // The fourth store stands by; it is to take the place of the first.
     private static readonly string[] Names = [.. NodeProcess.RegionNames, "delta"];
 
@@ -60,7 +57,7 @@ public sealed class AzureReplacementTests : IAsyncLifetime
         var client = PhoneSteps.NewPhone(node.Gateway, account);
         var answers = new ConcurrentQueue<HttpStatusCode?>();
         var writers = Enumerable.Range(0, Writers)
-            .Select(writer => new AcknowledgedWrites(client, writer) { Pause = Pause, Answered = (_, status) => answers.Enqueue(status) }).ToArray();
+            .Select(writer => new AcknowledgedWrites(client, writer) { Answered = (_, status) => answers.Enqueue(status) }).ToArray();
         using var stop = new CancellationTokenSource();
         var running = writers.Select(writer => writer.RunAsync(stop.Token)).ToList();
         await ReplacementLoad.AcknowledgesAsync(node, writers, 60);

@@ -6,7 +6,7 @@ using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
-/// <summary>Phones that write, without a pause until <see cref="Pace"/> is called, and read back what was acknowledged.</summary>
+/// <summary>Phones that write without a pause, and read back what was acknowledged.</summary>
 /// <remarks>They belong to several subscribers, so that every silo of a cluster serves some.</remarks>
 internal sealed class ClusterLoad : IAsyncDisposable
 {
@@ -70,9 +70,6 @@ internal sealed class ClusterLoad : IAsyncDisposable
         return Eventually.HoldsAsync("one more write of each phone is acknowledged",
             () => Task.FromResult(_writers.Zip(before).All(writer => writer.First.Count >= writer.Second + 2)), cluster.ToString);
     }
-
-    /// <summary>Makes each phone pause after every further write.</summary>
-    public void Pace(TimeSpan pause) => _writers.ForEach(writer => writer.Pause = pause);
 
     /// <summary>Goes on for a while.</summary>
     public static Task ForAsync(TimeSpan duration) => Task.Delay(duration, TestContext.Current.CancellationToken);

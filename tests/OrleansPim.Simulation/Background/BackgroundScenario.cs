@@ -25,8 +25,8 @@ internal abstract class BackgroundScenario : Scenario
 
     private static readonly DeviceId Device = new("phone");
 
-    protected BackgroundScenario(ulong seed, bool isTraced)
-        : base(new RegisterWorld(seed, isTraced, RunLimits.None, directed: (3, 0))) => Random = World.SplitRandom();
+    protected BackgroundScenario(ulong seed, bool isTraced, int spares = 0)
+        : base(new RegisterWorld(seed, isTraced, RunLimits.None, directed: (3, spares))) => Random = World.SplitRandom();
 
     protected SeededRandom Random { get; }
 
@@ -51,7 +51,7 @@ internal abstract class BackgroundScenario : Scenario
 
     /// <summary>Returns the keys under a prefix in any region.</summary>
     protected List<BlobKey> Find(string prefix) =>
-        [.. World.Stores.SelectMany(store => store.TakeSnapshot()!.Keys).Where(key => key.Value.StartsWith(prefix, StringComparison.Ordinal)).Distinct()];
+        [.. World.Stores.SelectMany(store => store.TakeSnapshot()?.Keys ?? []).Where(key => key.Value.StartsWith(prefix, StringComparison.Ordinal)).Distinct()];
 
     protected void LoseEverywhere(BlobKey key) => Array.ForEach(World.Stores, store => store.Lose(key));
 
@@ -82,7 +82,8 @@ internal abstract class BackgroundScenario : Scenario
         await Task.Delay(TimeSpan.FromSeconds(1), process.Clock);
     }
 
-    private async Task PutAsync(SubscriberGrain grain, PutItem item)
+    /// <summary>Commits one item.</summary>
+    protected async Task PutAsync(SubscriberGrain grain, PutItem item)
     {
         var request = new ChangeRequest { RequestId = new RequestId(World.Ids.NextId()), Device = Device, Changes = [item] };
         if (!(await grain.ChangeAsync(request, CancellationToken.None)).IsCommitted)

@@ -20,6 +20,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on runs of the scrub and the garbage collection.</summary>
     public bool IsOfBackground { get; init; }
 
+    /// <summary>Whether it is tried on rebuilds beside a busy subscriber.</summary>
+    public bool IsOfBusyRebuilds { get; init; }
+
     /// <summary>Whether it is tried on runs of backups and a full restore.</summary>
     public bool IsOfBackups { get; init; }
 }

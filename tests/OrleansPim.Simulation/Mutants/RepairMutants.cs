@@ -7,6 +7,7 @@ internal static class RepairMutants
     private const string Renewal = "Repair/Rebuild/StoreRenewal.cs";
     private const string Refill = "Repair/Rebuild/BlobRefill.cs";
     private const string Batch = "Repair/Rebuild/RefillBatch.cs";
+    private const string Pauses = "Register/Leading/LeaderPauses.cs";
     private const string Configuration = "Repair/Standing/ConfigurationRegister.cs";
     private const string Store = "../../tests/OrleansPim.TestKit/Stores/SimulatedRegionStore.cs";
 
@@ -28,6 +29,18 @@ internal static class RepairMutants
         new("store admitted before it is refilled", new MutantEdit(Rebuild,
             "pass <= MaximumPasses; pass++",
             "pass <= MaximumPasses && !MUTANT; pass++")),
+        new("busy rebuild: leader never pauses", new MutantEdit(Pauses,
+            "if (pause > idle)",
+            "if (pause > idle && !MUTANT)")) { IsOfBusyRebuilds = true },
+        new("busy rebuild: pauses never grow", new MutantEdit(Pauses,
+            "Min(_interval * 2,",
+            "Min(_interval * (MUTANT ? 1 : 2),")) { IsOfBusyRebuilds = true },
+        new("busy rebuild: store admitted without a contested register", new MutantEdit("Repair/Rebuild/ContestedRegisters.cs",
+            "while (!_keys.IsEmpty)",
+            "while (!_keys.IsEmpty && !MUTANT)")) { IsOfBusyRebuilds = true },
+        new("busy rebuild: lost race restarts the rebuild", new MutantEdit(Rebuild,
+            "            _contested.Add(key);",
+            "            if (MUTANT)\n                throw;\n            _contested.Add(key);")) { IsOfBusyRebuilds = true },
         new("rebuild copies a record without a fresh ballot", new MutantEdit(Refill,
             "await _patience.AskAsync(_ => register.RepairAsync(cancellationToken), context, cancellationToken);",
             "await (MUTANT ? Mutation.CopyAsync(name, regions, target, context) : _patience.AskAsync(_ => register.RepairAsync(cancellationToken), context, cancellationToken));"),

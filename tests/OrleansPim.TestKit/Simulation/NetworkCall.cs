@@ -56,7 +56,9 @@ internal sealed class NetworkCall<T>(
 
     private void GiveUp(object? state, CancellationToken cancellationToken) => _answer.TrySetCanceled(cancellationToken);
 
-    private void Fly() => network.Scheduler.Schedule(network.DrawDelay(_region, FaultKind.RequestDelayed), Arrive);
+    private void Fly() => network.Scheduler.Schedule(DrawDelay(FaultKind.RequestDelayed), Arrive);
+
+    private TimeSpan DrawDelay(FaultKind kind) => network.DrawDelay(_caller, _region, kind);
 
     private void Arrive()
     {
@@ -86,15 +88,15 @@ internal sealed class NetworkCall<T>(
     {
         if (network.IsCut(_caller, _region) && !_hasArrived)
         {
-            network.Scheduler.Schedule(network.DrawDelay(_region, FaultKind.AnswerDelayed), () => gate.Deliver(() => Complete(deliver)));
+            network.Scheduler.Schedule(DrawDelay(FaultKind.AnswerDelayed), () => gate.Deliver(() => Complete(deliver)));
             return;
         }
 
         if (network.Draw(network.AnswerLoss, FaultKind.AnswerLost))
             return;
-        network.Scheduler.Schedule(network.DrawDelay(_region, FaultKind.AnswerDelayed), () => gate.Deliver(() => Complete(deliver)));
+        network.Scheduler.Schedule(DrawDelay(FaultKind.AnswerDelayed), () => gate.Deliver(() => Complete(deliver)));
         if (network.Draw(network.Duplication, FaultKind.AnswerDuplicated))
-            network.Scheduler.Schedule(network.DrawDelay(_region, FaultKind.AnswerDelayed), () => gate.Deliver(() => Complete(deliver)));
+            network.Scheduler.Schedule(DrawDelay(FaultKind.AnswerDelayed), () => gate.Deliver(() => Complete(deliver)));
     }
 
     private void Complete(Action deliver)

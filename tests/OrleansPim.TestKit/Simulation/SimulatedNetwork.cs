@@ -5,6 +5,7 @@ namespace OrleansPim.TestKit.Simulation;
 public sealed class SimulatedNetwork(SimulationScheduler scheduler, SeededRandom random, int regions)
 {
     private readonly HashSet<(string Process, int Region)> _cut = [];
+    private readonly Dictionary<string, TimeSpan> _distances = [];
     private readonly List<NetworkRule> _rules = [];
     private readonly bool[] _out = new bool[regions];
     private readonly bool[] _slow = new bool[regions];
@@ -64,6 +65,9 @@ public sealed class SimulatedNetwork(SimulationScheduler scheduler, SeededRandom
     /// <summary>Whether a region takes seconds for everything.</summary>
     public void SetSlow(int region, bool isSlow) => _slow[region] = isSlow;
 
+    /// <summary>Adds a fixed delay to each way between a process and the stores.</summary>
+    public void SetDistance(string process, TimeSpan oneWay) => _distances[process] = oneWay;
+
     /// <summary>Whether the store cannot be reached from there now.</summary>
     public bool IsCut(string process, int region) => _out[region] || _cut.Contains((process, region));
 
@@ -106,11 +110,11 @@ public sealed class SimulatedNetwork(SimulationScheduler scheduler, SeededRandom
     /// <summary>Numbers requests in the order in which they leave.</summary>
     internal long NextDeparture() => ++_departures;
 
-    internal TimeSpan DrawDelay(int region, FaultKind kind)
+    internal TimeSpan DrawDelay(string process, int region, FaultKind kind)
     {
         if (Draw(Lateness, kind))
             return TimeSpan.FromMilliseconds(500 + random.Next(12_000));
-        var delay = random.Duration(TimeSpan.FromMilliseconds(0.2), Latency);
+        var delay = random.Duration(TimeSpan.FromMilliseconds(0.2), Latency) + _distances.GetValueOrDefault(process);
         return _slow[region] ? delay + TimeSpan.FromMilliseconds(random.Next(1_500)) : delay;
     }
 

@@ -18,8 +18,13 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <summary>How often one blob is tried before the rebuild gives up.</summary>
     private const int MaximumAttempts = 5;
 
+    /// <summary>The attempts to acquire a register before a rebuild leaves it to <see cref="ContestedRegisters"/> and continues with the others.</summary>
+    private const int RebuildAcquireAttempts = 2;
+
     // Of the registers: what the regions do not answer together, whoever of them fails.
-    private readonly Patience _patience = new();
+    private readonly Patience _patience = new() { RetriesLostRaces = reason != RepairReason.Rebuild };
+
+    private readonly RegisterOptions _options = reason == RepairReason.Rebuild ? context.Options.LimitAcquireAttempts(RebuildAcquireAttempts) : context.Options;
 
     private readonly UndecidableRegisters _undecidable = new(target, regions, context);
 
@@ -33,7 +38,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     public Region? Leaving { get; init; }
 
     /// <summary>Puts what the other stores hold under one key into the store, and reads it back.</summary>
-    /// <exception cref="ReplicationException">The other stores do not suffice now.</exception>
+    /// <exception cref="ReplicationException">The other stores do not suffice now, or another proposer won the race for the register.</exception>
     /// <exception cref="RegionUnavailableException">The store does not answer.</exception>
     public Task FillBlobAsync(BlobKey key, CancellationToken cancellationToken) => BlobCatalog.MethodOf(key) == RepairMethod.Immutable
         ? FillImmutableAsync(key, cancellationToken)
@@ -114,7 +119,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             {
                 decided = await _patience.AskAsync(_ => register.RepairAsync(cancellationToken), context, cancellationToken);
             }
-            catch (ReplicationException exception)
+            catch (ReplicationException exception) when (exception is not QuorumUnavailableException { IsLostRace: true })
             {
                 if (there is { IsUndecided: true })
                     return;
@@ -191,7 +196,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     }
 
     private QuorumRegister NewRegister(RegisterName name, RegionSet? asked = null, Func<Task>? beforePromises = null) =>
-        new(name, asked ?? regions, context.Ids, context.Time, context.Options, context.Logger) { BeforePromises = beforePromises };
+        new(name, asked ?? regions, context.Ids, context.Time, _options, context.Logger) { BeforePromises = beforePromises };
 
     private RegisterRecord? ReadOfThisIncarnation(Blob? blob, RegisterName name) =>
         blob is { } found

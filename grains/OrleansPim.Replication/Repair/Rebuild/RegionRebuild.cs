@@ -23,6 +23,7 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 /// <para>3. Only then is the record written to the store, and verified.</para>
 /// <para>4. The configuration is changed to list the new incarnation.</para>
 /// <para>A value that is committed between steps 2 and 4 is on a quorum of the others, so the store merely lags, as any replica may.</para>
+/// <para>Step 2 can lose the race against a busy leader. Such registers are postponed, and each pass ends by retrying them until none is left.</para>
 /// <para>A rebuild is resumable: it reuses the marker of an interrupted one, and skips blobs that are already stored intact.</para>
 /// </remarks>
 internal sealed class RegionRebuild(
@@ -45,6 +46,7 @@ internal sealed class RegionRebuild(
     private readonly ListingPace _listingPace = new();
     private readonly ConcurrentDictionary<BlobKey, bool> _withoutIntactCopy = [];
     private readonly ConcurrentDictionary<BlobKey, bool> _archived = [];
+    private readonly ContestedRegisters _contested = new(target.Name, context);
     private readonly DateTimeOffset _startedAt = context.Time.GetUtcNow();
     private readonly long _began = context.Time.GetTimestamp();
     private long _total;
@@ -104,7 +106,11 @@ internal sealed class RegionRebuild(
         // A replacement region has no vote on the configuration before its admission, but gets a copy. If another store is lost right after the admission, two
         // stores still have the configuration.
         if (_renewal.IsOfNewcomer)
-            await refill.FillBlobAsync(ConfigurationRegister.Name.Key, cancellationToken);
+        {
+            await FillOneAsync(refill, batch, ConfigurationRegister.Name.Key, cancellationToken);
+            await FillContestedAsync(refill, batch, cancellationToken);
+        }
+
         return incarnation;
     }
 
@@ -114,16 +120,30 @@ internal sealed class RegionRebuild(
     {
         var refill = new BlobRefill(target, regions, context) { Leaving = Leaving };
         var walk = new KeyWalk(regions, context);
+        using var pace = new RebuildPace();
         while (await walk.NextAsync(cancellationToken) is { } stretch)
         {
-            foreach (var key in FindMissing(stretch, await ListTargetAsync(stretch, cancellationToken), FrozenSet<BlobKey>.Empty))
-                await TryCopyAsync(key, refill.FillVotingAsync(key, cancellationToken));
+            var missing = FindMissing(stretch, await ListTargetAsync(stretch, cancellationToken), FrozenSet<BlobKey>.Empty);
+            await pace.ForEachAsync(missing, context.Time, key => CatchUpOneAsync(refill, key, cancellationToken), cancellationToken);
             await walk.RestAsync(cancellationToken);
         }
 
         target.Figures.Missed.ForgetUntil(_began);
         foreach (var key in _archived.Keys)
             target.MissWrite(key, context.Time.GetTimestamp());
+    }
+
+    // The store votes already, so a contested register merely lags there. Its leader delivers it, or else the repair of missed writes does.
+    private async Task CatchUpOneAsync(BlobRefill refill, BlobKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await TryCopyAsync(key, refill.FillVotingAsync(key, cancellationToken));
+        }
+        catch (QuorumUnavailableException exception) when (exception.IsLostRace)
+        {
+            target.Repairs.Add(key);
+        }
     }
 
     // Only in this view do stores under rebuild vote, under their new incarnations. Rule V2b needs responses from all N stores, so without them a register with
@@ -188,7 +208,7 @@ internal sealed class RegionRebuild(
     private List<BlobKey> FindMissing(KeyStretch stretch, Dictionary<BlobKey, BlobInfo> stored, IReadOnlySet<BlobKey> unverified) =>
         [.. stretch.Keys.Where(key => IsReplicated(key) && (unverified.Contains(key) || !stored.ContainsKey(key)) && !IsSkipped(key))];
 
-    private bool IsSkipped(BlobKey key) => _withoutIntactCopy.ContainsKey(key) || _archived.ContainsKey(key);
+    private bool IsSkipped(BlobKey key) => _withoutIntactCopy.ContainsKey(key) || _archived.ContainsKey(key) || _contested.Contains(key);
 
     private static bool IsReplicated(BlobKey key) => BlobCatalog.MethodOf(key) != RepairMethod.OfTheStore;
 
@@ -202,10 +222,22 @@ internal sealed class RegionRebuild(
                 found = true;
             else
                 await walk.RestAsync(cancellationToken);
+            if (_contested.IsFull)
+                await FillContestedAsync(refill, batch, cancellationToken);
         }
 
+        await FillContestedAsync(refill, batch, cancellationToken);
         return found;
     }
+
+    private Task FillContestedAsync(BlobRefill refill, RefillBatch batch, CancellationToken cancellationToken) => _contested.RetryAllAsync(
+        async key =>
+        {
+            // A lost race writes nothing, so only this check notices that the store has started another incarnation.
+            await refill.ConfirmIncarnationAsync(cancellationToken);
+            await FillOneAsync(refill, batch, key, cancellationToken);
+        },
+        cancellationToken);
 
     // A stored blob that is still unverified at the second check is copied singly and read back. The next pass checks it again.
     private async Task<bool> FillStretchAsync(BlobRefill refill, RefillBatch batch, KeyStretch stretch, CancellationToken cancellationToken)
@@ -235,9 +267,16 @@ internal sealed class RegionRebuild(
 
     private async Task FillOneAsync(BlobRefill refill, RefillBatch batch, BlobKey key, CancellationToken cancellationToken)
     {
-        if (await TryCopyAsync(key, refill.FillBlobAsync(key, cancellationToken)))
-            batch.Vouch(key);
-        CountOne();
+        try
+        {
+            if (await TryCopyAsync(key, refill.FillBlobAsync(key, cancellationToken)))
+                batch.Vouch(key);
+            CountOne();
+        }
+        catch (QuorumUnavailableException exception) when (exception.IsLostRace)
+        {
+            _contested.Add(key);
+        }
     }
 
     // Skips a blob that has no intact copy. Otherwise that damage would keep the store out, and all other data one copy short, indefinitely. That is safe:
