@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Options;
-using Orleans.Runtime.Messaging;
 using Orleans.Serialization;
 
 namespace OrleansPim.Client;
@@ -170,15 +169,11 @@ public sealed class CallPolicy(IOptions<PimClientOptions> options, SiloLosses lo
         }
     }
 
-    // Of two releases, the older one may not know a call or an answer of the newer one, and Orleans does not say who it was. During an upgrade the next silo may.
-    // What cannot be read is no answer, and what cannot be written down is none that a silo could give: what was done is not known of either.
-    private static bool IsTransport(Exception exception) => exception
-        is TimeoutException
-        or SerializerException
-        or TypeLoadException
-        or SiloUnavailableException
-        or OrleansMessageRejectionException
-        or GatewayTooBusyException
-        or ClientNotAvailableException
-        or ConnectionFailedException;
+    /// <summary>Whether a call failed in Orleans and not in the grain. Its outcome is then unknown, and a retry may succeed.</summary>
+    /// <remarks>
+    /// <see cref="OrleansException"/> covers lost silos and connections, rejected messages, and the grain directory's errors while silos join or leave; the
+    /// directory has no exception type of its own. A serializer or type error means that two versions do not understand each other, and during an upgrade the
+    /// next silo may.
+    /// </remarks>
+    internal static bool IsTransport(Exception exception) => exception is TimeoutException or SerializerException or TypeLoadException or OrleansException;
 }

@@ -4,7 +4,7 @@ namespace OrleansPim.Client.Administration;
 /// <remarks>Thread-safe. Never retries. Every method throws <see cref="AdministrationException"/>.</remarks>
 public sealed partial class AdministrationClient
 {
-    private readonly AdministrationCalls _calls;
+    internal AdministrationCalls Calls { get; }
 
     /// <summary>Creates a client.</summary>
     /// <param name="http">
@@ -16,14 +16,14 @@ public sealed partial class AdministrationClient
     {
     }
 
-    private AdministrationClient(AdministrationCalls calls) => _calls = calls;
+    private AdministrationClient(AdministrationCalls calls) => Calls = calls;
 
     /// <summary>Gets the client for operators, approvals and the audit log.</summary>
-    public TrustClient Trust => new(_calls);
+    public TrustClient Trust => new(Calls);
 
     /// <summary>Returns a client for an admin action on a list that spans several calls, so that one two-person approval covers the whole list.</summary>
     /// <param name="parts">The digests of the parts of the list, one per call; at most <see cref="ListDigest.MaximumParts"/>.</param>
-    public AdministrationClient ForList(IReadOnlyList<ListDigest> parts) => new(_calls.ForList(parts));
+    public AdministrationClient ForList(IReadOnlyList<ListDigest> parts) => new(Calls.ForList(parts));
 
     /// <summary>Provisions a subscriber.</summary>
     /// <param name="id">The subscriber id.</param>
@@ -387,11 +387,11 @@ public sealed partial class AdministrationClient
     private static string Segment(string text) => AdministrationCalls.Segment(text);
 
     private Task TellAsync(HttpMethod method, string path, object? body, CancellationToken cancellationToken) =>
-        _calls.TellAsync(method, path, body, cancellationToken);
+        Calls.TellAsync(method, path, body, cancellationToken);
 
     private Task<T> SendAsync<T>(HttpMethod method, string path, CancellationToken cancellationToken) =>
-        _calls.SendAsync<T>(method, path, body: null, cancellationToken);
+        Calls.SendAsync<T>(method, path, body: null, cancellationToken);
 
     private Task<T> SendAsync<T>(HttpMethod method, string path, object body, CancellationToken cancellationToken) =>
-        _calls.SendAsync<T>(method, path, body, cancellationToken);
+        Calls.SendAsync<T>(method, path, body, cancellationToken);
 }

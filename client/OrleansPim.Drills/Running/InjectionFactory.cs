@@ -42,7 +42,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         {
             return Injection.Fault switch
             {
-                "clock" => (_, _, _) => new ClockInjection(Injection, silo),
+                "clock" => (_, _, _) => new ClockInjection(Injection, silo, new ActivationProbe(target.Silos, silo)),
                 "release" => (_, _, _) => new ReleaseInjection(target.Silos, new BlobPile(target.Silos, target.Gateways[0], settings.Workload.Patience), time),
                 "loss" => (_, _, _) => new LossInjection(Injection, regions, target.Silos, time),
                 _ => (_, watch, _) => new RegionInjection(Injection, regions, target.Silos, watch, time),

@@ -14,9 +14,6 @@ namespace OrleansPim.Clustering.Hosting;
 /// <summary>Registers cluster membership and the clients' gateway list on the quorum register.</summary>
 public static class PimMembershipExtensions
 {
-    // What waits there for a time of day would stand still as long as a clock was set back. Elsewhere Orleans measures.
-    private static readonly string[] SteadyAreas = [TimeProviderNames.Membership, TimeProviderNames.SystemTimers, TimeProviderNames.ActivationManagement];
-
     /// <summary>
     /// Stores cluster membership in the regions. The service container must provide a <see cref="RegionSet"/> whose standings are kept up to date.
     /// </summary>
@@ -34,10 +31,7 @@ public static class PimMembershipExtensions
             provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None));
         silo.Services.AddSingleton<IMembershipTable>(provider => ActivatorUtilities.CreateInstance<QuorumMembershipTable>(
             provider, provider.GetRequiredService<ILocalSiloDetails>().SiloAddress));
-        silo.Services.TryAddSingleton(provider => new SteadyClock(provider.GetRequiredService<TimeProvider>()));
-        foreach (var area in SteadyAreas)
-            silo.Services.TryAddKeyedSingleton<TimeProvider>(area, static (provider, _) => provider.GetRequiredService<SteadyClock>());
-        return silo;
+        return silo.UseSteadyClocks();
     }
 
     /// <summary>

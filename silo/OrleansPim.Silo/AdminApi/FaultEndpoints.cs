@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Orleans.Core.Internal;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Faults.Drills;
@@ -25,6 +27,7 @@ internal static class FaultEndpoints
         routes.MapPost("/faults/{region}", InjectAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapDelete("/faults/{region}", HealAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapPost("/faults/release/{id}", DamageAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapPost("/faults/deactivation/{id}", DeactivateAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapPut("/clock", ShiftClockAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapDelete("/clock", HealClockAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapPut("/drill", BeginDrillAsync).NeedsToAct(OperatorRole.Operator);
@@ -37,6 +40,19 @@ internal static class FaultEndpoints
             ? TypedResults.Ok(new DamageReport(
                 id, release, await grains.GetGrain<IBadReleaseGrain>(SubscriberId.Parse(id).Value).DamageAsync(release, cancellationToken)))
             : NotAllowed());
+
+    private static Task<IResult> DeactivateAsync(string id, FaultInjector injector, IGrainFactory grains, AdminRequest admin) =>
+        admin.RunAsync(new ActionKind("deactivate a drill's subscriber"), [id], async () =>
+        {
+            if (!injector.IsAllowed)
+                return NotAllowed();
+
+            // A real subscriber's activation may hold the only evidence of a rollback (rule L2).
+            if (!id.StartsWith(BadReleaseGrain.DrillPrefix, StringComparison.Ordinal))
+                throw new InvalidException(InvalidReason.Limit, $"Only subscribers whose id starts with '{BadReleaseGrain.DrillPrefix}' can be deactivated.");
+            await grains.GetGrain<ISubscriberGrain>(SubscriberId.Parse(id).Value).AsReference<IGrainManagementExtension>().DeactivateOnIdle();
+            return TypedResults.NoContent();
+        });
 
     private static Task<IResult> ShiftClockAsync(ClockRequest request, ClockFault clock, AdminRequest admin) =>
         admin.RunAsync(new ActionKind("set the clock wrong"), () =>

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Net.Http.Headers;
+using OrleansPim.Client;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Replication.Errors;
@@ -12,6 +13,8 @@ internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
 {
     /// <summary>What a caller is asked to wait before it tries again, in seconds.</summary>
     public const int RetryAfterSeconds = 2;
+
+    private const string NoResponse = "A call inside the cluster failed or timed out, for example because a silo is joining or leaving.";
 
     /// <inheritdoc/>
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
@@ -29,6 +32,13 @@ internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
         catch (ReplicationException exception)
         {
             return Answer(context.HttpContext, ReplicationErrors.ToPim(exception));
+        }
+        catch (Exception exception) when (CallPolicy.IsTransport(exception))
+        {
+            // Some endpoints call a grain directly, without the client library's retries.
+            return Answer(context.HttpContext, HttpMethods.IsGet(context.HttpContext.Request.Method)
+                ? new UnavailableException(NoResponse, exception)
+                : new UnknownOutcomeException(NoResponse, exception));
         }
     }
 

@@ -35,6 +35,7 @@ internal static class OrleansRuntime
         builder.Services.Configure<RegisterOptions>(settings.Replication.Apply);
         builder.UseOrleans(silo =>
         {
+            silo.UseSteadyClocks();
             silo.AddPimGrains(grains =>
             {
                 settings.Replication.Apply(grains.Register);

@@ -81,6 +81,19 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     }
 
     [Fact]
+    public async Task Clock_drill_loads_a_cold_subscriber_and_adds_a_new_one_after_each_jump_back()
+    {
+        using var folder = new TemporaryFolder();
+        await _node.AllRegionsVoteAsync();
+
+        await TellAsync(folder, Ok, "run", "--file", ShortDrill.Write(folder, "clock-jump", 3));
+
+        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "clock-jump-*.json"))));
+        var probes = report.Checks.Where(check => check.Criterion.EndsWith("jumps back", StringComparison.Ordinal));
+        Assert.Equal(["2 of 2", "2 of 2"], probes.Select(check => check.Measured));
+    }
+
+    [Fact]
     public async Task Drill_is_refused_if_its_Prometheus_does_not_respond()
     {
         using var folder = new TemporaryFolder();

@@ -93,6 +93,15 @@ public sealed class CallPolicyTests
     }
 
     [Fact]
+    public async Task Error_of_the_grain_directory_is_retried_and_ends_as_an_unknown_outcome()
+    {
+        const string NotStable = "Current directory is not stable to perform the lookup. Retry later.";
+
+        Assert.Equal(3, await RunAsync(call => call < 3 ? throw new OrleansException(NotStable) : call));
+        await Assert.ThrowsAsync<UnknownOutcomeException>(() => RunAsync(_ => throw new OrleansException(NotStable)));
+    }
+
+    [Fact]
     public async Task Whoever_took_over_may_refuse_once_although_its_predecessor_was_waited_for()
     {
         var result = await RunAsync(call => call switch

@@ -63,6 +63,7 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("POST /faults/{region}", "break region X on purpose", Body: "{}"),
         new("DELETE /faults/{region}", "heal region X"),
         new("POST /faults/release/{id}", "damage a drill's subscriber", "?release=9.9"),
+        new("POST /faults/deactivation/{id}", "deactivate a drill's subscriber"),
         new("PUT /clock", "set the clock wrong", Body: "{}"),
         new("DELETE /clock", "set the clock right"),
         new("PUT /drill", "begin a drill", Body: "{}"),

@@ -53,6 +53,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "GET /admin/subscribers/{id}/garbage: operator",
         "POST /admin/accept-loss: operator",
         "POST /admin/drills: operator",
+        "POST /admin/faults/deactivation/{id}: operator",
         "POST /admin/faults/release/{id}: operator",
         "POST /admin/faults/{region}: operator",
         "POST /admin/garbage: operator",
