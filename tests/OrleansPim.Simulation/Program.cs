@@ -12,6 +12,9 @@ if (RunSettings.Read(args) is not { } settings)
     return 2;
 }
 
+if (settings.ChecksMutants)
+    return new MutantBuild(Console.Out).Check();
+
 if (settings.IsTraced && !settings.TriesMutants)
 {
     var result = settings.ScenarioOf is { } mutant
@@ -41,6 +44,8 @@ if (settings.TriesMutants)
 
 var (wrong, difference) = CheckerTrial.Run(settings.FirstSeed);
 Console.WriteLine($"checker: {CheckerTrial.Histories} small histories, {wrong} of them wrong: {difference ?? "agrees with the reference on all"}");
+var regressions = settings.RunsRegressions ? RegressionSeeds.Run(Console.Out) : default;
 var (passed, failed) = new SeedLoop(settings, Console.Out).Run();
-Console.WriteLine($"{passed} passed, {failed + (difference is null ? 0 : 1)} failed");
-return failed == 0 && difference is null ? 0 : 1;
+failed += regressions.Failed + (difference is null ? 0 : 1);
+Console.WriteLine($"{passed + regressions.Passed} passed, {failed} failed");
+return failed == 0 ? 0 : 1;

@@ -11,6 +11,12 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
     /// <summary>Whether seeds are run in processes of different surroundings, which must not matter.</summary>
     public bool ComparesProcesses { get; init; }
 
+    /// <summary>Whether the <see cref="RegressionSeeds"/> run too.</summary>
+    public bool RunsRegressions { get; init; }
+
+    /// <summary>Whether the program only checks that the mutants apply to the source.</summary>
+    public bool ChecksMutants { get; init; }
+
     /// <summary>What is left out of every run.</summary>
     public RunLimits Limits { get; init; } = RunLimits.None;
 
@@ -30,6 +36,7 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
         --seeds N        run so many seeds (2000)
         --nightly        run 100,000 seeds
         --first-seed N   the first of them (1)
+        --regressions    also run every seed that has ever failed
         --backups N      run only so many seeds of backups and restores (from 2000000001 on)
         --seed N         run one seed
         --trace          print everything that happens in it; with --mutants, the least run that catches each
@@ -38,6 +45,7 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
         --identity       run seeds (12) in processes of different culture, time zone, processors, memory management: traces have to be equal
         --mutants        try the checkers on known faults of the protocol
         --only TEXT      only those with this in their names
+        --check-mutants  only check that every mutant applies to the source
         --scenario-of M  with --seed and --trace: play the kind of scenario that mutant M is tried on, without the mutant
         --workers N      how many seeds at a time (as many as processors)
         """;
@@ -59,6 +67,12 @@ internal sealed record RunSettings(ulong FirstSeed, int Seeds, bool IsTraced, bo
                     break;
                 case "--nightly":
                     settings = settings with { Seeds = NightlySeeds };
+                    break;
+                case "--regressions":
+                    settings = settings with { RunsRegressions = true };
+                    break;
+                case "--check-mutants":
+                    settings = settings with { ChecksMutants = true };
                     break;
                 case "--only" when index + 1 < arguments.Length:
                     settings = settings with { Only = arguments[++index] };

@@ -16,6 +16,10 @@ internal sealed class MutantBuild(TextWriter output)
     private static readonly string[] Files =
         ["Directory.Build.props", "Directory.Packages.props", "global.json", "nuget.config", "BannedSymbols.txt"];
 
+    /// <summary>Checks that every mutant applies to the source. It writes and builds nothing.</summary>
+    /// <returns>The exit code.</returns>
+    public int Check() => Report(new MutantPatches(Path.Combine(FindRoot(), Product)));
+
     /// <summary>Copies, changes, builds and runs.</summary>
     /// <returns>The exit code of the run.</returns>
     public int Run(string[] arguments)
@@ -23,13 +27,24 @@ internal sealed class MutantBuild(TextWriter output)
         var source = FindRoot();
         var copy = Path.Combine(source, "tests", "OrleansPim.Simulation", "bin", "mutants");
         Copy(source, copy);
-        foreach (var mutant in MutantCatalog.All)
-            Apply(mutant, Path.Combine(copy, Product));
+        var patches = new MutantPatches(Path.Combine(copy, Product));
+        if (patches.Problems.Count > 0)
+            return Report(patches);
+        foreach (var (path, text) in patches.Files)
+            File.WriteAllText(path, text);
         File.WriteAllText(Path.Combine(copy, Product, "Mutation.cs"), MutationSource.Text);
         output.WriteLine($"building a copy with {MutantCatalog.All.Count} mutants ...");
         var project = Path.Combine(copy, "tests", "OrleansPim.Simulation");
         var built = Start("dotnet", ["build", project, "-c", "Release", "-v", "q", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false"]);
         return built != 0 ? built : Start("dotnet", [Path.Combine(project, "bin", "Release", "net10.0", "OrleansPim.Simulation.dll"), .. arguments]);
+    }
+
+    private int Report(MutantPatches patches)
+    {
+        foreach (var problem in patches.Problems)
+            output.WriteLine(problem);
+        output.WriteLine($"{MutantCatalog.All.Count - patches.Problems.Count} of {MutantCatalog.All.Count} mutants apply");
+        return patches.Problems.Count == 0 ? 0 : 1;
     }
 
     private static string FindRoot()
@@ -70,20 +85,6 @@ internal sealed class MutantBuild(TextWriter output)
                 .Select(file => Path.GetRelativePath(root, file))
                 .Where(below => below.Split(Path.DirectorySeparatorChar) is var names && !names.Contains("obj") && !names.Contains("bin")),
         ];
-    }
-
-    private static void Apply(Mutant mutant, string product)
-    {
-        foreach (var edit in mutant.Edits)
-        {
-            var path = Path.Combine(product, edit.File);
-            var text = File.ReadAllText(path);
-            var parts = text.Split(edit.Original);
-            if (parts.Length != 2)
-                throw new InvalidOperationException($"Mutant '{mutant.Name}': {edit.File} has its text {parts.Length - 1} times; bring the mutant up to date.");
-            var changed = edit.Changed.Replace("MUTANT", $"OrleansPim.Replication.Mutation.Is(\"{mutant.Name}\")", StringComparison.Ordinal);
-            File.WriteAllText(path, string.Join(changed, parts));
-        }
     }
 
     private static int Start(string program, IEnumerable<string> arguments)

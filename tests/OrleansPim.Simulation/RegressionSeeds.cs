@@ -1,0 +1,47 @@
+using OrleansPim.Simulation.Mutants;
+using OrleansPim.Simulation.Registers;
+
+namespace OrleansPim.Simulation;
+
+/// <summary>Every seed that has ever failed. The gate runs them all.</summary>
+/// <remarks>A change to the code or to a scenario can shift a seed's schedule, so a seed here does not replace the regression test of its bug.</remarks>
+internal static class RegressionSeeds
+{
+    private static readonly ulong[] Seeds =
+    [
+        2, 3, 4, 5, 16, 23, 28, 48, 82, 174, 237, 439, 518, 656, 686, 919, 1067, 1166, 1178, 1560, 1666, 2376, 2496, 3114, 4188, 5176,
+        10139, 16166, 19115, 38178, 43179, 108589, 109138, 111234, 213653, 555301,
+        2000000180, 2000001246, 2000001594, 2000001802, 2000033552, 2000033775, 2000033900, 2000067153,
+    ];
+
+    // These failed in the mutant run, where the mutant selects the kind of scenario instead of the seed.
+    private static readonly (ulong Seed, string ScenarioOf)[] SeedsOfMutantRuns = [(79, "garbage collection of a live segment")];
+
+    /// <summary>Runs them, and prints a command that repeats each failure.</summary>
+    /// <returns>How many passed and how many failed.</returns>
+    public static (int Passed, int Failed) Run(TextWriter output)
+    {
+        var runs = Seeds.Select(seed => (Options: $"--seed {seed}", Result: SeedResult.Run(seed, isTraced: false, RunLimits.None)))
+            .Concat(SeedsOfMutantRuns.Select(run => ($"--seed {run.Seed} --scenario-of \"{run.ScenarioOf}\"", RunScenarioOf(run.ScenarioOf, run.Seed))));
+        var (passed, failed) = (0, 0);
+        foreach (var (options, result) in runs)
+        {
+            if (result.Violation is not { } violation)
+            {
+                passed++;
+                continue;
+            }
+
+            failed++;
+            output.WriteLine($"seed {result.Seed} FAILED again: {violation.Checker}: {violation.Message}");
+            output.WriteLine($"replay: dotnet run --project tests/OrleansPim.Simulation -- {options} --trace");
+        }
+
+        output.WriteLine($"regressions: {passed + failed} seeds that once failed, {failed} of them fail again");
+        return (passed, failed);
+    }
+
+    private static SeedResult RunScenarioOf(string name, ulong seed) => MutantTrial.RunScenarioOf(
+        MutantCatalog.All.FirstOrDefault(mutant => mutant.Name == name) ?? throw new InvalidOperationException($"Seed {seed} names no mutant: '{name}'."),
+        seed, RunLimits.None, isTraced: false);
+}
