@@ -90,6 +90,7 @@ public sealed class RegionLossTests
     [Fact]
     [Trait("Category", "Slow")]
     [Trait("Category", "Fault")]
+    [Trait("Category", "Timed")]
     public async Task Two_regions_that_take_no_writes_answer_503_and_service_resumes_by_itself()
     {
         await using var node = await NodeProcess.StartNewAsync(("Pim__Replication__ReplicaTimeout", $"{ReplicaTimeout}"));

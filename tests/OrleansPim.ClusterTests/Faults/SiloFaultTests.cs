@@ -28,6 +28,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IAsyncDisposable
 
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Timed")]
     public async Task A_killed_silo_is_replaced_by_the_others_within_seconds()
     {
         await cluster.IsWholeAsync();
@@ -45,6 +46,7 @@ public sealed class SiloFaultTests(AzuriteCluster cluster) : IAsyncDisposable
     /// <summary>Goal: a hung silo is replaced, and answers nothing from the past when it wakes up. Method: SIGSTOP, and a client that asks it alone.</summary>
     [Fact]
     [Trait("Category", "Slow")]
+    [Trait("Category", "Timed")]
     public async Task A_silo_that_hangs_is_replaced_and_ends_or_rejoins_when_it_goes_on()
     {
         await cluster.IsWholeAsync();
