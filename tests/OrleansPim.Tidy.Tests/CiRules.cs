@@ -61,8 +61,15 @@ public sealed partial class CiRules
 
     private static bool Matches(Row row) => Repository.Sources
         .Where(file => file.Path.StartsWith($"tests/OrleansPim.{row.Project}/", StringComparison.Ordinal))
-        .SelectMany(TestsIn)
+        .SelectMany(file => TestsIn(file).Concat(InheritedTestsIn(file)))
         .Any(test => test.Name.Contains(row.Name, StringComparison.Ordinal) && test.Attributes.Contains($"Trait(\"Category\", \"{row.Tier}\")"));
+
+    // A class that inherits its tests stands for them.
+    private static IEnumerable<(string Name, List<string> Attributes)> InheritedTestsIn(SourceFile file) =>
+        from type in file.Nodes<ClassDeclarationSyntax>()
+        where type.BaseList?.Types[0].Type is IdentifierNameSyntax parent && parent.Identifier.Text.EndsWith("Tests", StringComparison.Ordinal)
+        let attributes = type.AttributeLists.SelectMany(list => list.Attributes).Select(one => $"{one}").ToList()
+        select ($"{(type.Parent as BaseNamespaceDeclarationSyntax)?.Name}.{type.Identifier.Text}.", attributes);
 
     private static IEnumerable<(string Name, List<string> Attributes)> TestsIn(SourceFile file) =>
         from type in file.Nodes<ClassDeclarationSyntax>()

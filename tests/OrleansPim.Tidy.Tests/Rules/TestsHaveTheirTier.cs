@@ -13,9 +13,9 @@ internal sealed class TestsHaveTheirTier : ISourceRule
 
     private static readonly HashSet<string> Expensive =
     [
-        Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "DeskNode", "ExternalProgram", "GuardedHousehold", "Household",
-        "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture", "RunningNode", "S3Process", "ShortProgram",
-        "SparseDisk", "StoreProcess", "ThreeAccounts",
+        Browser, "AzuriteFixture", "AzuriteProcess", "AzuriteProgram", "CiCheckout", "DeskNode", "ExternalProgram", "GuardedHousehold", "Household",
+        "IdentityProvider", "MountedDisk", "NodeProcess", "ProcessStartInfo", "ProtectedAccountFixture", "ReleaseUpgradeTests", "RunningNode",
+        "S3Process", "ShortProgram", "SparseDisk", "StoreProcess", "ThreeAccounts",
     ];
 
     public IReadOnlyList<SourceFile> Offenders { get; } =
@@ -24,6 +24,7 @@ internal sealed class TestsHaveTheirTier : ISourceRule
         new(Path, "class One { readonly RunningNode _node = new(); [Fact] void Go() { } }"),
         new(Path, "class One : IClassFixture<AzuriteFixture> { [Theory] void Go() { } }"),
         new(Path, "class OneTests : Contract, IClassFixture<AzuriteFixture>;"),
+        new(Path, "class OneTests() : ReleaseUpgradeTests(version);"),
         new(Path, "class One(SharedChromium chromium) { [Fact] void Go() => Open(); void Open() => chromium.OpenAsync(); }"),
         new(Path, """[Trait("Category", "Slow")] class One { [Fact, Trait("Category", "Integration")] void Go() { } }"""),
     ];
@@ -32,7 +33,8 @@ internal sealed class TestsHaveTheirTier : ISourceRule
 
     public IEnumerable<Finding> Check(SourceFile file)
     {
-        foreach (var type in file.Nodes<ClassDeclarationSyntax>())
+        // An expensive base class leaves the tier to its subclasses.
+        foreach (var type in file.Nodes<ClassDeclarationSyntax>().Where(type => !Expensive.Contains(type.Identifier.Text)))
         {
             foreach (var test in TestsOf(type))
             {
