@@ -29,7 +29,7 @@ public sealed partial class CiRules
         var functions = PartFunction().Matches(Script).ToDictionary(match => match.Groups[1].Value, match => match.Groups[2].Value);
         var assigned = Rows.Select(row => row.Part).ToHashSet();
 
-        Assert.Equal("tests dotnet test;", functions["tests"]);
+        Assert.Equal("VSTestNoBuild=true tests dotnet test;", functions["tests"]);
         Assert.Contains("tests", PartsOf("gate"));
         Assert.Equal(assigned.Union(functions.Keys).Order(StringComparer.Ordinal), PartsOf("gate").Concat(PartsOf("rest")).Order(StringComparer.Ordinal));
         Assert.All(assigned.Where(functions.ContainsKey), part => Assert.EndsWith($"assigned_tests {part};", functions[part], StringComparison.Ordinal));
@@ -53,7 +53,7 @@ public sealed partial class CiRules
     {
         var version = PreviousVersion().Match(Repository.Read("docs/upgrading.md")).Groups[1].Value;
 
-        Assert.Contains($"part_upgrade() {{ check bash .ci/release {version};", Script, StringComparison.Ordinal);
+        Assert.Contains($"\nprevious_release={version}\n", Script, StringComparison.Ordinal);
     }
 
     private static string[] PartsOf(string list) =>

@@ -1,0 +1,45 @@
+# Installs the programs that the selected parts need. .ci/run sources this file, and sets `gate` and `parts`.
+
+. .ci/conda-forge.sh
+
+# Whether a selected part is outside the gate.
+is_beyond_gate() {
+    local part
+    for part in "${parts[@]}"; do
+        if ! among "$part" "${gate[@]}"; then return 0; fi
+    done
+    return 1
+}
+
+# The build needs some of these packages, so they come first.
+install_debian_packages() {
+    local package missing=() packages=(ca-certificates git openssl procps python3)
+    if is_beyond_gate; then
+        packages+=(bsdutils cadaver chromium dbus evolution-data-server gcc gir1.2-ebook-1.2 gir1.2-ecal-2.0 iproute2 jq khal khard libc6-dev libfaketime
+            libheif1 litmus prometheus python3-gi spin sqlite3 vdirsyncer)
+    fi
+    if among long "${parts[@]}"; then packages+=(thunderbird); fi
+    if among kubernetes "${parts[@]}"; then packages+=(curl); fi
+    for package in "${packages[@]}"; do
+        dpkg-query --show --showformat='${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")
+    done
+    if ((${#missing[@]})); then
+        apt-get update -q
+        apt-get install -q -y --no-install-recommends "${missing[@]}"
+    fi
+}
+
+install_other_programs() {
+    local folder folders=(azurite)
+    if is_beyond_gate; then folders+=(identity typescript); fi
+    for folder in "${folders[@]}"; do
+        (cd "tests/$folder" && npm ci --ignore-scripts --omit=optional --no-audit --no-fund --loglevel=error)
+    done
+
+    conda_forge s3 seaweedfs=4.18 minio-server=2025.01.20.14.49.07
+    if is_beyond_gate; then conda_forge kubernetes kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd; fi
+    if among kubernetes "${parts[@]}"; then
+        apt-get update -q
+        tests/kubernetes/install
+    fi
+}
