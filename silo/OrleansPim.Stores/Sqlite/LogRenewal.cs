@@ -45,7 +45,8 @@ internal sealed unsafe class LogRenewal(SqliteFile* database, SqliteFile* log, l
     private const int LockAlone = 2 | 8;
     private const int UnlockAlone = 1 | 8;
 
-    private const int SynchronizeNormally = 2;
+    // SQLITE_SYNC_FULL, which SQLite itself passes with PRAGMA fullfsync.
+    private const int SynchronizeFully = 3;
 
     private readonly byte[] _piece = new byte[LogBuffer.Capacity];
 
@@ -106,7 +107,7 @@ internal sealed unsafe class LogRenewal(SqliteFile* database, SqliteFile* log, l
     private int WriteAnew(long offset, long end)
     {
         // What is still to be written could not be forgotten.
-        if (log->Methods->Sync(log, SynchronizeNormally) is not SQLITE_OK and var failure)
+        if (log->Methods->Sync(log, SynchronizeFully) is not SQLITE_OK and var failure)
             return failure;
         LogInMemory.Drop();
         DatabaseInMemory.Drop();
@@ -124,7 +125,7 @@ internal sealed unsafe class LogRenewal(SqliteFile* database, SqliteFile* log, l
             }
         }
 
-        return log->Methods->Sync(log, SynchronizeNormally);
+        return log->Methods->Sync(log, SynchronizeFully);
     }
 
     private bool TryRead(long offset, int count, long length, out ReadOnlySpan<byte> bytes)

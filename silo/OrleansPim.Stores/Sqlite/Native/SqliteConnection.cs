@@ -39,7 +39,8 @@ internal sealed class SqliteConnection : IDisposable
             _isAlone = isAlone;
             if (isAlone)
                 Execute("PRAGMA locking_mode=EXCLUSIVE");
-            Execute("PRAGMA synchronous=FULL; PRAGMA cell_size_check=ON; PRAGMA temp_store=MEMORY");
+            // Without fullfsync, a commit on macOS stays in the drive's cache. Other systems ignore it.
+            Execute("PRAGMA synchronous=FULL; PRAGMA fullfsync=ON; PRAGMA cell_size_check=ON; PRAGMA temp_store=MEMORY");
             Execute($"PRAGMA cache_size=-{cacheKibibytes}");
         }
         catch
