@@ -52,6 +52,10 @@ internal static class PimProgram
         {
             return await FailAsync(environment, CodeOf(exception.Error), exception.Message).ConfigureAwait(false);
         }
+        catch (IOException exception)
+        {
+            return await FailAsync(environment, ExitCode.Failed, exception.Message).ConfigureAwait(false);
+        }
         catch (OperationCanceledException)
         {
             return await FailAsync(environment, ExitCode.Failed, "Canceled.").ConfigureAwait(false);

@@ -9,7 +9,7 @@ internal sealed class ScratchFolder(string parent) : IPrunableVault, IDisposable
 {
     private const string Prefix = "orleanspim-scratch-";
 
-    private readonly VaultFolder _folder = new(Path.Combine(parent, Prefix + RandomNumberGenerator.GetHexString(16, lowercase: true)));
+    private readonly VaultFolder _folder = new(Path.Combine(parent, Prefix + RandomNumberGenerator.GetHexString(16, lowercase: true))) { SyncFolder = null };
     private readonly Lock _gate = new();
     private IDisposable? _lock;
 

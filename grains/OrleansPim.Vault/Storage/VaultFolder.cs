@@ -1,9 +1,18 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using OrleansPim.Replication.Files;
 
 namespace OrleansPim.Vault.Storage;
 
 /// <summary>A vault in a folder, which only the node's own user can read.</summary>
-/// <remarks>Protects from loss and mistakes: whoever may write the folder may delete it as well.</remarks>
+/// <remarks>
+/// <para>Protects from loss and mistakes: whoever may write the folder may delete it as well.</para>
+/// <para>
+/// A file gets its name only after its content is synced. The name may still be unsynced when it is listed: its writer may be at work, or killed, or have
+/// failed to sync the folder. So a change syncs every folder that was listed or changed since its last sync, both before and after it is made. No new file
+/// and no deletion then outlives a file that it relies on.
+/// </para>
+/// </remarks>
 internal sealed class VaultFolder(string path) : IPrunableVault
 {
     private const string DraftSuffix = ".new";
@@ -12,8 +21,14 @@ internal sealed class VaultFolder(string path) : IPrunableVault
     private const UnixFileMode FileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _root = Path.GetFullPath(path);
+    private readonly ConcurrentDictionary<string, bool> _unsynced = new(StringComparer.Ordinal);
+    private readonly Lock _syncing = new();
+    private volatile bool _isRootNameSynced;
 
     public string Place => _root;
+
+    /// <summary>Syncs the names in one folder; <see langword="null"/> if the files need not survive a power failure.</summary>
+    public Action<string>? SyncFolder { get; init; } = DiskSync.Folder;
 
     public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken)
     {
@@ -22,10 +37,12 @@ internal sealed class VaultFolder(string path) : IPrunableVault
         {
             try
             {
-                return [.. new DirectoryInfo(Path.Combine(_root, folder)).EnumerateFiles()
+                IReadOnlyList<VaultFile> files = [.. new DirectoryInfo(Path.Combine(_root, folder)).EnumerateFiles()
                     .Where(file => !file.Name.EndsWith(DraftSuffix, StringComparison.Ordinal))
                     .Select(file => new VaultFile($"{folder}/{file.Name}", file.Length))
                     .OrderBy(file => file.Name, StringComparer.Ordinal)];
+                MarkUnsynced(folder);
+                return files;
             }
             catch (DirectoryNotFoundException)
             {
@@ -64,16 +81,16 @@ internal sealed class VaultFolder(string path) : IPrunableVault
         var draft = $"{target}.{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8))}{DraftSuffix}";
         try
         {
-            CreateFolder(_root);
+            CreateRoot();
             CreateFolder(Path.GetDirectoryName(target)!);
             try
             {
                 await WriteAsync(draft, content, cancellationToken);
-                return FileName.TryGive(draft, target);
+                return Change(name, () => FileName.TryGive(draft, target));
             }
             finally
             {
-                File.Delete(draft);
+                TryDeleteDraft(draft);
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -85,19 +102,27 @@ internal sealed class VaultFolder(string path) : IPrunableVault
     public Task<bool> TryDeleteAsync(string name, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return Task.FromResult(Try("written", () =>
+        return Task.FromResult(Try("written", () => Change(name, () =>
         {
             File.Delete(Path.Combine(_root, name));
             return true;
-        }));
+        })));
     }
+
+    /// <summary>Makes every name durable that was listed or created so far.</summary>
+    /// <exception cref="VaultUnavailableException">The disk failed.</exception>
+    public void Sync() => Try("written", () =>
+    {
+        SyncFolders();
+        return true;
+    });
 
     /// <summary>Keeps every other process from writing until the result is disposed.</summary>
     /// <returns><see langword="null"/> if another one writes.</returns>
     /// <exception cref="VaultUnavailableException">The folder cannot be written.</exception>
     public IDisposable? TryLock() => Try<IDisposable?>("written", () =>
     {
-        CreateFolder(_root);
+        CreateRoot();
         var path = Path.Combine(_root, LockName);
         try
         {
@@ -135,7 +160,19 @@ internal sealed class VaultFolder(string path) : IPrunableVault
         await using var stream = new FileStream(draft, options);
         foreach (var part in content)
             await stream.WriteAsync(part, cancellationToken);
-        stream.Flush(flushToDisk: true);
+        DiskSync.Content(stream);
+    }
+
+    private static void TryDeleteDraft(string draft)
+    {
+        try
+        {
+            File.Delete(draft);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // A disk that has failed is often read-only, and this failure would hide the first. The next writer removes the draft.
+        }
     }
 
     private static void CreateFolder(string path)
@@ -144,6 +181,60 @@ internal sealed class VaultFolder(string path) : IPrunableVault
             Directory.CreateDirectory(path);
         else
             Directory.CreateDirectory(path, FolderMode);
+    }
+
+    private void CreateRoot()
+    {
+        if (!Directory.Exists(_root))
+            _isRootNameSynced = false;
+        CreateFolder(_root);
+    }
+
+    // A new file stays if its folder cannot be synced, because another process may already rely on it.
+    private bool Change(string name, Func<bool> change)
+    {
+        SyncFolders();
+        var result = change();
+        MarkUnsynced(Path.GetDirectoryName(name)!);
+        SyncFolders();
+        return result;
+    }
+
+    // The folder may be new, so its own name in the root counts too.
+    private void MarkUnsynced(string folder) => _unsynced[Path.Combine(_root, folder)] = _unsynced[_root] = true;
+
+    private void SyncFolders()
+    {
+        if (SyncFolder is null)
+            return;
+
+        // A caller that finds no mark must still wait for the sync that removed it.
+        lock (_syncing)
+        {
+            foreach (var folder in _unsynced.Keys)
+            {
+                _unsynced.TryRemove(folder, out _);
+                try
+                {
+                    SyncFolder(folder);
+                }
+                catch (DirectoryNotFoundException)
+                {
+                    // It was moved away or unmounted, so no file in it counts any more.
+                }
+                catch (IOException)
+                {
+                    _unsynced[folder] = true;
+                    throw;
+                }
+            }
+
+            if (!_isRootNameSynced && Directory.Exists(_root))
+            {
+                DiskSync.FoldersAbove(_root);
+                _isRootNameSynced = true;
+            }
+        }
     }
 
     private T Try<T>(string what, Func<T> act)

@@ -29,6 +29,11 @@ internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
         {
             return Answer(context.HttpContext, exception);
         }
+        catch (IOException exception) when (exception is not BadHttpRequestException)
+        {
+            // A local file, such as the node's token or its recovery keys, could not be saved. The message names it.
+            return Problem(StatusCodes.Status500InternalServerError, exception);
+        }
         catch (ReplicationException exception)
         {
             return Answer(context.HttpContext, ReplicationErrors.ToPim(exception));
@@ -53,7 +58,7 @@ internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
         _ => Problem(StatusCodes.Status500InternalServerError, exception),
     };
 
-    private static ProblemHttpResult Problem(int status, PimException exception) =>
+    private static ProblemHttpResult Problem(int status, Exception exception) =>
         TypedResults.Problem(exception.Message, statusCode: status);
 
     private static ProblemHttpResult Unavailable(HttpContext context, string detail)

@@ -11,8 +11,9 @@ namespace OrleansPim.Silo.Vault;
 internal sealed class OpenVault : IAsyncDisposable
 {
     private readonly IDisposable? _lock;
+    private readonly VaultFolder? _folder;
 
-    private OpenVault(IDisposable? @lock, VaultWriter writer) => (_lock, Writer) = (@lock, writer);
+    private OpenVault(VaultFolder? folder, IDisposable? @lock, VaultWriter writer) => (_folder, _lock, Writer) = (folder, @lock, writer);
 
     /// <summary>What writes into it.</summary>
     public VaultWriter Writer { get; }
@@ -23,14 +24,14 @@ internal sealed class OpenVault : IAsyncDisposable
     public static async Task<OpenVault> OpenAsync(LedgerSettings settings, IVaultStore store, Guid deployment, CancellationToken cancellationToken)
     {
         if ((store is LockedVault locked ? locked.Storage : store) is not VaultFolder folder)
-            return new OpenVault(null, await VaultWriter.OpenAsync(settings, store, deployment, cancellationToken));
+            return new OpenVault(null, null, await VaultWriter.OpenAsync(settings, store, deployment, cancellationToken));
         var @lock = folder.TryLock()
             ?? throw new VaultRefusedException($"Another process is writing to the vault {folder.Place}. Each node needs its own vault: "
                 + "set another folder in Pim:Vault:Path.");
         try
         {
             folder.RemoveDrafts();
-            return new OpenVault(@lock, await VaultWriter.OpenAsync(settings, store, deployment, cancellationToken));
+            return new OpenVault(folder, @lock, await VaultWriter.OpenAsync(settings, store, deployment, cancellationToken));
         }
         catch
         {
@@ -38,6 +39,10 @@ internal sealed class OpenVault : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>Makes the files durable that a run only found, such as the pack of a run that could not sync its folder.</summary>
+    /// <exception cref="VaultUnavailableException">The disk failed.</exception>
+    public void Sync() => _folder?.Sync();
 
     public ValueTask DisposeAsync()
     {

@@ -277,6 +277,7 @@ internal sealed partial class VaultKeeper(
             run = await _vault.Writer.RunAsync(await ReadSecretsAsync(cancellationToken), cancellationToken);
         var orders = await CopyOrdersAsync(cancellationToken);
         await _vault.Writer.AdoptAsync(await _orders.FindKnownAsync(_vault.Writer.Unsealed, cancellationToken), cancellationToken);
+        _vault.Sync();
         var state = _state.After(run, _vault.Writer) with { Orders = orders };
         if (state.Orders is { } cut && cut != _state.Orders)
         {

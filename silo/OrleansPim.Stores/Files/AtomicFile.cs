@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
-using OrleansPim.Replication.Stores;
-using OrleansPim.Stores.Sqlite.Native;
+using OrleansPim.Replication.Files;
 
 namespace OrleansPim.Stores.Files;
 
@@ -13,55 +12,106 @@ internal static class AtomicFile
 {
     private const string DraftSuffix = ".new";
 
-    // A move that must not overwrite checks first and renames then, so two threads could overwrite each other.
-    private static readonly Lock Creation = new();
-
-    /// <summary>Creates or replaces a file.</summary>
-    public static void Replace(string path, ReadOnlySpan<byte> content, bool isSecret = false) =>
-        Write(path, content, isSecret, draft => File.Move(draft, path, overwrite: true));
-
-    /// <summary>Creates a secret file. An existing file stays as it is.</summary>
-    public static void CreateSecretIfAbsent(string path, ReadOnlySpan<byte> content) => Write(path, content, isSecret: true, draft =>
+    /// <summary>Creates or replaces a file. A failure leaves the old file in place, except after the rename on a file system without hard links.</summary>
+    public static void Replace(string path, ReadOnlySpan<byte> content, bool isSecret = false)
     {
-        lock (Creation)
+        var (draft, old) = (NewDraftName(path), NewDraftName(path));
+        try
         {
-            if (!File.Exists(path))
-                File.Move(draft, path, overwrite: false);
+            Write(draft, content, isSecret);
+            var isNew = !File.Exists(path);
+            var hasOld = !isNew && FileName.TryLink(path, old);
+            File.Move(draft, path, overwrite: true);
+            try
+            {
+                // A secret must outlive the data that it protects.
+                SyncName(path, withParents: isSecret || isNew);
+            }
+            catch (IOException)
+            {
+                // Otherwise a later start would use content that the caller reported as not saved.
+                Undo(() => Restore(path, hasOld ? old : null, isNew));
+                throw;
+            }
         }
-    });
+        finally
+        {
+            Discard(draft);
+            Discard(old);
+        }
+    }
+
+    /// <summary>Creates a secret file. An existing file stays as it is, even if another process creates it at the same moment.</summary>
+    /// <returns><see langword="false"/> if the file existed.</returns>
+    /// <remarks>If only the folder's sync fails, the file stays, because another process may have read it. So a reader syncs the folders too.</remarks>
+    public static bool CreateSecretIfAbsent(string path, ReadOnlySpan<byte> content)
+    {
+        var draft = NewDraftName(path);
+        try
+        {
+            Write(draft, content, isSecret: true);
+            var isCreated = FileName.TryGive(draft, path);
+            SyncName(path, withParents: true);
+            return isCreated;
+        }
+        finally
+        {
+            Discard(draft);
+        }
+    }
 
     /// <summary>Whether a file name is that of a draft which a killed process left beside its target.</summary>
     public static bool IsDraftOf(string name, string target) =>
         name.StartsWith($"{target}.", StringComparison.Ordinal) && name.EndsWith(DraftSuffix, StringComparison.Ordinal);
 
-    private static void Write(string path, ReadOnlySpan<byte> content, bool isSecret, Action<string> rename)
+    /// <summary>Makes the name of a file durable, and optionally those of the folders above it.</summary>
+    public static void SyncName(string path, bool withParents = false)
     {
-        var draft = $"{path}.{RandomNumberGenerator.GetHexString(16, lowercase: true)}{DraftSuffix}";
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (isSecret && !OperatingSystem.IsWindows())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
         try
         {
-            using (var stream = new FileStream(draft, options))
-            {
-                stream.Write(content);
-                stream.Flush(flushToDisk: true);
-            }
-
-            // The folders above a new file may be new as well, and a secret must outlive the data that it protects.
-            var syncsAll = isSecret || !File.Exists(path);
-            rename(draft);
-            for (var folder = Path.GetDirectoryName(Path.GetFullPath(path)); folder is not null; folder = syncsAll ? Path.GetDirectoryName(folder) : null)
-                DurableFolder.Synchronize(folder);
+            DiskSync.Folder(folder);
+            if (withParents)
+                DiskSync.FoldersAbove(folder);
         }
-        catch (RegionUnavailableException exception)
+        catch (IOException exception)
         {
             throw new IOException($"{path} could not be saved. {exception.Message}", exception);
         }
-        finally
+    }
+
+    /// <summary>Cleans up after a write. A failure of that is ignored, because it would hide the write's own.</summary>
+    public static void Undo(Action undo)
+    {
+        try
         {
-            if (File.Exists(draft))
-                File.Delete(draft);
+            undo();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // A disk that has failed is often read-only afterwards.
         }
     }
+
+    private static string NewDraftName(string path) => $"{path}.{RandomNumberGenerator.GetHexString(16, lowercase: true)}{DraftSuffix}";
+
+    private static void Write(string draft, ReadOnlySpan<byte> content, bool isSecret)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (isSecret && !OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        using var stream = new FileStream(draft, options);
+        stream.Write(content);
+        DiskSync.Content(stream);
+    }
+
+    private static void Restore(string path, string? old, bool isNew)
+    {
+        if (old is not null)
+            File.Move(old, path, overwrite: true);
+        else if (isNew)
+            File.Delete(path);
+    }
+
+    private static void Discard(string draft) => Undo(() => File.Delete(draft));
 }

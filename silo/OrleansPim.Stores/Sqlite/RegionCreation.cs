@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Files;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Sqlite.Native;
 
@@ -43,7 +44,7 @@ internal static class RegionCreation
             if (!IsStore(path, isAlone))
                 Make(path);
             foreach (var parent in made)
-                DurableFolder.Synchronize(parent);
+                DiskSync.Folder(parent);
         }
         catch (UnauthorizedAccessException failure)
         {
@@ -51,7 +52,7 @@ internal static class RegionCreation
         }
         catch (IOException failure)
         {
-            throw new RegionUnavailableException(RegionFailure.Unreachable, "The region store cannot be created now.", failure);
+            throw new RegionUnavailableException(RegionFailure.Unreachable, $"The region store cannot be created now: {failure.Message}", failure);
         }
     }
 

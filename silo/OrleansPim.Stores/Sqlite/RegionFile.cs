@@ -1,3 +1,4 @@
+using OrleansPim.Replication.Files;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Sqlite.Native;
 
@@ -32,7 +33,7 @@ internal sealed class RegionFile : IDisposable
             RegionSchema.Limit(Writer, maximumBytes);
             WriterTable = new BlobTable(Writer, session);
             Log = new WriteAheadLog(path);
-            DurableFolder.Synchronize(Path.GetDirectoryName(path)!);
+            SyncFolder(Path.GetDirectoryName(path)!);
             Checkpointer = isAlone ? Writer : Open(SqliteLimits.OtherCacheKibibytes);
             for (var reader = 0; reader < readers; reader++)
                 Readers.Add(isAlone ? WriterTable : new BlobTable(Open(SqliteLimits.OtherCacheKibibytes), session));
@@ -136,5 +137,18 @@ internal sealed class RegionFile : IDisposable
         var connection = new SqliteConnection(_path, create: false, cacheKibibytes, IsAlone);
         _connections.Add(connection);
         return connection;
+    }
+
+    // SQLite syncs the folder too, but ignores a failure.
+    private static void SyncFolder(string folder)
+    {
+        try
+        {
+            DiskSync.Folder(folder);
+        }
+        catch (IOException failure)
+        {
+            throw new RegionUnavailableException(RegionFailure.Unreachable, failure.Message, failure);
+        }
     }
 }

@@ -2,7 +2,8 @@ namespace OrleansPim.Tests.Tidy.Rules;
 
 /// <summary>The layers of Replication.</summary>
 internal sealed class ReplicationHasLayers() : LayerRule(
-    Project, ["", "Errors", "Stores", "Seals", "Figures", "Regions", "Register", "Blobs", "Ledger", "Garbage", "Verification", "Repair", "Recovery"])
+    Project,
+    ["", "Files", "Errors", "Stores", "Seals", "Figures", "Regions", "Register", "Blobs", "Ledger", "Garbage", "Verification", "Repair", "Recovery"])
 {
     private const string Project = "grains/OrleansPim.Replication/";
 

@@ -55,7 +55,53 @@ public sealed class VaultFolderTests : VaultStoreContract, IDisposable
         await Assert.ThrowsAsync<VaultUnavailableException>(() => _vault.Store.ListAsync("packs", Stop));
     }
 
+    [Fact]
+    public async Task A_new_file_is_confirmed_only_after_its_folder_and_the_root_are_synced()
+    {
+        var synced = new List<string>();
+        var store = new VaultFolder(_vault.Root) { SyncFolder = folder => synced.AddRange(Directory.GetFileSystemEntries(folder)) };
+
+        await store.TryCreateAsync("packs/one", [Bytes("first")], Stop);
+
+        Assert.Contains(Path.Combine(_vault.Root, "packs"), synced);
+        Assert.Contains(Path.Combine(_vault.Root, "packs", "one"), synced);
+    }
+
+    [Fact]
+    public async Task A_file_whose_folder_cannot_be_synced_is_not_confirmed_by_a_retry_or_a_later_run()
+    {
+        var store = WithBrokenFolder("packs");
+
+        for (var attempt = 0; attempt < 2; attempt++)
+            await Assert.ThrowsAsync<VaultUnavailableException>(() => store.TryCreateAsync("packs/one", [Bytes("first")], Stop));
+
+        Assert.Throws<VaultUnavailableException>(store.Sync);
+    }
+
+    [Fact]
+    public async Task Nothing_is_deleted_or_created_while_a_listed_file_of_another_writer_cannot_be_synced()
+    {
+        await _vault.Store.TryCreateAsync("packs/old", [Bytes("first")], Stop);
+        await _vault.Store.TryCreateAsync("keys/new", [Bytes("second")], Stop);
+        var store = WithBrokenFolder("keys");
+        await store.ListAsync("keys", Stop);
+
+        await Assert.ThrowsAsync<VaultUnavailableException>(() => store.TryDeleteAsync("packs/old", Stop));
+        await Assert.ThrowsAsync<VaultUnavailableException>(() => store.TryCreateAsync("packs/new", [Bytes("third")], Stop));
+
+        Assert.Equal("packs/old", Assert.Single(await store.ListAsync("packs", Stop)).Name);
+    }
+
     public void Dispose() => _vault.Dispose();
 
     private protected override Task<IVaultStore> NewStoreAsync() => Task.FromResult<IVaultStore>(_vault.Store);
+
+    private VaultFolder WithBrokenFolder(string name) => new(_vault.Root)
+    {
+        SyncFolder = folder =>
+        {
+            if (Path.GetFileName(folder) == name)
+                throw new IOException("Input/output error");
+        },
+    };
 }

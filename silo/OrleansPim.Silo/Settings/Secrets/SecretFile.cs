@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using OrleansPim.Replication.Files;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Stores.Files;
 
@@ -16,7 +17,10 @@ internal static class SecretFile
     /// <exception cref="StartRefusedException">The file is there but holds no secret.</exception>
     public static string ReadOrCreate(string path)
     {
-        if (!File.Exists(path))
+        // The process that created the file may have failed to sync its name.
+        if (File.Exists(path))
+            DiskSync.FoldersAbove(path);
+        else
             AtomicFile.CreateSecretIfAbsent(path, System.Text.Encoding.ASCII.GetBytes(NewSecret() + '\n'));
 
         var secret = File.ReadAllText(path).Trim();

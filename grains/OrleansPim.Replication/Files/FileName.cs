@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace OrleansPim.Vault.Storage;
+namespace OrleansPim.Replication.Files;
 
 /// <summary>Gives a written file its name, and never another file's.</summary>
 /// <remarks>On Unix .NET's move looks whether the name is free, and then replaces what came in between. A hard link is made in one step.</remarks>
@@ -8,23 +8,22 @@ internal static partial class FileName
 {
     private const int IsTaken = 17;
 
+    // Where the file system has no hard links, at least the threads of this process take turns.
+    private static readonly Lock Moving = new();
+
     /// <summary>Gives a file a name; the former one may be left.</summary>
     /// <returns><see langword="false"/> if another file has it.</returns>
     /// <exception cref="IOException">It failed.</exception>
     public static bool TryGive(string file, string name)
     {
-        if (!OperatingSystem.IsWindows())
-        {
-            if (Link(file, name) == 0)
-                return true;
-            if (Marshal.GetLastPInvokeError() == IsTaken)
-                return false;
-        }
-
-        // There are file systems without links.
+        if (TryLink(file, name))
+            return true;
+        if (!OperatingSystem.IsWindows() && Marshal.GetLastPInvokeError() == IsTaken)
+            return false;
         try
         {
-            File.Move(file, name, overwrite: false);
+            lock (Moving)
+                File.Move(file, name, overwrite: false);
             return true;
         }
         catch (IOException) when (File.Exists(name))
@@ -32,6 +31,10 @@ internal static partial class FileName
             return false;
         }
     }
+
+    /// <summary>Gives a file a second name.</summary>
+    /// <returns><see langword="false"/> if that failed for any reason, and on Windows.</returns>
+    public static bool TryLink(string file, string name) => !OperatingSystem.IsWindows() && Link(file, name) == 0;
 
     [LibraryImport("libc", EntryPoint = "link", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
