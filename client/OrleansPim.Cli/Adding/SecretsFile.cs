@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Client.Administration;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Cli.Adding;
 
@@ -126,31 +127,16 @@ internal sealed class SecretsFile : IDisposable
         {
             key = Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(KeyLength));
             _keyFile.SetLength(0);
-            _keyFile.Write(key);
+            LineFile.Append(_keyFile, key);
         }
 
-        _keyFile.Seek(0, SeekOrigin.End);
-        _keyFile.WriteByte((byte)'.');
-        _keyFile.Flush(flushToDisk: true);
+        LineFile.Append(_keyFile, "."u8);
         (Key, Run) = (Encoding.ASCII.GetString(key), (int)_keyFile.Length - KeyLength);
     }
 
     private void Append(string lines)
     {
         lock (_gate)
-        {
-            var end = _file.Seek(0, SeekOrigin.End);
-            try
-            {
-                _file.Write(Encoding.UTF8.GetBytes(lines));
-                _file.Flush(flushToDisk: true);
-            }
-            catch (IOException)
-            {
-                // What is written next must not continue half a line.
-                _file.SetLength(end);
-                throw;
-            }
-        }
+            LineFile.Append(_file, Encoding.UTF8.GetBytes(lines));
     }
 }

@@ -8,7 +8,7 @@ internal static class NodeFiles
     private static readonly HashSet<string> Names =
     [
         "admin.token", "admin.url", "sync-token.key", "record.key", "witness", "regions.seen", "node.json", "orders.seen", "orders.waiting", "recovery.keys",
-        "vault.seen", "growth.json", "vault-growth.json", "restore-access.tsv", "restore-locked-out.txt",
+        "vault.seen", "growth.json", "vault-growth.json", "restore-access.tsv", "restore-locked-out.txt", "restore.json",
     ];
 
     /// <summary>The administration's token.</summary>

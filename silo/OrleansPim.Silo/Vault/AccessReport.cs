@@ -1,5 +1,6 @@
 using System.Globalization;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Stores.Files;
 using OrleansPim.Vault.Restoring;
 
 namespace OrleansPim.Silo.Vault;
@@ -11,7 +12,7 @@ internal sealed class AccessReport(NodeOptions node)
     private const int MaximumNamed = 20;
 
     private readonly string _path = NodeFiles.RestoredAccess(node);
-    private readonly Lock _writing = new();
+    private readonly LineFile _file = new(NodeFiles.RestoredAccess(node));
 
     /// <summary>Deletes the files of an earlier restore.</summary>
     public void Clear()
@@ -20,17 +21,21 @@ internal sealed class AccessReport(NodeOptions node)
         File.Delete(NodeFiles.LockedOut(node));
     }
 
-    /// <summary>Records those of one subscriber.</summary>
+    /// <summary>Records those of one subscriber, in memory until <see cref="Save"/>.</summary>
     public void Add(IReadOnlyList<AccessEffect> effects)
     {
-        lock (_writing)
-            File.AppendAllLines(_path, effects.Select(effect => $"{effect.Kind}\t{effect.Subscriber}\t{effect.Detail}"));
+        foreach (var effect in effects)
+            _file.Queue($"{effect.Kind}\t{effect.Subscriber}\t{effect.Detail}");
     }
+
+    /// <summary>Writes what was added so far to the disk.</summary>
+    public void Save() => _file.Save();
 
     /// <summary>Sorts the file, writes the list of locked-out accounts, and returns the summary for the console.</summary>
     public IReadOnlyList<string> Finish()
     {
-        string[] lines = File.Exists(_path) ? [.. File.ReadLines(_path).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)] : [];
+        Save();
+        string[] lines = [.. _file.Read().Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
         var subscribers = lines.Select(line => line.Split('\t')).Where(cells => cells.Length == 3).ToLookup(cells => cells[0], cells => cells[1]);
         List<string> summary =
         [
@@ -44,10 +49,10 @@ internal sealed class AccessReport(NodeOptions node)
             "Devices signed out and recovery codes used since the last backup are valid again. The web portal notifies each subscriber of this.",
         ];
         if (subscribers.Contains(nameof(AccessEffectKind.LockedOut)))
-            File.WriteAllLines(NodeFiles.LockedOut(node), subscribers[nameof(AccessEffectKind.LockedOut)]);
+            new LineFile(NodeFiles.LockedOut(node)).Replace(subscribers[nameof(AccessEffectKind.LockedOut)]);
         if (lines.Length == 0)
             return summary;
-        File.WriteAllLines(_path, lines);
+        _file.Replace(lines);
         return [.. summary, $"{_path} lists each of these shares, links and accounts."];
 
         string Describe(AccessEffectKind kind, string title, string consequence)

@@ -84,7 +84,7 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             var documents = node.GetRequiredService<DocumentPool>();
             var retry = new RestoreRetry(shard, report, ids, time);
             var trust = await retry.RunAsync(() => new TrustWriteBack(vault, documents, time).RunAsync(secrets, cancellationToken), cancellationToken);
-            var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard, retry);
+            var board = new RestoreBoard(documents, node.GetRequiredService<RegionRecoverer>(), attempt, shard, retry) { SaveFindings = SaveFindings };
             var state = await WriteBackAsync(reader, board, attempt, shard, note, report, cancellationToken);
             var audit = (await AuditAsync(reader, shard, attempt, report, cancellationToken)).With(state);
             var access = _access.Finish();
@@ -103,6 +103,12 @@ internal sealed class RestoreAllRun(NodeSettings settings, IVaultStore vault, II
             await done.CancelAsync();
             await watching;
         }
+    }
+
+    private void SaveFindings()
+    {
+        _folder.SaveLacks();
+        _access.Save();
     }
 
     // Packs from this clock's future are no backups of the restored regions, so they count as restored.

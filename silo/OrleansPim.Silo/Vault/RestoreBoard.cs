@@ -18,9 +18,15 @@ internal sealed class RestoreBoard(DocumentPool documents, RegionRecoverer recov
 
     private readonly SharedDocument<RestoreState> _progress = new(documents, "restore/progress", RestoreState.Empty);
 
+    /// <summary>Runs before each change of the progress. A resumed restore skips the ranges that are done, so their findings must be on disk first.</summary>
+    public Action? SaveFindings { get; init; }
+
     /// <inheritdoc/>
-    public Task<RestoreState> ChangeAsync(Func<RestoreState, RestoreState> change, CancellationToken cancellationToken) =>
-        retry.RunAsync(() => ReportAsync(change, cancellationToken), cancellationToken);
+    public Task<RestoreState> ChangeAsync(Func<RestoreState, RestoreState> change, CancellationToken cancellationToken)
+    {
+        SaveFindings?.Invoke();
+        return retry.RunAsync(() => ReportAsync(change, cancellationToken), cancellationToken);
+    }
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> ReadWaitingAsync(CancellationToken cancellationToken) => WaitingPhones.In(documents).ReadAsync(cancellationToken);

@@ -15,6 +15,8 @@ internal sealed class RestoreFolder(NodeOptions options)
 {
     private const string Regions = "regions";
 
+    private readonly LineFile _lacks = new(NodeFiles.Incomplete(options));
+
     /// <summary>Claims it: from now on, no node starts on it before all subscribers can be served.</summary>
     /// <param name="vault">From where.</param>
     /// <param name="release">This release.</param>
@@ -28,6 +30,8 @@ internal sealed class RestoreFolder(NodeOptions options)
         var path = Path.GetFullPath(options.DataPath);
         if (RestoreNote.Read(options) is { } note)
         {
+            // The run that created the note may have failed to sync its name.
+            AtomicFile.SyncName(NodeFiles.Restore(options), withParents: true);
             return note.Release == release && note.Vault == vault ? note : throw new StartRefusedException(
                 NodeExitCode.DataMissing,
                 $"Version {note.Release} started a restore from {note.Vault} into {path}. Only the same version and vault can resume it, but this is {release} "
@@ -67,21 +71,24 @@ internal sealed class RestoreFolder(NodeOptions options)
         foreach (var (name, content) in secrets.Files.Where(file => file.Key != OperatorCopy.FileName))
         {
             var path = Path.Combine(Path.GetFullPath(options.DataPath), Path.GetFileName(name));
-            if (!hasServed)
-                File.Delete(path);
-            AtomicFile.CreateSecretIfAbsent(path, content);
+            if (hasServed)
+                AtomicFile.CreateSecretIfAbsent(path, content);
+            else
+                AtomicFile.Replace(path, content, isSecret: true);
         }
 
         // What was noted down of the regions that are gone would be held against the new ones.
         File.Delete(NodeFiles.RegionNotes(options));
     }
 
-    /// <summary>Notes down that somebody lacks something.</summary>
-    public void Note(string lack) => File.AppendAllLines(NodeFiles.Incomplete(options), [lack]);
+    /// <summary>Records that a subscriber lacks data, in memory until <see cref="SaveLacks"/>.</summary>
+    public void Note(string lack) => _lacks.Queue(lack);
 
-    /// <summary>Who lacks something, and what.</summary>
-    public IReadOnlyList<string> ReadLacks() =>
-        File.Exists(NodeFiles.Incomplete(options)) ? [.. File.ReadLines(NodeFiles.Incomplete(options)).Distinct(StringComparer.Ordinal)] : [];
+    /// <summary>Writes what was recorded so far to the disk.</summary>
+    public void SaveLacks() => _lacks.Save();
+
+    /// <summary>Who lacks something, and what, as far as it was saved.</summary>
+    public IReadOnlyList<string> ReadLacks() => [.. _lacks.Read().Distinct(StringComparer.Ordinal)];
 
     /// <summary>The first phase has ended: a node may start on it, while the restore continues.</summary>
     public RestoreNote MakeServable(RestoreNote note)
@@ -150,8 +157,8 @@ internal sealed record RestoreNote(int Format, Guid Id, DateTimeOffset StartedAt
     /// <summary>Writes it, durably.</summary>
     public void Write(NodeOptions options)
     {
-        using var stream = new FileStream(NodeFiles.Restore(options), FileMode.CreateNew, FileAccess.Write, FileShare.None);
-        JsonSerializer.Serialize(stream, this, Json);
-        stream.Flush(flushToDisk: true);
+        var path = NodeFiles.Restore(options);
+        if (!AtomicFile.CreateSecretIfAbsent(path, JsonSerializer.SerializeToUtf8Bytes(this, Json)))
+            throw new IOException($"Another process created {path} at the same time.");
     }
 }

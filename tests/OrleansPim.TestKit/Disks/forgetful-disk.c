@@ -9,10 +9,15 @@
 //   broken  as long as it is there, every fsync fails
 //   lose    as long as it is there, what is written is lost in the background; the next fsync of each descriptor that is open says so
 // The fsync of a region's folder fails as long as there is a file FOLDER/REGION-folder.broken.
+// Of other files, the disk forgets nothing. These variables hold a pattern for the whole path:
+//   BROKEN_SYNC       every fsync fails                INTERRUPTED_SYNC  every other fsync is interrupted by a signal
+//   LAST_RENAME       after a rename to this path, every fsync fails
+//   RIVAL             another process creates the file just before a rename or link does, and writes RIVAL_TEXT into it
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -224,7 +229,29 @@ int open64(const char *path, int flags, ...) { MODE(flags) return opened(REAL(op
 WRITE(pwrite, off_t)
 WRITE(pwrite64, off64_t)
 
-int fsync(int fd)     { if (!is_broken_folder(fd) && synchronised(fd)) return REAL(fsync)(fd); errno = EIO; return -1; }
+static int matches(const char *variable, const char *path) { return getenv(variable) && !fnmatch(getenv(variable), path, 0); }
+
+static void run_rival(const char *path)
+{
+    int fd = matches("RIVAL", path) ? REAL(open)(path, O_WRONLY | O_CREAT | O_EXCL, 0600) : -1;
+    if (fd >= 0 && (dprintf(fd, "%s", getenv("RIVAL_TEXT")) < 0 || close(fd))) abort();
+}
+
+static int has_failed;
+int rename(const char *from, const char *to) { run_rival(to); has_failed |= matches("LAST_RENAME", to); return REAL(rename)(from, to); }
+int link(const char *from, const char *to)   { run_rival(to); return REAL(link)(from, to); }
+
+int fsync(int fd)
+{
+    static __thread int is_interrupted;
+    char path[PATH] = "";
+    path_of(fd, path);
+    if (matches("INTERRUPTED_SYNC", path) && (is_interrupted = !is_interrupted)) { errno = EINTR; return -1; }
+    if (!has_failed && !matches("BROKEN_SYNC", path) && !is_broken_folder(fd) && synchronised(fd)) return REAL(fsync)(fd);
+    errno = EIO;
+    return -1;
+}
+
 int fdatasync(int fd) { if (synchronised(fd)) return REAL(fdatasync)(fd); errno = EIO; return -1; }
 
 int posix_fadvise(int fd, off_t offset, off_t length, int advice)
@@ -237,6 +264,7 @@ int posix_fadvise(int fd, off_t offset, off_t length, int advice)
 void *dlsym(void *library, const char *name)
 {
     if (library != RTLD_NEXT && !strcmp(name, "fsync")) return (void *)fsync;
+    if (library != RTLD_NEXT && !strcmp(name, "link")) return (void *)link;
     if (library != RTLD_NEXT && !strcmp(name, "posix_fadvise")) return (void *)posix_fadvise;
     return real_dlsym()(library, name);
 }

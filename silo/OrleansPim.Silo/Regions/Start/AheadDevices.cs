@@ -1,6 +1,7 @@
 using System.Text.Json;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Silo.Settings;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Regions.Start;
 
@@ -16,6 +17,7 @@ internal sealed partial class AheadDevices(NodeOptions options, TimeProvider tim
 
     private readonly Lock _turn = new();
     private readonly string _path = NodeFiles.AheadDevices(options);
+    private readonly LineFile _file = new(NodeFiles.AheadDevices(options));
     private Dictionary<string, IReadOnlyList<AheadDevice>>? _devices;
 
     /// <summary>The devices of one subscriber.</summary>
@@ -33,15 +35,17 @@ internal sealed partial class AheadDevices(NodeOptions options, TimeProvider tim
         {
             if (!TryAdd(Load(), one))
                 return;
-            try
-            {
-                // Into the system's cache: nobody waits for a disk.
-                File.AppendAllText(_path, JsonSerializer.Serialize(one) + "\n");
-            }
-            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-            {
-                LogNotWritten(_path, exception);
-            }
+            _file.Queue(JsonSerializer.Serialize(one));
+        }
+
+        try
+        {
+            // The device reports this only once, so its response waits for the disk. Devices that arrive meanwhile share the next sync.
+            _file.Save();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogNotWritten(_path, exception);
         }
     }
 
@@ -61,7 +65,7 @@ internal sealed partial class AheadDevices(NodeOptions options, TimeProvider tim
         _devices = new Dictionary<string, IReadOnlyList<AheadDevice>>(StringComparer.Ordinal);
         try
         {
-            foreach (var line in File.Exists(_path) ? File.ReadLines(_path) : [])
+            foreach (var line in _file.Read())
             {
                 if (TryRead(line) is { } one && time.GetUtcNow() - one.At < MaximumAge)
                     TryAdd(_devices, one);
@@ -75,7 +79,6 @@ internal sealed partial class AheadDevices(NodeOptions options, TimeProvider tim
         return _devices;
     }
 
-    // The machine may have died while the last line was written.
     private static AheadDevice? TryRead(string line)
     {
         try

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Silo.Security.Audit;
 
@@ -10,30 +11,21 @@ internal sealed class WaitingOrders(string? path)
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     private readonly Lock _gate = new();
+    private readonly LineFile? _file = path is null ? null : new LineFile(path);
 
     /// <summary>Adds one; it is on the disk when this returns.</summary>
     /// <exception cref="IOException">It is not.</exception>
     /// <exception cref="UnauthorizedAccessException">It is not.</exception>
     public void Add(AuditRecord order)
     {
-        if (path is null)
+        if (_file is null)
             throw new IOException("This process has no data folder.");
         lock (_gate)
-        {
-            using var file = new FileStream(path, FileMode.Append, FileAccess.Write);
-
-            // Whatever was cut off before it ends here.
-            file.Write([(byte)'\n', .. JsonSerializer.SerializeToUtf8Bytes(order, Json), (byte)'\n']);
-            file.Flush(flushToDisk: true);
-        }
+            _file.Append([JsonSerializer.Serialize(order, Json)]);
     }
 
     /// <summary>All of them, oldest first. Half a line is what was cut off with the process: its order was never done.</summary>
-    public IReadOnlyList<AuditRecord> Read()
-    {
-        lock (_gate)
-            return path is null || !File.Exists(path) ? [] : [.. File.ReadAllLines(path).Select(Find).OfType<AuditRecord>()];
-    }
+    public IReadOnlyList<AuditRecord> Read() => [.. (_file?.Read() ?? []).Select(Find).OfType<AuditRecord>()];
 
     /// <summary>Removes the file if everything in it is noted down on the quorum now; otherwise the next time does.</summary>
     public void Remove(IReadOnlyList<AuditRecord> noted)
@@ -51,7 +43,7 @@ internal sealed class WaitingOrders(string? path)
     {
         try
         {
-            return line.Length == 0 ? null : JsonSerializer.Deserialize<AuditRecord>(line, Json);
+            return JsonSerializer.Deserialize<AuditRecord>(line, Json);
         }
         catch (JsonException)
         {

@@ -46,5 +46,6 @@ public sealed class AtomicFileTests : IDisposable
     }
 
     [Theory, InlineData("orders.seen.0123456789abcdef.new", true), InlineData("letter.new", false), InlineData("orders.seen.copy", false)]
+    [InlineData("restore.json.0123456789abcdef.new", true)]
     public void Draft_of_a_killed_node_is_no_foreign_file_for_a_restore(string name, bool isOwn) => Assert.Equal(isOwn, NodeFiles.AreBesideRegions(name));
 }
