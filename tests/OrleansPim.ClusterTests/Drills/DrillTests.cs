@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using OrleansPim.Cli;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Operators;
@@ -69,7 +68,7 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
 
         try
         {
-            await TellAsync(output, folder, Ok, "run", "--file", ShortDrill.Write(folder, "recover-from-one", 5));
+            await drilled.TellAsync(output, folder, Ok, "run", "--file", ShortDrill.Write(folder, "recover-from-one", 5));
         }
         finally
         {
@@ -188,7 +187,7 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
     public async Task Node_survives_more_subscribers_than_it_has_room_for(string drill, int seconds, int subscribers, int? budgetMebibytes)
     {
         using var folder = new TemporaryFolder();
-        var variables = Variables(_node).ToDictionary();
+        var variables = DrilledNode.Variables(_node).ToDictionary();
         if (budgetMebibytes is not null)
             variables["Pim__Silo__MemoryBudgetBytes"] = $"{budgetMebibytes * 1024 * 1024}";
         var file = ShortDrill.Write(folder, drill, seconds, subscribers);
@@ -365,42 +364,25 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         {
             RedirectStandardOutput = true,
         };
-        foreach (var (variable, value) in Variables(node))
+        foreach (var (variable, value) in DrilledNode.Variables(node))
             start.Environment[variable] = value;
         var drill = Process.Start(start)!;
         drill.BeginOutputReadLine();
         return drill;
     }
 
-    private static Dictionary<string, string> Variables(NodeProcess node) => new()
-    {
-        ["PIM_ADMIN_URL"] = node.AdministrationAddress.ToString(),
-        ["PIM_ADMIN_TOKEN"] = NodeProcess.Token,
-        ["PIM_GATEWAY_URL"] = node.Gateway.ToString(),
-    };
-
     // What is refused is refused without a process of its own; what runs is run as an operator runs it.
     private async Task<string> TellAsync(TemporaryFolder folder, int expected, params string[] arguments)
     {
         using var output = new StringWriter();
-        return await TellAsync(output, folder, expected, arguments);
-    }
-
-    private async Task<string> TellAsync(StringWriter output, TemporaryFolder folder, int expected, params string[] arguments)
-    {
-        var console = TextWriter.Synchronized(output);
-        string[] where = arguments is ["run", ..] ? ["--folder", folder.Path] : [];
-        var code = await PimProgram.RunAsync(
-            ["drill", .. arguments, .. where], new CliEnvironment(console, console, name => Variables(_node).GetValueOrDefault(name), folder.Path));
-        Assert.True(code == expected, $"pim drill {string.Join(' ', arguments)} returned {code}, not {expected}:\n{output}\n{_node.Log}");
-        return output.ToString();
+        return await drilled.TellAsync(output, folder, expected, arguments);
     }
 
     private static async Task<ProgramResult> RunAsync(NodeProcess node, TemporaryFolder folder, int expected, params string[] arguments)
     {
         string[] where = arguments is ["drill", "run", ..] ? ["--folder", folder.Path] : [];
         var result = await ExternalProgram.Dotnet.RunAsync(
-            folder.Path, Variables(node), [Checkout.Pim, .. arguments, .. where]);
+            folder.Path, DrilledNode.Variables(node), [Checkout.Pim, .. arguments, .. where]);
         Assert.True(result.ExitCode == expected, $"{result.Command} returned {result.ExitCode}, not {expected}:\n{result.Output}\n{node.Log}");
         return result;
     }

@@ -17,7 +17,7 @@ internal sealed class LeaderPauses(ReplicaClock clock)
     /// <summary>The ratio of an interval to the pause after it.</summary>
     private const int IntervalPerPause = 32;
 
-    /// <summary>The shortest pause, in the leader's round trips. It covers a failed attempt and a successful one of a rebuild at the leader's distance.</summary>
+    /// <summary>The shortest pause, in the leader's round trips. It covers two attempts of a rebuild at the leader's distance.</summary>
     private const int MinimumRoundTrips = 4;
 
     private static readonly TimeSpan FirstInterval = TimeSpan.FromSeconds(1);
