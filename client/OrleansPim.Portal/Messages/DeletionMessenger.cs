@@ -30,15 +30,28 @@ internal sealed partial class DeletionMessenger(
         using var timer = new PeriodicTimer(Tick, supplies.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
-            var now = supplies.Time.GetUtcNow();
-            errands.AddRange(recent.TakeDue().Take(RecentDeletions.MaximumEntries - errands.Count).Select(due => new Errand(due.Subscriber, due.Device, requestIds.Next())));
-            var waiting = errands.Where(errand => errand.Device is null).Select(errand => errand.Subscriber);
-            var signedIn = rollbacks.Take().Except(waiting).Take(RecentDeletions.MaximumEntries - errands.Count).ToList();
-            errands.AddRange(signedIn.Select(subscriber => new Errand(subscriber, Device: null, requestIds.Next())));
-            var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stoppingToken };
-            await Parallel.ForEachAsync(errands.Where(errand => errand.Due <= now), parallel, TryAsync);
-            errands.RemoveAll(errand => errand.IsOver);
+            try
+            {
+                await RunDueAsync(errands, stoppingToken);
+            }
+            catch (OutOfMemoryException)
+            {
+                // A failed background service ends the host. Logging could fail as well, and requests report a full heap.
+            }
         }
+    }
+
+    private async Task RunDueAsync(List<Errand> errands, CancellationToken stoppingToken)
+    {
+        var now = supplies.Time.GetUtcNow();
+        errands.RemoveAll(errand => errand.IsOver);
+        var deleters = recent.TakeDue().Take(RecentDeletions.MaximumEntries - errands.Count);
+        errands.AddRange(deleters.Select(due => new Errand(due.Subscriber, due.Device, requestIds.Next())));
+        var waiting = errands.Where(errand => errand.Device is null).Select(errand => errand.Subscriber);
+        var signedIn = rollbacks.Take().Except(waiting).Take(RecentDeletions.MaximumEntries - errands.Count).ToList();
+        errands.AddRange(signedIn.Select(subscriber => new Errand(subscriber, Device: null, requestIds.Next())));
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stoppingToken };
+        await Parallel.ForEachAsync(errands.Where(errand => errand.Due <= now), parallel, TryAsync);
     }
 
     private async ValueTask TryAsync(Errand errand, CancellationToken cancellationToken)
@@ -51,7 +64,7 @@ internal sealed partial class DeletionMessenger(
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
             // The edge of the host: no message is worth the end of a gateway.
-            errand.IsOver = exception is InvalidException or not PimException || ++errand.Attempts == MaximumAttempts;
+            errand.IsOver = exception is InvalidException or not (PimException or OutOfMemoryException) || ++errand.Attempts == MaximumAttempts;
             errand.Due = supplies.Time.GetUtcNow() + RetryInterval;
             if (errand.IsOver)
                 LogGivenUp(exception.Message);
