@@ -1,8 +1,11 @@
+using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Push;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.JsonApi;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway;
 
@@ -22,13 +25,15 @@ public static class GatewayEndpointRouteBuilderExtensions
         var links = endpoints.ServiceProvider.GetRequiredService<LinkEndpoint>();
         var instruments = endpoints.ServiceProvider.GetRequiredService<RequestInstruments>();
         var registrations = endpoints.ServiceProvider.GetRequiredService<PushRegistrations>();
-        var group = endpoints.MapGroup(string.Empty);
+        var longestItem = endpoints.ServiceProvider.GetRequiredService<IOptions<GatewayOptions>>().Value.MaximumItemLength;
+        var davLimits = new RouteLimits(Math.Max(longestItem, XmlRequestReader.MaximumLength), StreamsFiles: true);
+        var group = endpoints.MapLimitedGroup();
 
         // One route for the whole tree: addresses are read from the raw target, and methods are told apart by ourselves.
-        group.Map("/dav/{**path}", AnswerAsync);
+        group.Map("/dav/{**path}", AnswerAsync).WithMetadata(davLimits);
         group.MapDelete(PushRegistrations.Folder + "{id}", http => instruments.MeasureAsync(http, registrations.DeleteAsync));
-        group.Map("/principals/{**path}", AnswerAsync);
-        group.Map("/", AnswerAsync);
+        group.Map("/principals/{**path}", AnswerAsync).WithMetadata(davLimits);
+        group.Map("/", AnswerAsync).WithMetadata(davLimits);
         group.Map("/.well-known/carddav", RedirectAsync);
         group.Map("/.well-known/caldav", RedirectAsync);
         group.Map("/feed/{**path}", http => instruments.MeasureAsync(http, links.HandleAsync));

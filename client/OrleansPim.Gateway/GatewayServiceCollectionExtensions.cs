@@ -21,6 +21,7 @@ using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Push;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Gateway;
@@ -43,6 +44,7 @@ public static class GatewayServiceCollectionExtensions
         services.AddOrleansPimClient(client => client.ChecksItems = false);
         services.AddOptions<PimClientOptions>()
             .Configure<IOptions<GatewayOptions>>((client, gateway) => client.SubscriberQuota ??= gateway.Value.SubscriberQuota);
+        services.TryAddSingleton<GatewayLimits>();
         services.TryAddSingleton<AuthenticationCache>();
         services.TryAddSingleton<DenialThrottle>();
         services.TryAddSingleton<OverloadThrottle>();

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Agenda;
 using OrleansPim.Portal.Collections;
@@ -86,7 +87,7 @@ public static class PortalExtensions
     public static IEndpointConventionBuilder MapPimPortal(this IEndpointRouteBuilder endpoints)
     {
         var services = endpoints.ServiceProvider;
-        var group = endpoints.MapGroup(string.Empty);
+        var group = endpoints.MapLimitedGroup();
         var routes = ActivatorUtilities.CreateInstance<PortalRoutes>(services, group);
         foreach (var area in services.GetServices<IPortalArea>())
             area.Map(routes);

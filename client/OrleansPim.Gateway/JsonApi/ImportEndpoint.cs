@@ -27,8 +27,7 @@ internal sealed class ImportEndpoint(FileImport import)
         };
         var old = charset is null ? null
             : CodePages.Find(charset) ?? throw HttpRefusal.BadRequest("Unknown character set. Valid examples are windows-1250, iso-8859-2 and shift_jis.");
-        BodyReader.LiftServerLimit(http);
-        await using (var file = await ArchiveSpool.ReadAsync(http.Request.Body, call.Cancellation))
+        await using (var file = await ArchiveSpool.ReadAsync(BodyReader.OpenUpload(http), call.Cancellation))
             return TypedResults.Ok(await import.ImportAsync(target, file, new ImportChoices(replaces, isPreview, old)));
     }
 }

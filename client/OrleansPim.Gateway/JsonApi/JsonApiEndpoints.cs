@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -51,9 +53,10 @@ internal static class JsonApiEndpoints
         MapRead(group, "/export", (Delegate)export.ExportAsync).WithName("export").WithTags(Archive)
             .WithSummary("Exports all data as one archive of .vcf files, .ics files and photos.")
             .Produces<Stream>(StatusCodes.Status200OK, Zip);
-        MapWrites(group, services.GetRequiredService<BatchEndpoint>(), services.GetRequiredService<UploadEndpoint>());
+        var longestItem = services.GetRequiredService<IOptions<GatewayOptions>>().Value.MaximumItemLength;
+        MapWrites(group, services.GetRequiredService<BatchEndpoint>(), services.GetRequiredService<UploadEndpoint>(), longestItem);
         MapHistory(group, services.GetRequiredService<HistoryEndpoints>());
-        group.MapPost("/import", import.ImportAsync).WithName("import").WithTags(Archive)
+        group.MapPost("/import", import.ImportAsync).WithName("import").WithTags(Archive).WithMetadata(new RouteLimits(0, StreamsFiles: true))
             .WithSummary("Imports an exported archive or a third-party .vcf or .ics file. Deletes nothing.")
             .Accepts<Stream>(Zip, VCard.MediaType, "text/x-vcard", CalendarObject.MediaType, "text/x-vcalendar", "text/directory", "text/ldif", "text/csv", "text/tab-separated-values", "text/plain", "application/octet-stream", "application/x-zip-compressed", "application/vnd.ms-excel")
             .ProducesProblem(StatusCodes.Status413PayloadTooLarge).ProducesProblem(StatusCodes.Status415UnsupportedMediaType);
@@ -67,7 +70,7 @@ internal static class JsonApiEndpoints
             .WithSummary("Deletes the account. All devices lose access. An operator can recover the account for 30 days.");
         group.MapPost("/restore", (Delegate)account.RestoreAsync).WithName("restore").WithTags(Account)
             .WithSummary("Restores the data to a point in time, as changes that all devices receive. The restore can be undone.")
-            .Accepts<RestoreModel>(Json)
+            .Accepts<RestoreModel>(Json).WithMetadata(new RouteLimits(JsonApiLimits.RestoreBytes))
             .ProducesProblem(StatusCodes.Status413PayloadTooLarge).ProducesProblem(StatusCodes.Status415UnsupportedMediaType).ProducesProblem(StatusCodes.Status423Locked);
 
         // Whatever no operation takes: routing itself would answer with an empty body.
@@ -95,14 +98,14 @@ internal static class JsonApiEndpoints
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status410Gone);
     }
 
-    private static void MapWrites(RouteGroupBuilder group, BatchEndpoint batches, UploadEndpoint uploads)
+    private static void MapWrites(RouteGroupBuilder group, BatchEndpoint batches, UploadEndpoint uploads, int longestItem)
     {
         RouteHandlerBuilder[] writes =
         [
             group.MapPost("/changes", (Delegate)batches.ChangeAsync).WithName("change")
                 .WithSummary("Commits up to 100 changes of items and collections atomically. Safe to retry.")
-                .Accepts<BatchModel>(Json),
-            group.MapPut("/content", uploads.UploadAsync).WithName(PutContent)
+                .Accepts<BatchModel>(Json).WithMetadata(new RouteLimits(JsonApiLimits.BatchBytes)),
+            group.MapPut("/content", uploads.UploadAsync).WithName(PutContent).WithMetadata(new RouteLimits(longestItem, StreamsFiles: true))
                 .WithSummary("Stores the request body as one item of any allowed size. Safe to retry. An interrupted upload stores nothing.")
                 .Accepts<Stream>("application/octet-stream", VCard.MediaType, CalendarObject.MediaType, "image/jpeg", "image/png", "*/*"),
         ];
@@ -125,19 +128,20 @@ internal static class JsonApiEndpoints
             .ProducesProblem(StatusCodes.Status404NotFound);
         group.MapPost("/undo", (Delegate)history.UndoAsync).WithName("undo").WithTags(Account)
             .WithSummary("Undoes selected changes and keeps all others. Safe to retry. The undo can be undone.")
-            .Accepts<UndoModel>(Json)
+            .Accepts<UndoModel>(Json).WithMetadata(new RouteLimits(JsonApiLimits.UndoBytes))
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status413PayloadTooLarge)
             .ProducesProblem(StatusCodes.Status415UnsupportedMediaType).ProducesProblem(StatusCodes.Status423Locked);
     }
 
     private static void MapShares(RouteGroupBuilder group, ShareEndpoints shares)
     {
+        var limits = new RouteLimits(ShareEndpoints.MaximumBytes);
         MapRead(group, "/shares", (Delegate)shares.ListAsync).WithName("getShares").WithTags(Account).WithSummary("Lists the given and received shares.");
-        group.MapPut("/shares/given", (Delegate)shares.GiveAsync).WithName("giveShare").WithTags(Account)
+        group.MapPut("/shares/given", (Delegate)shares.GiveAsync).WithName("giveShare").WithTags(Account).WithMetadata(limits)
             .WithSummary("Shares a calendar or address book with another subscriber, or changes their access.").Accepts<GiveModel>(Json)
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status415UnsupportedMediaType).ProducesProblem(StatusCodes.Status507InsufficientStorage);
         group.MapDelete("/shares/given", shares.EndAsync).WithName("endShare").WithTags(Account).WithSummary("Revokes a share, if it exists.");
-        group.MapPost("/shares/received/{share}", shares.AnswerAsync).WithName("answerShare").WithTags(Account)
+        group.MapPost("/shares/received/{share}", shares.AnswerAsync).WithName("answerShare").WithTags(Account).WithMetadata(limits)
             .WithSummary("Accepts, declines or leaves a share, or turns its reminders on or off.").Accepts<ShareAnswerModel>(Json)
             .ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status415UnsupportedMediaType);
     }

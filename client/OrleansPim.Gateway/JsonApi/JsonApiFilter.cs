@@ -1,4 +1,5 @@
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Gateway.JsonApi;
@@ -24,6 +25,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, PimClient 
             var call = new JsonCall(http, client.Subscriber(device.Subscriber), device.Device);
             await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);
             call.Attach();
+            RequestBudget.Of(http).SignIn(device.Subscriber);
             return await next(context);
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http) || exception is RefusedException)

@@ -23,6 +23,8 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
             return Results.Empty;
         }
 
+        if (exception is HttpRefusal { Limit: not null })
+            failures.Postpone(http.Response, exception);
         return exception switch
         {
             RefusedException refused => Refused(refused),

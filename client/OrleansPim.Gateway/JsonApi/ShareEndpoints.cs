@@ -11,7 +11,7 @@ internal sealed class ShareEndpoints(PimClient client, RequestIdSource requestId
     public const string Read = "read";
     public const string ReadWrite = "read-write";
 
-    private const int MaximumBytes = 4 * 1024;
+    public const int MaximumBytes = 4 * 1024;
 
     public async Task<Ok<SharesModel>> ListAsync(HttpContext http)
     {

@@ -8,6 +8,9 @@ namespace OrleansPim.Gateway.Requests;
 /// a listing that cannot be completed.</summary>
 internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, ILogger<FailureAnswer> logger)
 {
+    /// <summary>The response header that names the limit which refused a request.</summary>
+    public const string LimitHeader = "Pim-Limit";
+
     /// <summary>Whether this failure is one that has an answer; anything else is a mistake of ours and goes to the host.</summary>
     public static bool CanAnswer(Exception exception, HttpContext http) =>
         exception is HttpRefusal or PimException or BadHttpRequestException or OutOfMemoryException
@@ -50,6 +53,8 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
             http.Abort();
             return Task.CompletedTask;
         }
+        if (exception is HttpRefusal { Limit: not null })
+            Postpone(http.Response, exception);
         return exception switch
         {
             HttpRefusal refusal => ErrorBody.WriteAsync(http, refusal),
@@ -75,6 +80,8 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
         response.ContentLength = null;
         foreach (var name in (ReadOnlySpan<string>)[HeaderNames.ETag, HeaderNames.LastModified, HeaderNames.AcceptRanges, HeaderNames.ContentRange])
             response.Headers.Remove(name);
+        if (exception is HttpRefusal { Limit: { } limit })
+            response.Headers[LimitHeader] = limit;
         var wait = CallPolicy.RetryAfterOf(exception) ?? options.Value.RetryAfter;
         response.Headers.RetryAfter = ((long)wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
     }

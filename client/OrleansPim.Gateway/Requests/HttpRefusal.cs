@@ -10,6 +10,9 @@ internal sealed class HttpRefusal(int status, string message, Precondition? prec
 
     public Precondition? Precondition { get; } = precondition;
 
+    /// <summary>The name of the shared limit that refused the request, which can succeed later; <see langword="null"/> for any other refusal.</summary>
+    public string? Limit { get; init; }
+
     public static HttpRefusal BadRequest(string message) => new(StatusCodes.Status400BadRequest, message);
 
     public static HttpRefusal NotFound() => new(StatusCodes.Status404NotFound, "No resource exists at this URL.");

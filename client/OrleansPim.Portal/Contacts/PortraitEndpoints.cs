@@ -29,7 +29,7 @@ internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter wr
     public void Map(PortalRoutes routes)
     {
         routes.Get(Address, ItemPages.Readable(visit => visit.Query("v").Length > 0 ? SendThumbnailAsync(visit) : SendOriginalAsync(visit)));
-        routes.Post(Address, ItemPages.Readable(visit => FileForm.IsSent(visit.Http.Request) ? UploadAsync(visit)
+        routes.PostFiles(Address, ItemPages.Readable(visit => FileForm.IsSent(visit.Http.Request) ? UploadAsync(visit)
             : visit.Field("remove").Length > 0 ? SaveAsync(visit, null) : Task.FromResult(Refuse(visit, "portrait.no-file"))));
     }
 

@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Http.Features;
 using NodaTime;
+using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Frame;
@@ -13,6 +15,9 @@ internal class Guest
 {
     /// <summary>The longest form without files, in bytes.</summary>
     public const int MaximumFormLength = 1024 * 1024;
+
+    /// <summary>The longest form of a page that needs no session, in bytes.</summary>
+    public const int MaximumOpenFormLength = 8 * 1024;
 
     private static readonly FormOptions FormLimits = new() { ValueCountLimit = 4_096, ValueLengthLimit = MaximumFormLength };
 
@@ -72,14 +77,29 @@ internal class Guest
     /// <summary>Goes on with a form that was kept while somebody signed in.</summary>
     public void Resume(IFormCollection form) => Form = form;
 
+    /// <summary>Reads the form, if the route takes one. Its memory is charged to the sender's address or, if that share is used up, to the session.</summary>
+    /// <param name="findSubscriber">Verifies the session, which costs a grain call.</param>
     /// <exception cref="BadHttpRequestException">It is too long.</exception>
     /// <exception cref="InvalidDataException">It is no form.</exception>
-    public async Task ReadFormAsync()
+    /// <exception cref="HttpRefusal">429 or 503: there is no memory for it.</exception>
+    public async Task ReadFormAsync(Func<Task<SubscriberId?>> findSubscriber)
     {
-        if (Http.Request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) != true)
+        var budget = RequestBudget.Of(Http);
+        var longest = budget.Route.BodyBytes;
+        if (longest == 0 || Http.Request.ContentType?.StartsWith("application/x-www-form-urlencoded", StringComparison.OrdinalIgnoreCase) != true)
             return;
         if (Http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
-            limit.MaxRequestBodySize = MaximumFormLength;
+            limit.MaxRequestBodySize = longest;
+        if (Http.Request.ContentLength > longest)
+            throw new BadHttpRequestException("The form is too long.", StatusCodes.Status413PayloadTooLarge);
+        var bytes = RequestBudget.BodyCopies * (Http.Request.ContentLength ?? longest);
+        if (!budget.TryReserve(bytes))
+        {
+            if (await findSubscriber() is { } subscriber)
+                budget.SignIn(subscriber);
+            budget.Reserve(bytes);
+        }
+
         try
         {
             Form = Http.Request.HasFormContentType

@@ -1,5 +1,6 @@
 using OrleansPim.Formats.Editing;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
 
 namespace OrleansPim.Portal.Frame;
@@ -29,7 +30,8 @@ internal sealed class PageFailures(FailureAnswer failures)
         {
             ItemTooLargeException tooLarge => RefuseTooLarge(guest, LimitOf(tooLarge, guest.Words)),
             BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } when IsPlainForm(guest.Http.Request) =>
-                RefuseTooLarge(guest, guest.Words["limit.form", guest.Words.Bytes(Guest.MaximumFormLength)]),
+                RefuseTooLarge(guest, guest.Words["limit.form", guest.Words.Bytes(RequestBudget.Of(guest.Http).Route.BodyBytes)]),
+            HttpRefusal { Limit: { } limit } busy => RefuseForNow(guest, busy, limit),
             OtherAccountException => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-account"),
             InvalidException { Reason: InvalidReason.HistoryLost } => guest.Trouble(StatusCodes.Status409Conflict, "trouble.history-lost"),
             InvalidException { Reason: InvalidReason.RequestId } => guest.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before"),
@@ -57,6 +59,15 @@ internal sealed class PageFailures(FailureAnswer failures)
         StatusCodes.Status507InsufficientStorage => "trouble.full",
         _ => "trouble.refused",
     });
+
+    private IResult RefuseForNow(Guest guest, HttpRefusal refusal, string limit)
+    {
+        failures.Postpone(guest.Http.Response, refusal);
+
+        // The page cannot offer to repeat a form that was not read.
+        var canRepeat = guest.Form.Count > 0 || !HttpMethods.IsPost(guest.Http.Request.Method);
+        return guest.Show<TroublePage>(new Trouble("trouble.busy", canRepeat) { Limit = guest.Words["limit.reached", limit] }, refusal.Status);
+    }
 
     private IResult Postpone(Guest guest, Exception exception)
     {

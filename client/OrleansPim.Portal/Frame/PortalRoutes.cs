@@ -1,4 +1,5 @@
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Feeds;
 using OrleansPim.Portal.SignIn;
@@ -13,8 +14,14 @@ internal interface IPortalArea
 
 /// <summary>Takes every request for a page: where it comes from, who asks, and what is shown if it fails.</summary>
 internal sealed class PortalRoutes(
-    IEndpointRouteBuilder endpoints, PageSupplies supplies, SignInGate gate, PimClient client, ShownFeeds feeds, PageFailures failures, RequestInstruments instruments)
+    IEndpointRouteBuilder endpoints, PageSupplies supplies, SignInGate gate, Sessions sessions, PimClient client, ShownFeeds feeds, PageFailures failures,
+    RequestInstruments instruments)
 {
+    private static readonly RouteLimits OpenForm = new(Guest.MaximumOpenFormLength);
+
+    // A session is not needed to send one of these: the form of an expired session is kept while its sender signs in.
+    private static readonly RouteLimits Form = new(Guest.MaximumFormLength), FormOrFiles = Form with { StreamsFiles = true };
+
     /// <summary>What was given for <c>/</c>.</summary>
     public RequestDelegate Root { get; private set; } = null!;
 
@@ -25,7 +32,10 @@ internal sealed class PortalRoutes(
     public void Post(string pattern, Func<Visit, Task<IResult>> answer) => Post(pattern, Need.Session, answer);
 
     /// <summary>A form that needs more: a password is asked for if it has to be, and the form then goes on.</summary>
-    public void Post(string pattern, Need need, Func<Visit, Task<IResult>> answer) => PostOpen(pattern, SignedIn(need, answer));
+    public void Post(string pattern, Need need, Func<Visit, Task<IResult>> answer) => MapPost(pattern, Form, SignedIn(need, answer));
+
+    /// <summary>A form of a signed-in subscriber that may have files, which its page reads with a <c>FileForm</c>.</summary>
+    public void PostFiles(string pattern, Func<Visit, Task<IResult>> answer) => MapPost(pattern, FormOrFiles, SignedIn(Need.Session, answer));
 
     /// <summary>A page for anybody.</summary>
     public void GetOpen(string pattern, Func<Guest, Task<IResult>> answer)
@@ -37,13 +47,17 @@ internal sealed class PortalRoutes(
     }
 
     /// <summary>A form for anybody.</summary>
-    public void PostOpen(string pattern, Func<Guest, Task<IResult>> answer) => endpoints.MapPost(pattern, Serve(answer)).ExcludeFromDescription();
+    public void PostOpen(string pattern, Func<Guest, Task<IResult>> answer) => MapPost(pattern, OpenForm, answer);
+
+    private void MapPost(string pattern, RouteLimits limits, Func<Guest, Task<IResult>> answer) =>
+        endpoints.MapPost(pattern, Serve(answer)).WithMetadata(limits).ExcludeFromDescription();
 
     private Func<Guest, Task<IResult>> SignedIn(Need need, Func<Visit, Task<IResult>> answer) =>
         guest => gate.PassAsync(guest, visit => AnswerAsync(visit, () => SignInGate.Demand(visit, need) is { } prompt ? Task.FromResult(prompt) : WithSharedAsync(visit, answer)));
 
     private async Task<IResult> WithSharedAsync(Visit visit, Func<Visit, Task<IResult>> answer)
     {
+        RequestBudget.Of(visit.Http).SignIn(visit.Subscriber.Id);
         await visit.FindSharedAsync(client.Shares(visit.Subscriber.Id));
         visit.Outside = await feeds.FindAsync(visit);
         return await answer(visit);
@@ -56,7 +70,7 @@ internal sealed class PortalRoutes(
         {
             if (FormOrigin.IsForeign(http.Request))
                 return guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-site");
-            await guest.ReadFormAsync();
+            await guest.ReadFormAsync(async () => (await sessions.FindAsync(guest)).Visit?.Subscriber.Id);
             return await answer(guest);
         });
         await result.ExecuteAsync(http);

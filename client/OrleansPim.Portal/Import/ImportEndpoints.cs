@@ -30,7 +30,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
     public void Map(PortalRoutes routes)
     {
         routes.Get(Start, visit => Task.FromResult(visit.Show<ImportPage>(visit.Info)));
-        routes.Post(Start, Understood(visit => FileForm.IsSent(visit.Http.Request) ? ReceiveAsync(visit) : ConfirmAsync(visit)));
+        routes.PostFiles(Start, Understood(visit => FileForm.IsSent(visit.Http.Request) ? ReceiveAsync(visit) : ConfirmAsync(visit)));
         routes.Get(Preview, Understood(PreviewAsync));
     }
 

@@ -27,13 +27,13 @@ internal sealed class FileForm
     private int _parts;
 
     /// <exception cref="BadHttpRequestException">It is no such form.</exception>
+    /// <exception cref="HttpRefusal">429 or 503: there is no memory for an upload.</exception>
     public FileForm(Visit visit)
     {
         _visit = visit;
         _reader = BoundaryOf(visit.Http.Request) is { Length: <= MaximumBoundaryLength } boundary
-            ? new MultipartReader(boundary, visit.Http.Request.Body)
+            ? new MultipartReader(boundary, BodyReader.OpenUpload(visit.Http))
             : throw new BadHttpRequestException("The multipart boundary of the form is missing or too long.");
-        BodyReader.LiftServerLimit(visit.Http);
     }
 
     /// <inheritdoc cref="Guest.Request"/>

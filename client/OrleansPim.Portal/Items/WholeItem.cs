@@ -1,4 +1,5 @@
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
@@ -7,11 +8,19 @@ namespace OrleansPim.Portal.Items;
 internal sealed record WholeItem(ItemInfo Info, byte[] Body)
 {
     /// <returns><see langword="null"/> if there is none.</returns>
-    public static async Task<WholeItem?> FindAsync(Visit visit, CollectionId collection, ItemName name) =>
-        collection.IsValid && ItemName.IsValid(name.Value)
-        && await visit.SubscriberOf(collection).GetItemAsync(collection, name, visit.Cancellation) is { } item
-            ? new(item.Info, BodyReader.ToArray(await ItemBody.ReadAsync(visit.SubscriberOf(collection), item, visit.Cancellation)))
-            : null;
+    /// <exception cref="HttpRefusal">429 or 503: there is no memory for its body.</exception>
+    public static async Task<WholeItem?> FindAsync(Visit visit, CollectionId collection, ItemName name)
+    {
+        if (!collection.IsValid || !ItemName.IsValid(name.Value)
+            || await visit.SubscriberOf(collection).GetItemAsync(collection, name, visit.Cancellation) is not { } item)
+        {
+            return null;
+        }
+
+        if (item.Body is null)
+            RequestBudget.Of(visit.Http).ReserveItem(item.Info.Length);
+        return new(item.Info, BodyReader.ToArray(await ItemBody.ReadAsync(visit.SubscriberOf(collection), item, visit.Cancellation)));
+    }
 
     /// <summary>The item that the address names, by its parts <c>collection</c> and <c>item</c>.</summary>
     public static Task<WholeItem?> FindAsync(Visit visit, CollectionKind kind) => FindAsync(visit, new CollectionId(kind, visit.Route("collection")), new ItemName(visit.Route("item")));

@@ -54,7 +54,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     public void Map(PortalRoutes routes)
     {
         routes.Get(Folder, visit => FindFolder(visit) is { } folder ? ShowAsync(visit, folder) : Task.FromResult(visit.NotFound()));
-        routes.Post(Folder, visit => FindFolder(visit) is { } folder ? DoAsync(visit, folder) : Task.FromResult(visit.NotFound()));
+        routes.PostFiles(Folder, visit => FindFolder(visit) is { } folder ? DoAsync(visit, folder) : Task.FromResult(visit.NotFound()));
         routes.Get("/photo/{**path}", files.SendAsync);
     }
 

@@ -72,17 +72,17 @@ public sealed class FrameTests(GatewayHost host, SharedChromium chromium) : ICla
         Assert.Equal("/", (await browser.GetAsync("/")).Address);
     }
 
-    [Fact]
-    public async Task Form_that_is_too_long_is_refused_in_words()
+    [Theory, InlineData("/sign-in", Guest.MaximumOpenFormLength, "8"), InlineData("/settings", Guest.MaximumFormLength, "1")]
+    public async Task Form_that_is_too_long_is_refused_in_words(string address, int length, string limit)
     {
         using var browser = new FormClient(host.Address);
         browser.Http.DefaultRequestHeaders.ExpectContinue = true;
 
-        var page = await browser.PostAsync("/sign-in", ("user", new string('a', Guest.MaximumFormLength)));
+        var page = await browser.PostAsync(address, ("user", new string('a', length)));
 
         Assert.Equal(413, page.Status);
         Assert.StartsWith("This is too large", page.Text, StringComparison.Ordinal);
-        Assert.Contains("A form can send at most 1", page.Text, StringComparison.Ordinal);
+        Assert.Contains($"A form can send at most {limit}", page.Text, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -3,7 +3,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace OrleansPim.Tests.Tidy.Rules;
 
-/// <summary>In <c>silo/</c> and <c>client/</c>, timers, file replacements, rate limits and paging use their shared class, and no code searches a message.</summary>
+/// <summary>In <c>silo/</c> and <c>client/</c>, timers, file replacements, rate limits, paging and request bodies use their shared class.</summary>
+/// <remarks>And no code searches the message of an exception.</remarks>
 internal sealed class EachJobHasOneMechanism : ISourceRule
 {
     private const string Path = "silo/OrleansPim.Silo/One.cs";
@@ -21,6 +22,7 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
         new(IsRateLimiter, "Use KeyedCounter, which is bounded and takes a TimeProvider.", []),
         new(IsKeyedByAddress, "Use ClientAddress as the key: an IPv6 host can choose any address of its /64.", []),
         new(IsPagingLoop, "Use Paging or RegionListing.", ["RegionListing", "HeadListing"]),
+        new(ReadsRequestBody, "Use BodyReader, which reserves the memory first.", ["BodyReader", "Guest"]),
         new(SearchesMessage, "Add a reason or a flag to the exception.", []),
     ];
 
@@ -34,6 +36,8 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
         new(Path, "class One { KeyedCounter<IPAddress> _counts; }"),
         new(Path, "class One { void Go() { do { after = Read(after).After; } while (after is not null); } }"),
         new(Path, "class One { void Go() { while (true) { request = request with { After = page.After }; } } }"),
+        new("client/OrleansPim.Gateway/One.cs", "class One { Stream Go() => http.Request.Body; }"),
+        new("client/OrleansPim.Portal/One.cs", "class One { void Go() => request.ReadFormAsync(); }"),
         new(Path, """class One { bool Go() => failure.Message.Contains("clock"); }"""),
     ];
 
@@ -67,6 +71,11 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
         && assignment.Right.DescendantNodesAndSelf().Any(part => part is MemberAccessExpressionSyntax { Name.Identifier.Text: "After" }
             or MemberBindingExpressionSyntax { Name.Identifier.Text: "After" } && part.Parent is not InvocationExpressionSyntax)
         && node.Ancestors().Any(outer => outer is DoStatementSyntax or WhileStatementSyntax or ForStatementSyntax);
+
+    private static bool ReadsRequestBody(SyntaxNode node, SourceFile file) =>
+        node is MemberAccessExpressionSyntax { Name.Identifier.Text: "Body" or "BodyReader" or "Form" or "ReadFormAsync" or "ReadFromJsonAsync" } access
+        && $"{access.Expression}".Split('.')[^1] is "Request" or "request"
+        && file.Path.Split('/')[1] is "OrleansPim.Gateway" or "OrleansPim.Portal";
 
     private static bool SearchesMessage(SyntaxNode node, SourceFile file) =>
         node is MemberAccessExpressionSyntax

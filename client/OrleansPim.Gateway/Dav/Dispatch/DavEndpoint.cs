@@ -6,6 +6,7 @@ using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Dav.Sharing;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 namespace OrleansPim.Gateway.Dav.Dispatch;
@@ -36,6 +37,7 @@ internal sealed class DavEndpoint(
                 await ErrorBody.WriteTextAsync(http, "Authentication is required. Sign in with your user name and an app password.");
                 return;
             }
+            RequestBudget.Of(http).SignIn(device.Subscriber);
             call = await NewCallAsync(http, device);
             await (call.Path.Kind switch
             {

@@ -4,6 +4,7 @@ using Microsoft.Net.Http.Headers;
 using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Dav.Resources;
 
@@ -141,11 +142,13 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         }
     }
 
+    /// <summary>Checks the quota for a body that is stored in chunks, and reserves the buffer for them.</summary>
     private async Task CheckRoomAsync(DavCall call, long length)
     {
         var room = await FindRoomAsync(call);
         if (length > room.Length)
             throw room.Refuse();
+        RequestBudget.Of(call.Http).Reserve(ContentReference.ChunkLength);
     }
 
     private Task<StorageRoom> FindRoomAsync(DavCall call) => StorageRoom.FindAsync(
@@ -164,9 +167,10 @@ internal sealed class UploadReader(IOptions<GatewayOptions> options)
         var room = http.Request.ContentLength <= PutItem.MaximumInlineLength ? null : await FindRoomAsync(call);
         if (http.Request.ContentLength > room?.Length)
             throw room.Refuse();
+        var body = BodyReader.OpenUpload(http);
         var limited = room?.Length < _options.MaximumPhotoLength
-            ? new LimitedStream(http.Request.Body, room.Length, room.Refuse)
-            : new LimitedStream(http.Request.Body, _options.MaximumPhotoLength);
+            ? new LimitedStream(body, room.Length, room.Refuse)
+            : new LimitedStream(body, _options.MaximumPhotoLength);
         await using (limited)
         {
             var photo = await PhotoBody.ReadAsync(call.Subscriber, limited, call.Cancellation);

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Metering;
 
@@ -38,11 +39,12 @@ public sealed class ServiceLevelTests : IAsyncLifetime
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         _server = builder.Build();
         var instruments = new RequestInstruments(_meters, [], _clock);
+        var limits = new GatewayLimits(_meters);
         _server.Run(async http =>
         {
             try
             {
-                await instruments.MeasureAsync(http, _answer);
+                await RequestBudget.ServeAsync(http, limits, new RouteLimits(int.MaxValue), _ => instruments.MeasureAsync(http, _answer));
             }
             finally
             {

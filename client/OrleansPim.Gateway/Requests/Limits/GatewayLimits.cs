@@ -1,0 +1,50 @@
+using System.Diagnostics.Metrics;
+using OrleansPim.Gateway.Outbound;
+
+namespace OrleansPim.Gateway.Requests.Limits;
+
+/// <summary>The limits on the resources that the clients of one gateway share. docs/reference/sizes.md lists them.</summary>
+/// <remarks>
+/// Thread-safe; one for a process. Clients that have not signed in have limits of their own, so they cannot take anything from a subscriber. Small and
+/// large bodies are separate too, so uploads cannot block polls.
+/// </remarks>
+internal sealed class GatewayLimits
+{
+    /// <summary>The most memory of a request that counts as small, in bytes.</summary>
+    public const int SmallBytes = 64 * 1024;
+
+    /// <summary>A smaller heap gets the limits of this one, because lower shares would refuse ordinary clients.</summary>
+    private const long SmallestHeap = 256 * 1024 * 1024;
+
+    /// <param name="meters">Owns the meter.</param>
+    /// <param name="heapLimit">In bytes; by default that of this process.</param>
+    public GatewayLimits(IMeterFactory meters, long? heapLimit = null)
+    {
+        var heap = Math.Max(heapLimit ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, SmallestHeap);
+        SmallBodies = new("small_bodies", heap / 16, heap / 256);
+        LargeBodies = new("large_bodies", heap / 4, heap / 16);
+        AnonymousSmallBodies = new("anonymous_small_bodies", heap / 32, heap / 128);
+        AnonymousLargeBodies = new("anonymous_large_bodies", heap / 32, heap / 128);
+        meters.Create(RequestInstruments.MeterName).CreateObservableCounter(
+            "pim.limit.refusals", ReadRefusals, description: "Refusals by a limit on the gateway's resources.");
+    }
+
+    /// <summary>Bytes of memory for subscribers' requests that need at most <see cref="SmallBytes"/>.</summary>
+    public SharedLimit SmallBodies { get; }
+
+    /// <summary>Bytes of memory for subscribers' other requests.</summary>
+    public SharedLimit LargeBodies { get; }
+
+    /// <summary>Bytes of memory for forms without a session that need at most <see cref="SmallBytes"/>.</summary>
+    public SharedLimit AnonymousSmallBodies { get; }
+
+    /// <summary>Bytes of memory for other forms without a session.</summary>
+    public SharedLimit AnonymousLargeBodies { get; }
+
+    private static IEnumerable<Measurement<long>> Read(string name, OutcomeCounter<Exceeded> refusals) =>
+        refusals.Read("exceeded").Select(series => new Measurement<long>(series.Value, new("limit", name), series.Tags[0]));
+
+    private IEnumerable<Measurement<long>> ReadRefusals() =>
+        new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies }
+            .SelectMany(limit => Read(limit.Name, limit.Refusals));
+}

@@ -1,0 +1,120 @@
+using OrleansPim.Gateway.Limits;
+using OrleansPim.Gateway.Outbound;
+
+namespace OrleansPim.Gateway.Requests.Limits;
+
+/// <summary>A resource of the gateway with a total, and a fair share for each holder. Callers reserve an amount before they allocate it.</summary>
+/// <remarks>
+/// Thread-safe. A share shrinks in proportion to what other holders use, so a few greedy holders cannot take the total. A holder's only reservation may
+/// exceed the share, and the only reservation of all may exceed the total: no valid request is refused forever.
+/// </remarks>
+/// <param name="name">The name in refusals and metrics.</param>
+/// <param name="total">The amount for all holders together.</param>
+/// <param name="share">The amount for one holder while no other holder uses any.</param>
+internal sealed class SharedLimit(string name, long total, long share)
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<LimitHolder, long> _held = [];
+    private long _used;
+
+    public string Name => name;
+
+    public long Total => total;
+
+    public long Share => share;
+
+    public OutcomeCounter<Exceeded> Refusals { get; } = new();
+
+    /// <summary>The sum of all reservations.</summary>
+    public long Used => Volatile.Read(ref _used);
+
+    /// <summary>Reserves an amount until the result is disposed.</summary>
+    /// <exception cref="HttpRefusal">429 beyond the holder's share, 503 beyond the total.</exception>
+    public Reservation Reserve(LimitHolder holder, long amount)
+    {
+        var reservation = new Reservation(this, holder);
+        reservation.GrowTo(amount);
+        return reservation;
+    }
+
+    /// <summary>Reserves an amount for a caller that has an alternative, so a failure does not count as a refusal.</summary>
+    public Reservation? TryReserve(LimitHolder holder, long amount)
+    {
+        var reservation = new Reservation(this, holder);
+        return reservation.TryGrowTo(amount) ? reservation : null;
+    }
+
+    private Exceeded? Grow(LimitHolder holder, ref long present, long wanted)
+    {
+        lock (_lock)
+        {
+            var more = wanted - present;
+            if (more <= 0)
+                return null;
+            var held = _held.GetValueOrDefault(holder);
+            if (held > present && held + more > Math.Ceiling((double)share * (total - (_used - held)) / total))
+                return Exceeded.Share;
+            if (_used > present && _used + more > total)
+                return Exceeded.Total;
+            (_held[holder], _used, present) = (held + more, _used + more, wanted);
+            return null;
+        }
+    }
+
+    private void Release(LimitHolder holder, ref long present)
+    {
+        lock (_lock)
+        {
+            if (present == 0)
+                return;
+            if (_held.Remove(holder, out var held) && held > present)
+                _held[holder] = held - present;
+            (_used, present) = (_used - present, 0);
+        }
+    }
+
+    private HttpRefusal Refuse(Exceeded exceeded)
+    {
+        Refusals.Add(exceeded);
+        var (status, cause) = exceeded == Exceeded.Share
+            ? (StatusCodes.Status429TooManyRequests, "Other requests of this account or IP address use its share of")
+            : (StatusCodes.Status503ServiceUnavailable, "The gateway has reached");
+        return new HttpRefusal(status, $"{cause} the limit {name}. Your data is safe. Please try again later.") { Limit = name };
+    }
+
+    /// <summary>An amount that one holder has reserved. Disposing releases it, and may be repeated.</summary>
+    internal sealed class Reservation(SharedLimit limit, LimitHolder holder) : IDisposable
+    {
+        private long _amount;
+
+        public SharedLimit Limit => limit;
+
+        /// <summary>Raises the reservation to an amount, unless it is that large already.</summary>
+        /// <exception cref="HttpRefusal">429 beyond the holder's share, 503 beyond the total. The reservation keeps its size.</exception>
+        public void GrowTo(long amount)
+        {
+            if (limit.Grow(holder, ref _amount, amount) is { } exceeded)
+                throw limit.Refuse(exceeded);
+        }
+
+        /// <summary>Like <see cref="GrowTo"/>, but a failure does not count as a refusal.</summary>
+        public bool TryGrowTo(long amount) => limit.Grow(holder, ref _amount, amount) is null;
+
+        public void Dispose() => limit.Release(holder, ref _amount);
+    }
+}
+
+/// <summary>The owner of a share: a subscriber, or the address of a client that has not signed in.</summary>
+internal readonly record struct LimitHolder(SubscriberId? Subscriber, ClientAddress? Address)
+{
+    public static LimitHolder Of(SubscriberId subscriber) => new(subscriber, null);
+
+    public static LimitHolder Of(ClientAddress address) => new(null, address);
+}
+
+/// <summary>The part of a limit that a request would exceed.</summary>
+internal enum Exceeded
+{
+    Share,
+    Total,
+}

@@ -1,0 +1,181 @@
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.Tests.Gateway.EndToEnd;
+
+namespace OrleansPim.Tests.Portal;
+
+/// <summary>Goal: no route of the gateway or the portal escapes the limits. Method: all endpoints of a whole gateway against a reviewed list.</summary>
+[Collection(nameof(PortalTests))]
+public sealed class RouteLimitTests(GatewayHost host)
+{
+    /// <summary>The routes under the longest body that they hold in memory. The longest item of this host has 2,048 KiB.</summary>
+    private const string Reviewed = """
+        0 KiB, or streamed files
+          POST /api/v1/subscribers/{id}/import
+        1024 KiB
+          POST /agenda/new
+          POST /agenda/{collection}/{item}/delete
+          POST /agenda/{collection}/{item}/edit
+          POST /collections
+          POST /collections/{kind}/{name}
+          POST /collections/{kind}/{name}/delete
+          POST /contacts/different
+          POST /contacts/group/delete
+          POST /contacts/group/members
+          POST /contacts/group/rename
+          POST /contacts/groups
+          POST /contacts/identical
+          POST /contacts/new
+          POST /contacts/same
+          POST /contacts/{collection}/{item}/delete
+          POST /contacts/{collection}/{item}/edit
+          POST /contacts/{collection}/{item}/groups
+          POST /devices/add
+          POST /devices/checked
+          POST /devices/forget
+          POST /devices/let-in
+          POST /devices/sign-out
+          POST /feeds/add
+          POST /feeds/links
+          POST /feeds/links/end
+          POST /feeds/read
+          POST /feeds/remove
+          POST /feeds/settings
+          POST /feeds/switch
+          POST /history/bring-back
+          POST /history/on-purpose
+          POST /history/undo
+          POST /settings
+          POST /settings/codes
+          POST /settings/confirm
+          POST /settings/confirm/{token}
+          POST /settings/delete
+          POST /settings/password
+          POST /shares/answer
+          POST /shares/end
+          POST /shares/give
+          POST /shares/reminders
+          POST /tasks
+          POST /tasks/{collection}/{item}
+          POST /tasks/{collection}/{item}/delete
+          POST /tasks/{collection}/{item}/tick
+          POST /welcome
+        1024 KiB, or streamed files
+          POST /contacts/{collection}/{item}/portrait
+          POST /import
+          POST /photos/{**folder}
+        16 KiB
+          POST /api/v1/subscribers/{id}/restore
+        16384 KiB
+          POST /api/v1/subscribers/{id}/changes
+        2048 KiB, or streamed files
+          * /
+          * /dav/{**path}
+          * /principals/{**path}
+          PUT /api/v1/subscribers/{id}/content
+        256 KiB
+          POST /api/v1/subscribers/{id}/undo
+        4 KiB
+          POST /api/v1/subscribers/{id}/shares/received/{share}
+          PUT /api/v1/subscribers/{id}/shares/given
+        8 KiB
+          POST /add/{token}
+          POST /recover
+          POST /sign-in
+          POST /sign-in/link/{token}
+          POST /sign-in/mail
+          POST /sign-out
+        no body
+          * /.well-known/caldav
+          * /.well-known/carddav
+          * /api/{**path}
+          * /feed/{**path}
+          DELETE /api/v1/subscribers/{id}/account
+          DELETE /api/v1/subscribers/{id}/shares/given
+          DELETE /dav/push/{id}
+          GET /
+          GET /account
+          GET /add/{token}
+          GET /agenda
+          GET /agenda/new
+          GET /agenda/search
+          GET /agenda/{collection}/{item}
+          GET /agenda/{collection}/{item}/edit
+          GET /api/v1/openapi.json
+          GET /api/v1/subscribers/{id}/account
+          GET /api/v1/subscribers/{id}/changes
+          GET /api/v1/subscribers/{id}/collections
+          GET /api/v1/subscribers/{id}/content
+          GET /api/v1/subscribers/{id}/events
+          GET /api/v1/subscribers/{id}/export
+          GET /api/v1/subscribers/{id}/history
+          GET /api/v1/subscribers/{id}/history/changes
+          GET /api/v1/subscribers/{id}/items
+          GET /api/v1/subscribers/{id}/orders
+          GET /api/v1/subscribers/{id}/shares
+          GET /collections
+          GET /collections/{kind}/{name}
+          GET /collections/{kind}/{name}/export
+          GET /contacts
+          GET /contacts/group
+          GET /contacts/groups
+          GET /contacts/new
+          GET /contacts/same
+          GET /contacts/{collection}/{item}
+          GET /contacts/{collection}/{item}/edit
+          GET /contacts/{collection}/{item}/portrait
+          GET /devices
+          GET /devices/add
+          GET /devices/add/{token}
+          GET /events
+          GET /feeds
+          GET /history
+          GET /history/before/{entry}
+          GET /history/changes/{span}
+          GET /history/deleted
+          GET /import
+          GET /import/preview
+          GET /news.js
+          GET /pages.css
+          GET /photo/{**path}
+          GET /photos/{**folder}
+          GET /pim.mobileconfig
+          GET /recover
+          GET /scripts/{name}
+          GET /settings
+          GET /settings/confirm/{token}
+          GET /settings/export
+          GET /shares
+          GET /sign-in
+          GET /sign-in/link/{token}
+          GET /sign-in/mail
+          GET /signed-in
+          GET /tasks
+          GET /tasks/{collection}/{item}
+        """;
+
+    [Fact]
+    public void Every_route_has_the_limits_that_were_reviewed()
+    {
+        var routes = host.Services.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>()
+            .GroupBy(endpoint => Describe(endpoint.Metadata.GetMetadata<RouteLimits>()), NameOf)
+            .OrderBy(group => group.Key, StringComparer.Ordinal)
+            .SelectMany(group => group.Distinct().Order(StringComparer.Ordinal).Select(route => $"  {route}").Prepend(group.Key));
+
+        Assert.Equal(Reviewed.ReplaceLineEndings("\n").Split('\n'), routes);
+    }
+
+    private static string Describe(RouteLimits? limits) => limits switch
+    {
+        null => "outside the limits",
+        { BodyBytes: 0, StreamsFiles: false } => "no body",
+        _ => $"{limits.BodyBytes / 1024} KiB{(limits.StreamsFiles ? ", or streamed files" : string.Empty)}",
+    };
+
+    private static string NameOf(RouteEndpoint endpoint)
+    {
+        var methods = endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods.Select(method => method == "HEAD" ? "GET" : method) ?? ["*"];
+        return $"{string.Join(',', methods.Distinct())} {endpoint.RoutePattern.RawText}";
+    }
+}
