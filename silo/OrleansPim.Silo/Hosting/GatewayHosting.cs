@@ -25,6 +25,7 @@ internal static class GatewayHosting
         }
 
         ListenPort.Try("Pim:Gateway:Url", settings.Gateway.Url);
+        builder.Services.AddPimConnectionLimits(NamedProxies.FindAll(settings.Gateway.Proxies));
         builder.WebHost.UseUrls(settings.Gateway.Url).ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;

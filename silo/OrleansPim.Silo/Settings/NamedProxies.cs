@@ -16,13 +16,16 @@ internal static class NamedProxies
         return System.Net.IPNetwork.TryParse(text, out var network) ? network : null;
     }
 
+    /// <summary>The networks of the proxies in the settings.</summary>
+    public static IEnumerable<System.Net.IPNetwork> FindAll(IEnumerable<string> proxies) => proxies.Select(Find).OfType<System.Net.IPNetwork>();
+
     /// <summary>Puts it before whatever looks at a request. Without a proxy nothing stands there.</summary>
     public static void UseNamedProxies(this WebApplication application, IEnumerable<string> proxies)
     {
         var options = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.All & ~ForwardedHeaders.XForwardedPrefix, ForwardLimit = null };
         options.KnownProxies.Clear();
         options.KnownIPNetworks.Clear();
-        foreach (var network in proxies.Select(Find).OfType<System.Net.IPNetwork>())
+        foreach (var network in FindAll(proxies))
             options.KnownIPNetworks.Add(network);
         if (options.KnownIPNetworks.Count > 0)
             application.UseForwardedHeaders(options);

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Options;
 using OrleansPim.Gateway.Outbound;
 
 namespace OrleansPim.Gateway.Requests.Limits;
@@ -13,18 +14,29 @@ internal sealed class GatewayLimits
     /// <summary>The most memory of a request that counts as small, in bytes.</summary>
     public const int SmallBytes = 64 * 1024;
 
+    /// <summary>The limit on anonymous connections with the smallest heap. Half of it is enough for a thousand phones behind one NAT address.</summary>
+    public const int FewestAnonymousConnections = 2_048;
+
+    /// <summary>Bounds the search for a connection to close.</summary>
+    private const int MostAnonymousConnections = 16_384;
+
     /// <summary>A smaller heap gets the limits of this one, because lower shares would refuse ordinary clients.</summary>
     private const long SmallestHeap = 256 * 1024 * 1024;
 
+    /// <param name="options">The gateway's settings.</param>
     /// <param name="meters">Owns the meter.</param>
     /// <param name="heapLimit">In bytes; by default that of this process.</param>
-    public GatewayLimits(IMeterFactory meters, long? heapLimit = null)
+    public GatewayLimits(IOptions<GatewayOptions> options, IMeterFactory meters, long? heapLimit = null)
     {
         var heap = Math.Max(heapLimit ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, SmallestHeap);
         SmallBodies = new("small_bodies", heap / 16, heap / 256);
         LargeBodies = new("large_bodies", heap / 4, heap / 16);
         AnonymousSmallBodies = new("anonymous_small_bodies", heap / 32, heap / 128);
         AnonymousLargeBodies = new("anonymous_large_bodies", heap / 32, heap / 128);
+        var signedIn = new SharedLimit("connections", (heap / (64 * 1024)) + options.Value.MaximumEventStreams, share: 256);
+
+        // A connection with an unfinished request head of the greatest length takes about 100 KiB.
+        Connections = new((int)Math.Clamp(heap / (512 * 1024), FewestAnonymousConnections, MostAnonymousConnections), signedIn);
         meters.Create(RequestInstruments.MeterName).CreateObservableCounter(
             "pim.limit.refusals", ReadRefusals, description: "Refusals by a limit on the gateway's resources.");
     }
@@ -41,10 +53,13 @@ internal sealed class GatewayLimits
     /// <summary>Bytes of memory for other forms without a session.</summary>
     public SharedLimit AnonymousLargeBodies { get; }
 
+    /// <summary>The open connections, if the host limits them.</summary>
+    public ConnectionTable Connections { get; }
+
     private static IEnumerable<Measurement<long>> Read(string name, OutcomeCounter<Exceeded> refusals) =>
         refusals.Read("exceeded").Select(series => new Measurement<long>(series.Value, new("limit", name), series.Tags[0]));
 
     private IEnumerable<Measurement<long>> ReadRefusals() =>
         new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies }
-            .SelectMany(limit => Read(limit.Name, limit.Refusals));
+            .SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions));
 }

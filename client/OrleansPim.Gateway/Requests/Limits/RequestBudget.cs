@@ -46,10 +46,11 @@ internal sealed class RequestBudget
         }
     }
 
-    /// <summary>Charges further reservations to a subscriber whose credential has been verified.</summary>
+    /// <summary>Charges further reservations, and the connection, to a subscriber whose credential has been verified.</summary>
     public void SignIn(SubscriberId subscriber)
     {
         _subscriber = subscriber;
+        _http.Features.Get<ConnectionTable.Entry>()?.SignIn(subscriber);
     }
 
     /// <summary>Reserves more memory.</summary>

@@ -39,7 +39,7 @@ public sealed class ServiceLevelTests : IAsyncLifetime
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         _server = builder.Build();
         var instruments = new RequestInstruments(_meters, [], _clock);
-        var limits = new GatewayLimits(_meters);
+        var limits = new GatewayLimits(Options.Create(new GatewayOptions()), _meters);
         _server.Run(async http =>
         {
             try

@@ -1,0 +1,91 @@
+using System.Net;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Gateway;
+using OrleansPim.Gateway.Limits;
+using OrleansPim.Gateway.Requests.Limits;
+using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Gateway.EndToEnd;
+
+namespace OrleansPim.Tests.Gateway.Limits;
+
+/// <summary>Goal: idle connections are bounded, and lock out no phone. Method: a small table, and a flood at a whole gateway.</summary>
+public sealed class ConnectionLimitTests
+{
+    private const string Options = "OPTIONS / HTTP/1.1\r\nHost: localhost\r\n";
+
+    private readonly SharedLimit _signedIn = new("test", total: 100, share: 2);
+    private readonly List<string> _closed = [];
+    private readonly ConnectionTable _table;
+
+    public ConnectionLimitTests() => _table = new ConnectionTable(total: 6, _signedIn);
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Flood_closes_its_own_oldest_connections_and_spares_phones_at_the_same_address(bool isProxy)
+    {
+        await using var host = await SlowClient.StartHostAsync(services => services.AddPimConnectionLimits(isProxy ? [IPNetwork.Parse("127.0.0.0/8")] : []));
+        var phone = await host.NewPhoneAsync();
+        var signedIn = $"{Options}Authorization: {Phone.Credential(phone.Subscriber.Value, phone.Password)}\r\n\r\n";
+        using var client = new SlowClient(host);
+        var (known, oldest) = (await AskAsync(client, signedIn), await AskAsync(client, Options + "\r\n"));
+
+        for (var count = 0; count < GatewayLimits.FewestAnonymousConnections / 2; count++)
+            await AskAsync(client, Options + "\r\n");
+
+        await oldest.SendAsync(Options + "\r\n");
+        await known.SendAsync(signedIn);
+        Assert.Equal((isProxy ? 200 : 0, 200), (oldest.Status, known.Status));
+        Assert.Equal(isProxy ? 0 : 1, host.Meters.Read("pim.limit.refusals", "limit=anonymous_connections", "exceeded=share"));
+        await AskAsync(client, signedIn);
+    }
+
+    [Fact]
+    public void Full_table_closes_a_connection_of_the_address_that_has_the_most()
+    {
+        foreach (var name in (string[])["1a", "2a", "2b", "2c", "3a", "3b", "4a"])
+            Add(name);
+
+        Assert.Equal(["2a"], _closed);
+    }
+
+    [Fact]
+    public void Full_table_of_distinct_addresses_closes_the_oldest_connections()
+    {
+        for (var address = 1; address <= 9; address++)
+            Add($"{address}a");
+
+        Assert.Equal(["1a", "2a", "3a"], _closed);
+    }
+
+    [Fact]
+    public void Connections_beyond_the_share_of_a_subscriber_stay_anonymous()
+    {
+        foreach (var name in (string[])["1a", "1b", "1c", "1d", "1e", "1f"])
+            Add(name).SignIn(SubscriberId.Parse("ann"));
+
+        Assert.Equal(["1c"], _closed);
+    }
+
+    [Fact]
+    public void Ended_connections_free_their_places()
+    {
+        for (var round = 0; round < 10; round++)
+        {
+            using var anonymous = Add("1a");
+            using var known = Add("1b");
+            known.SignIn(SubscriberId.Parse("ann"));
+            known.SignIn(SubscriberId.Parse("bob"));
+        }
+
+        Assert.Equal((0, 0), (_closed.Count, _signedIn.Used));
+    }
+
+    private static async Task<SlowRequest> AskAsync(SlowClient client, string request)
+    {
+        var connection = await client.ConnectAsync();
+        await connection.SendAsync(request);
+        Assert.Equal(200, connection.Status);
+        return connection;
+    }
+
+    private ConnectionTable.Entry Add(string name) => _table.Add(new ClientAddress(IPAddress.Parse($"192.0.2.{name[0]}")), () => _closed.Add(name));
+}
