@@ -68,6 +68,16 @@ public sealed class FormLimitTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Long_headers_of_a_short_form_count()
+    {
+        using var stranger = new SlowClient(_host, $"X-Padding: {new string('x', 30_000)}");
+
+        var (admitted, refused) = await stranger.FloodAsync("POST /sign-in", Form, 10);
+
+        Assert.Equal((34, (429, "anonymous_small_bodies", "10")), (admitted, refused.Refusal));
+    }
+
+    [Fact]
     public async Task Session_of_a_revoked_device_cannot_use_the_share_of_its_subscriber()
     {
         var phone = await _host.NewPhoneAsync();

@@ -89,6 +89,10 @@ internal sealed class RequestBudget
     private (SharedLimit Limit, long Amount) Plan(long bytes)
     {
         var amount = Math.Max(_bytes + bytes, SmallestReservation);
+
+        // HTTP/2 puts many requests on one connection, so the limit on connections does not bound the headers that strangers keep in memory.
+        if (_subscriber is null)
+            amount = Math.Max(amount, sizeof(char) * _http.Request.Headers.Sum(header => header.Key.Length + header.Value.Sum(value => value?.Length ?? 0)));
         return (_subscriber is not null, amount <= GatewayLimits.SmallBytes) switch
         {
             (true, true) => (_limits.SmallBodies, amount),
