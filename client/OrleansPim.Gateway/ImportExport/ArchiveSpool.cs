@@ -1,35 +1,76 @@
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.ImportExport;
 
-/// <summary>An archive that came in: its directory is at its end, so the whole of it is needed before the first file: on disk, not in memory.</summary>
-internal static class ArchiveSpool
+/// <summary>The temporary file of an import. An archive's directory is at its end, so the whole archive is stored on disk before it is read.</summary>
+/// <remarks>Not thread-safe. Disposing deletes the file and releases its reservations, which may outlive the request.</remarks>
+internal sealed class ArchiveSpool : IAsyncDisposable
 {
     private const int BufferLength = 64 * 1024;
 
-    /// <summary>Copies an uploaded body to a temporary file that is deleted when it is closed.</summary>
-    /// <exception cref="HttpRefusal">The body is too long.</exception>
-    /// <exception cref="UnavailableException">The disk takes no more: trouble of ours, unlike a body that breaks off.</exception>
-    public static async Task<FileStream> ReadAsync(Stream source, CancellationToken cancellationToken)
+    private readonly SharedLimit.Reservation _import;
+    private readonly SharedLimit.Reservation _space;
+    private long _length;
+
+    /// <summary>Reserves an import and its disk space, and creates an empty file.</summary>
+    /// <param name="limits">The gateway's limits.</param>
+    /// <param name="subscriber">Whose share is used.</param>
+    /// <param name="expectedLength">In bytes, if it is known. Further space is reserved as the file grows.</param>
+    /// <exception cref="HttpRefusal">429 or 503: a limit is reached.</exception>
+    /// <exception cref="UnavailableException">The file cannot be created.</exception>
+    public ArchiveSpool(GatewayLimits limits, SubscriberId subscriber, long? expectedLength)
     {
-        var file = Open();
+        _import = limits.Imports.Reserve(LimitHolder.Of(subscriber), 1);
         try
         {
-            await using (var body = new LimitedStream(source, ImportLimits.ArchiveBytes))
-            {
-                var buffer = new byte[BufferLength];
-                while (await body.ReadAsync(buffer, cancellationToken) is var read and > 0)
-                    await WriteAsync(file, buffer.AsMemory(0, read), cancellationToken);
-            }
-
-            file.Position = 0;
-            return file;
+            _space = limits.TemporaryFiles.Reserve(LimitHolder.Of(subscriber), Math.Min(expectedLength ?? 0, ImportLimits.ArchiveBytes));
+            File = Open();
         }
         catch
         {
-            await file.DisposeAsync();
+            _space?.Dispose();
+            _import.Dispose();
             throw;
         }
+    }
+
+    /// <summary>The file, for reading. Appending does not move its position.</summary>
+    public FileStream File { get; }
+
+    /// <summary>Appends an uploaded body.</summary>
+    /// <inheritdoc cref="AppendAsync"/>
+    public async Task CopyFromAsync(Stream source, CancellationToken cancellationToken)
+    {
+        var buffer = new byte[BufferLength];
+        while (await source.ReadAsync(buffer, cancellationToken) is var read and > 0)
+            await AppendAsync(buffer.AsMemory(0, read), cancellationToken);
+    }
+
+    /// <exception cref="HttpRefusal">413 if the file becomes too long; 429 or 503 if it outgrows a limit on temporary files.</exception>
+    /// <exception cref="UnavailableException">The disk is full. That is the service's failure, unlike a body that is interrupted.</exception>
+    public async Task AppendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        if (_length + bytes.Length > ImportLimits.ArchiveBytes)
+            throw HttpRefusal.TooLarge(ImportLimits.ArchiveBytes);
+        _space.GrowTo(_length + bytes.Length);
+        try
+        {
+            await RandomAccess.WriteAsync(File.SafeFileHandle, bytes, _length, cancellationToken);
+        }
+        catch (IOException exception)
+        {
+            throw NoRoom(exception);
+        }
+
+        _length += bytes.Length;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        using (_import)
+        using (_space)
+            await File.DisposeAsync();
     }
 
     private static FileStream Open()
@@ -41,19 +82,6 @@ internal static class ArchiveSpool
                 BufferLength, FileOptions.Asynchronous | FileOptions.DeleteOnClose);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw NoRoom(exception);
-        }
-    }
-
-    private static async Task WriteAsync(FileStream file, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await file.WriteAsync(bytes, cancellationToken);
-            await file.FlushAsync(cancellationToken);
-        }
-        catch (IOException exception)
         {
             throw NoRoom(exception);
         }

@@ -2,11 +2,12 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>Imports the file that comes as the body of a request.</summary>
-internal sealed class ImportEndpoint(FileImport import)
+internal sealed class ImportEndpoint(FileImport import, GatewayLimits limits)
 {
     public async Task<Ok<ImportResultModel>> ImportAsync(HttpContext http, string? existing, string? charset, string? preview)
     {
@@ -27,7 +28,10 @@ internal sealed class ImportEndpoint(FileImport import)
         };
         var old = charset is null ? null
             : CodePages.Find(charset) ?? throw HttpRefusal.BadRequest("Unknown character set. Valid examples are windows-1250, iso-8859-2 and shift_jis.");
-        await using (var file = await ArchiveSpool.ReadAsync(BodyReader.OpenUpload(http), call.Cancellation))
-            return TypedResults.Ok(await import.ImportAsync(target, file, new ImportChoices(replaces, isPreview, old)));
+        if (http.Request.ContentLength > ImportLimits.ArchiveBytes)
+            throw HttpRefusal.TooLarge(ImportLimits.ArchiveBytes);
+        await using var spool = new ArchiveSpool(limits, call.Subscriber.Id, http.Request.ContentLength);
+        await spool.CopyFromAsync(BodyReader.OpenUpload(http), call.Cancellation);
+        return TypedResults.Ok(await import.ImportAsync(target, spool.File, new ImportChoices(replaces, isPreview, old)));
     }
 }

@@ -4,6 +4,7 @@ using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
@@ -19,7 +20,7 @@ namespace OrleansPim.Portal.Import;
 internal sealed record PreviewView(string Name, string? Kept, ImportChoices Choices, ImportReport Report, int Skipped);
 
 /// <summary>Shows what is in a file, and imports it when its owner has seen that.</summary>
-internal sealed class ImportEndpoints(FileImport import, RunningImports running, IOptions<GatewayOptions> options) : IPortalArea
+internal sealed class ImportEndpoints(FileImport import, RunningImports running, GatewayLimits limits, IOptions<GatewayOptions> options) : IPortalArea
 {
     private const string Start = "/import";
     private const string Preview = "/import/preview";
@@ -37,29 +38,32 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
     private async Task<IResult> ReceiveAsync(Visit visit)
     {
         var form = new FileForm(visit);
+        await using var spool = new ArchiveSpool(limits, visit.Subscriber.Id, visit.Http.Request.ContentLength);
         if (await form.ReadFileAsync() is not { } sent)
             return Refuse(visit, "import.no-file");
-        await using (var file = await ArchiveSpool.ReadAsync(sent.Body, visit.Cancellation))
-        {
-            // The choices and the button stand below the file.
-            if (await form.ReadFileAsync() is not null || file.Length == 0)
-                return Refuse(visit, "import.not-understood");
-            var name = ItemTitle.Shorten(sent.Name);
-            if (form.Field("do") == "import")
-                return Tell(visit, await ImportAsync(visit, name, file, ChoicesOf(visit, form.Field), visit.Cancellation));
-            if (file.Length > KeptFile.MaximumLength || visit.Info.Bytes + file.Length > options.Value.SubscriberQuota)
-                return await ShowAsync(visit, name, null, file, form.Field);
-            var kept = new KeptFile(name, await visit.Subscriber.WriteContentAsync(file, visit.Cancellation));
-            return ToPreview(kept.Close(visit), form.Field);
-        }
+        await spool.CopyFromAsync(sent.Body, visit.Cancellation);
+        var file = spool.File;
+
+        // The choices and the button stand below the file.
+        if (await form.ReadFileAsync() is not null || file.Length == 0)
+            return Refuse(visit, "import.not-understood");
+        var name = ItemTitle.Shorten(sent.Name);
+        if (form.Field("do") == "import")
+            return Tell(visit, await ImportAsync(visit, name, file, ChoicesOf(visit, form.Field), visit.Cancellation));
+        if (file.Length > KeptFile.MaximumLength || visit.Info.Bytes + file.Length > options.Value.SubscriberQuota)
+            return await ShowAsync(visit, name, null, file, form.Field);
+        var kept = new KeptFile(name, await visit.Subscriber.WriteContentAsync(file, visit.Cancellation));
+        return ToPreview(kept.Close(visit), form.Field);
     }
 
     private async Task<IResult> PreviewAsync(Visit visit)
     {
-        if (KeptFile.Open(visit, visit.Query("file")) is not { } kept || await kept.ReadAsync(visit.Subscriber, visit.Cancellation) is not { } file)
+        if (KeptFile.Open(visit, visit.Query("file")) is not { } kept)
             return Refuse(visit, "import.file-gone");
-        await using (file)
-            return await ShowAsync(visit, kept.Name, visit.Query("file"), file, visit.Query);
+        await using var spool = new ArchiveSpool(limits, visit.Subscriber.Id, kept.Content.Length);
+        return await kept.TryCopyAsync(visit.Subscriber, spool, visit.Cancellation)
+            ? await ShowAsync(visit, kept.Name, visit.Query("file"), spool.File, visit.Query)
+            : Refuse(visit, "import.file-gone");
     }
 
     private async Task<IResult> ConfirmAsync(Visit visit)
@@ -70,10 +74,10 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
             return ToPreview(visit.Field("file"), visit.Field);
         return Tell(visit, await running.RunAsync(visit.Subscriber.Id, ItemWriter.IntentionOf(visit), async cancellationToken =>
         {
-            if (await kept.ReadAsync(visit.Subscriber, cancellationToken) is not { } file)
-                return Refusal(visit, "import.file-gone");
-            await using (file)
-                return await ImportAsync(visit, kept.Name, file, ChoicesOf(visit, visit.Field), cancellationToken);
+            await using var spool = new ArchiveSpool(limits, visit.Subscriber.Id, kept.Content.Length);
+            return await kept.TryCopyAsync(visit.Subscriber, spool, cancellationToken)
+                ? await ImportAsync(visit, kept.Name, spool.File, ChoicesOf(visit, visit.Field), cancellationToken)
+                : Refusal(visit, "import.file-gone");
         }));
     }
 

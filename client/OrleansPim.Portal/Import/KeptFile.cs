@@ -17,20 +17,18 @@ internal sealed record KeptFile(string Name, ContentReference Content)
     /// <summary>What stands for it in an address or a form.</summary>
     public string Close(Visit visit) => visit.Supplies.Envelope.Close(PurposeOf(visit), this);
 
-    /// <summary>Takes it to a file that is gone once it is closed.</summary>
-    /// <returns><see langword="null"/> if it was collected as garbage meanwhile.</returns>
-    public async Task<FileStream?> ReadAsync(SubscriberClient subscriber, CancellationToken cancellationToken)
+    /// <summary>Copies it into a temporary file, chunk by chunk.</summary>
+    /// <returns><see langword="false"/> if it was collected as garbage meanwhile.</returns>
+    public async Task<bool> TryCopyAsync(SubscriberClient subscriber, ArchiveSpool spool, CancellationToken cancellationToken)
     {
-        using var bytes = new MemoryStream((int)Content.Length);
         foreach (var chunk in Content.Chunks)
         {
             if (await subscriber.ReadChunkAsync(chunk, cancellationToken) is not { } part)
-                return null;
-            bytes.Write(part);
+                return false;
+            await spool.AppendAsync(part, cancellationToken);
         }
 
-        bytes.Position = 0;
-        return await ArchiveSpool.ReadAsync(bytes, cancellationToken);
+        return true;
     }
 
     private static string PurposeOf(Visit visit) => $"import {visit.Subscriber.Id}";

@@ -20,6 +20,8 @@ internal sealed class GatewayLimits
     /// <summary>Bounds the search for a connection to close.</summary>
     private const int MostAnonymousConnections = 16_384;
 
+    private const long GiB = 1024 * 1024 * 1024;
+
     /// <summary>A smaller heap gets the limits of this one, because lower shares would refuse ordinary clients.</summary>
     private const long SmallestHeap = 256 * 1024 * 1024;
 
@@ -33,6 +35,8 @@ internal sealed class GatewayLimits
         LargeBodies = new("large_bodies", heap / 4, heap / 16);
         AnonymousSmallBodies = new("anonymous_small_bodies", heap / 32, heap / 128);
         AnonymousLargeBodies = new("anonymous_large_bodies", heap / 32, heap / 128);
+        Imports = new("imports", total: 16, share: 2);
+        TemporaryFiles = new("temporary_files", total: 6 * GiB, share: 2 * GiB);
         var signedIn = new SharedLimit("connections", (heap / (64 * 1024)) + options.Value.MaximumEventStreams, share: 256);
 
         // A connection with an unfinished request head of the greatest length takes about 100 KiB.
@@ -53,6 +57,12 @@ internal sealed class GatewayLimits
     /// <summary>Bytes of memory for other forms without a session.</summary>
     public SharedLimit AnonymousLargeBodies { get; }
 
+    /// <summary>The imports and previews that have a temporary file. Each also holds its archive's directory in memory.</summary>
+    public SharedLimit Imports { get; }
+
+    /// <summary>Bytes in those files. The total fits the temporary volume of <c>k8s/base</c>.</summary>
+    public SharedLimit TemporaryFiles { get; }
+
     /// <summary>The open connections, if the host limits them.</summary>
     public ConnectionTable Connections { get; }
 
@@ -60,6 +70,6 @@ internal sealed class GatewayLimits
         refusals.Read("exceeded").Select(series => new Measurement<long>(series.Value, new("limit", name), series.Tags[0]));
 
     private IEnumerable<Measurement<long>> ReadRefusals() =>
-        new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies }
+        new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Imports, TemporaryFiles }
             .SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions));
 }
