@@ -144,9 +144,6 @@ internal static class ThumbnailLimits
     /// <summary>The most scans of a JPEG: a usual progressive one has 10. Each costs the time of the whole picture, however short it is.</summary>
     public const int Scans = 24;
 
-    /// <summary>How many requests wait for their turn; more are told to come back. A page of the history may ask for 100 at once.</summary>
-    public const int Waiting = 128;
-
     /// <summary>The processor time of the process that decodes a HEIC photo, in seconds.</summary>
     public const long DecoderSeconds = 10;
 
@@ -158,6 +155,10 @@ internal static class ThumbnailLimits
 
     /// <summary>The lengths of the longer edge that may be asked for, in pixels.</summary>
     public static ReadOnlySpan<int> Sizes => [64, 128, 256, 512, 1024, 2048];
+
+    /// <summary>How many thumbnails are made at once: as many as fit beside the heap, on at most half of the processors, and at least one.</summary>
+    /// <remarks>Decoders use memory outside the heap. In a container, .NET leaves a quarter of the memory for that: a third of the heap limit.</remarks>
+    public static int Decoders(long heapLimit, int processors) => (int)Math.Max(1, Math.Min(heapLimit / 3 / DecoderBytes, processors / 2));
 }
 
 /// <summary>A photo that no thumbnail is made of: it is none, is damaged, or is beyond the limits.</summary>

@@ -2,27 +2,26 @@ using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Options;
 using OrleansPim.Formats.Media;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Photos;
 
 /// <summary>Thumbnails, made when they are asked for and remembered in memory for a while. Nothing else depends on them.</summary>
-/// <remarks>Thread-safe. Half of the processors at most make thumbnails, one photo in memory each, so that phones go on being answered.</remarks>
-internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, HeicDecoder? heic = null) : IDisposable
+/// <remarks>Thread-safe. Subscribers take turns at a few decoders, each of which holds one photo in memory.</remarks>
+internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, GatewayLimits limits, HeicDecoder? heic = null) : IDisposable
 {
     /// <summary>A refusal is remembered, because it may have cost a whole decoding; but not for long, because a decoder may also fail by chance.</summary>
     private static readonly TimeSpan RefusalLifetime = TimeSpan.FromMinutes(10);
 
     private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBudget.Of(options.Value).Thumbnails });
-    private readonly SemaphoreSlim _turns = new(Math.Max(1, Environment.ProcessorCount / 2));
-    private int _waiting;
+    private readonly FairTurns _turns = new(ThumbnailLimits.Decoders(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, Environment.ProcessorCount));
 
     /// <summary>The thumbnail of a photo.</summary>
     /// <param name="subscriber">Whose photo; nobody learns from the time an answer takes what others have.</param>
     /// <param name="photo">The photo.</param>
     /// <param name="size">One of <see cref="ThumbnailLimits.Sizes"/>.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="HttpRefusal">422: no thumbnail is made of this photo.</exception>
-    /// <exception cref="UnavailableException">Too many wait already.</exception>
+    /// <exception cref="HttpRefusal">422: no thumbnail is made of this photo. 429 or 503: too many requests wait already.</exception>
     public async Task<Thumbnail> GetAsync(SubscriberClient subscriber, Item photo, int size, CancellationToken cancellationToken)
     {
         var key = (subscriber.Id, photo.Info.ETag, size);
@@ -30,27 +29,9 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, HeicDecod
             return known;
         if (photo.Info.Length > ThumbnailLimits.PhotoBytes)
             throw Refuse("The photo is too large for a thumbnail.");
-        if (Interlocked.Increment(ref _waiting) > ThumbnailLimits.Waiting)
-        {
-            Interlocked.Decrement(ref _waiting);
-            throw new UnavailableException("Too many concurrent thumbnail requests.");
-        }
-        try
-        {
-            await _turns.WaitAsync(cancellationToken);
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _waiting);
-        }
-        try
-        {
-            return Recall(key) ?? await MakeAsync(subscriber, photo, size, key, cancellationToken);
-        }
-        finally
-        {
-            _turns.Release();
-        }
+        using var place = limits.Thumbnails.Reserve(LimitHolder.Of(subscriber.Id), 1);
+        return await _turns.RunAsync(
+            subscriber.Id, async () => Recall(key) ?? await MakeAsync(subscriber, photo, size, key, cancellationToken), cancellationToken);
     }
 
     public void Dispose()

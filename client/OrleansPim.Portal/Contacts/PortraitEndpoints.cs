@@ -1,11 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
-using System.Threading.RateLimiting;
 using Microsoft.Extensions.Primitives;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
@@ -13,18 +13,13 @@ using OrleansPim.Portal.Items;
 namespace OrleansPim.Portal.Contacts;
 
 /// <summary>Serves, sets and removes the portraits of contacts.</summary>
-internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter writer) : IPortalArea, IDisposable
+internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter writer) : IPortalArea
 {
     private const string Address = "/contacts/{collection}/{item}/portrait";
     private const CollectionKind Kind = CollectionKind.AddressBook;
 
     /// <summary>The longer edge, in pixels, of a portrait on a page and of one that is stored.</summary>
     private const int ShownSize = 128, StoredSize = 512;
-
-    /// <summary>Limits the concurrent uploads, because each holds its picture in memory.</summary>
-    public ConcurrencyLimiter Uploads { get; } = new(new ConcurrencyLimiterOptions { PermitLimit = 4 });
-
-    public void Dispose() => Uploads.Dispose();
 
     public void Map(PortalRoutes routes)
     {
@@ -44,19 +39,22 @@ internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter wr
     /// <summary>The page already has the image element, so a portrait that is gone or damaged is answered with a drawing of the initials.</summary>
     private async Task<IResult> SendThumbnailAsync(Visit visit)
     {
-        var item = await WholeItem.FindAsync(visit, Kind);
-        var contact = item is null ? new ContactFields() : ContactFields.Read(item.Body);
-        var isCacheable = item is not null && visit.Query("v") == Portrait.VersionOf(item.Info);
+        var contact = new ContactFields();
         Thumbnail? thumbnail = null;
+        var isCacheable = false;
         try
         {
-            if (item is not null && Portrait.Find(contact.Portrait) is { } portrait)
-                thumbnail = await ScaleAsync(visit, item.Info, portrait.Bytes, ShownSize);
+            if (await WholeItem.FindAsync(visit, Kind) is { } item)
+            {
+                contact = ContactFields.Read(item.Body);
+                if (Portrait.Find(contact.Portrait) is { } portrait)
+                    thumbnail = await ScaleAsync(visit, item.Info, portrait.Bytes, ShownSize);
+                isCacheable = visit.Query("v") == Portrait.VersionOf(item.Info);
+            }
         }
-        catch (UnavailableException)
+        catch (HttpRefusal refusal) when (refusal.Limit is not null)
         {
-            // The queue for thumbnails is full. The next page view asks again.
-            isCacheable = false;
+            // There is no memory for the contact, or the queue for thumbnails is full. The next page view asks again.
         }
 
         PageResult.Protect(visit.Http.Response);
@@ -67,13 +65,12 @@ internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter wr
 
     private async Task<IResult> UploadAsync(Visit visit)
     {
-        using var lease = Uploads.AttemptAcquire();
-        if (!lease.IsAcquired)
-            throw new UnavailableException("Too many portraits are being uploaded at once.");
         var form = new FileForm(visit);
+        var longest = (int)Math.Min(visit.Http.Request.ContentLength ?? long.MaxValue, ThumbnailLimits.PhotoBytes);
+        RequestBudget.Of(visit.Http).Reserve(RequestBudget.BodyCopies * longest);
         if (await form.ReadFileAsync() is not { } file)
             return Refuse(visit, "portrait.no-file");
-        using var buffer = new MemoryStream();
+        using var buffer = new MemoryStream(longest);
         try
         {
             await using var limited = new LimitedStream(file.Body, ThumbnailLimits.PhotoBytes);

@@ -37,6 +37,7 @@ internal sealed class GatewayLimits
         AnonymousLargeBodies = new("anonymous_large_bodies", heap / 32, heap / 128);
         Imports = new("imports", total: 16, share: 2);
         TemporaryFiles = new("temporary_files", total: 6 * GiB, share: 2 * GiB);
+        Thumbnails = new("thumbnails", total: 1_024, share: 128);
         var signedIn = new SharedLimit("connections", (heap / (64 * 1024)) + options.Value.MaximumEventStreams, share: 256);
 
         // A connection with an unfinished request head of the greatest length takes about 100 KiB.
@@ -63,6 +64,9 @@ internal sealed class GatewayLimits
     /// <summary>Bytes in those files. The total fits the temporary volume of <c>k8s/base</c>.</summary>
     public SharedLimit TemporaryFiles { get; }
 
+    /// <summary>The requests that wait for a thumbnail. A page of the history may ask for 100 at once.</summary>
+    public SharedLimit Thumbnails { get; }
+
     /// <summary>The open connections, if the host limits them.</summary>
     public ConnectionTable Connections { get; }
 
@@ -70,6 +74,6 @@ internal sealed class GatewayLimits
         refusals.Read("exceeded").Select(series => new Measurement<long>(series.Value, new("limit", name), series.Tags[0]));
 
     private IEnumerable<Measurement<long>> ReadRefusals() =>
-        new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Imports, TemporaryFiles }
+        new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Imports, TemporaryFiles, Thumbnails }
             .SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions));
 }

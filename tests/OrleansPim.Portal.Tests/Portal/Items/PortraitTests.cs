@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Portal.Contacts;
-using OrleansPim.Portal.Frame;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 using OrleansPim.Tests.Gateway.Photos;
@@ -77,16 +76,36 @@ public sealed partial class PortraitTests(GatewayHost host)
     }
 
     [Fact]
-    public async Task Upload_is_postponed_while_four_others_hold_their_pictures_in_memory()
+    public async Task Slow_uploads_use_up_only_the_share_of_their_subscriber()
+    {
+        await using var small = await SlowClient.StartHostAsync();
+        using var owner = await Owner.NewAsync(small);
+        await owner.PutCardAsync("a", "FN:Ann");
+        using var slow = await SlowClient.SignInAsync(small, await small.NewPhoneAsync());
+
+        var (admitted, refused) = await slow.FloodAsync($"POST {Page}/portrait", "multipart/form-data; boundary=b", 800_000);
+
+        var saved = await UploadAsync(owner, await owner.Browser.GetAsync(Page), Pictures.Quarters(8, 8, SKEncodedImageFormat.Png));
+        Assert.Equal("“Ann” is saved Undo", saved.Notice);
+        Assert.Equal((4, (429, "large_bodies", "10")), (admitted, refused.Refusal));
+    }
+
+    [Fact]
+    public async Task Full_share_of_the_thumbnail_queue_refuses_only_its_subscriber_whose_portraits_become_initials()
     {
         using var owner = await Owner.NewAsync(host);
-        await owner.PutCardAsync("a", "FN:Ann");
-        var (page, picture) = (await owner.Browser.GetAsync(Page), Pictures.Quarters(8, 8, SKEncodedImageFormat.Png));
+        using var other = await Owner.NewAsync(host);
+        var picture = Pictures.Quarters(8, 8, SKEncodedImageFormat.Png);
+        await owner.PutCardAsync("a", "FN:Ann Berg", LineOf(picture));
+        await Task.WhenAll(owner.PutAsync($"{owner.Phone.Photos}a.png", picture), other.PutAsync($"{other.Phone.Photos}a.png", picture));
+        var queue = host.Services.GetRequiredService<GatewayLimits>().Thumbnails;
+        using var waiting = queue.Reserve(LimitHolder.Of(owner.Phone.Subscriber), queue.Share);
 
-        using (var others = host.Services.GetServices<IPortalArea>().OfType<PortraitEndpoints>().Single().Uploads.AttemptAcquire(4))
-            Assert.Equal((true, 503), (others.IsAcquired, (await UploadAsync(owner, page, picture)).Status));
+        var refused = await owner.Phone.GetAsync($"{owner.Phone.Photos}a.png?size=64");
+        var portrait = await owner.Browser.GetAsync(PictureIn(await owner.Browser.GetAsync("/contacts")));
 
-        Assert.Equal("“Ann” is saved Undo", (await UploadAsync(owner, page, picture)).Notice);
+        Assert.Equal((429, 200), (refused.Code, (await other.Phone.GetAsync($"{other.Phone.Photos}a.png?size=64")).Code));
+        Assert.Equal(("AB", "no-store"), (System.Xml.Linq.XElement.Parse(portrait.Html).Value, portrait.Headers["Cache-Control"]));
     }
 
     [Fact]
