@@ -34,12 +34,30 @@ internal sealed class DevicePace : Pace
     /// <summary>The time in which one message leaves the bucket, and the longest interval.</summary>
     public static readonly TimeSpan Leak = TimeSpan.FromMinutes(10);
 
+    /// <summary>The limit for the pause of a device that is over its quota.</summary>
+    public static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
+
     private TimeSpan _due;
     private TimeSpan _emptyAt;
+    private TimeSpan _pausedUntil;
+    private TimeSpan _lastPause;
 
-    public override TimeSpan Due => _due;
+    public override TimeSpan Due => Max(_due, _pausedUntil);
 
-    public override TimeSpan Expiry => _emptyAt;
+    public override TimeSpan Expiry => Max(_emptyAt, _pausedUntil + _lastPause);
+
+    /// <summary>Pauses a device that is over its quota, for twice as long each time until a message is accepted. A daily quota returns only slowly.</summary>
+    public void Record(PushAnswer answer, TimeSpan now)
+    {
+        if (answer.Outcome == PushOutcome.Sent)
+            _lastPause = TimeSpan.Zero;
+
+        // Responses that arrive during a pause belong to messages sent before it.
+        if (!answer.IsOverQuota || now < _pausedUntil)
+            return;
+        _lastPause = Min(Max(2 * _lastPause, Leak), LongestPause);
+        _pausedUntil = now + Min(Max(_lastPause, answer.RetryAfter ?? TimeSpan.Zero), LongestPause);
+    }
 
     public override void Count(TimeSpan now)
     {
@@ -77,6 +95,7 @@ internal sealed class HostPace(string name, int perMinute) : Pace
     private TimeSpan _pausedUntil;
     private TimeSpan _lastPause;
     private int _credit;
+    private (SubscriberId Subscriber, TimeSpan At)? _lastOverQuota;
 
     public string Name => name;
 
@@ -89,7 +108,22 @@ internal sealed class HostPace(string name, int perMinute) : Pace
 
     public override void Count(TimeSpan now) => _next = Max(_next, now) + _interval;
 
-    public void Record(PushAnswer answer, TimeSpan now)
+    /// <summary>Records a response. A 429 counts against the host only if another subscriber got one within the last minute of sending.</summary>
+    public void Record(SubscriberId subscriber, PushAnswer answer, TimeSpan now)
+    {
+        if (!answer.IsOverQuota)
+        {
+            Record(answer, now);
+            return;
+        }
+
+        var isWidespread = _lastOverQuota is { } last && last.Subscriber != subscriber && now - Max(last.At, _pausedUntil) <= FirstPause;
+        _lastOverQuota = (subscriber, now);
+        if (isWidespread)
+            Record(answer with { IsHostError = true }, now);
+    }
+
+    private void Record(PushAnswer answer, TimeSpan now)
     {
         // Responses that arrive during a pause belong to messages sent before it.
         if (now < _pausedUntil || answer.Outcome == PushOutcome.Gone)

@@ -95,7 +95,7 @@ internal sealed partial class PushOutlet : BackgroundService, IPushOutlet
         var answer = await _sender.SendAsync(registration, cancellationToken);
         if (_sender.FindAddress(registration) is { } address)
         {
-            _pacer.Record(address, answer);
+            _pacer.Record(subscriber, registration.Device, address, answer);
             if (answer.Outcome is PushOutcome.Failed or PushOutcome.Postponed)
                 _failures.Report(address.Host, answer.Reason);
         }

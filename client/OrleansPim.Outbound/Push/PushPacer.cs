@@ -23,7 +23,7 @@ internal sealed class PushPacer(PushOptions options, TimeProvider time)
             host = FindHost(address);
             if (host.Waiting >= host.MaximumWaiting)
                 return false;
-            device = _devices.Find((subscriber, deviceId, host.Name), Now, static () => new DevicePace());
+            device = FindDevice(subscriber, deviceId, host);
             host.Waiting++;
             device.Waiting++;
         }
@@ -43,12 +43,19 @@ internal sealed class PushPacer(PushOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>Records the response to a message. Errors can pause the host.</summary>
-    public void Record(Uri address, PushAnswer answer)
+    /// <summary>Records the response to a message. Errors can pause the device or the host.</summary>
+    public void Record(SubscriberId subscriber, DeviceId deviceId, Uri address, PushAnswer answer)
     {
         lock (_lock)
-            FindHost(address).Record(answer, Now);
+        {
+            var host = FindHost(address);
+            host.Record(subscriber, answer, Now);
+            FindDevice(subscriber, deviceId, host).Record(answer, Now);
+        }
     }
+
+    private DevicePace FindDevice(SubscriberId subscriber, DeviceId deviceId, HostPace host) =>
+        _devices.Find((subscriber, deviceId, host.Name), Now, static () => new DevicePace());
 
     private HostPace FindHost(Uri address)
     {

@@ -96,8 +96,8 @@ internal sealed partial class PushSender(OutboundGuard guard, IOptions<PushOptio
     {
         _ when response.IsSuccessStatusCode => new PushAnswer(PushOutcome.Sent),
         HttpStatusCode.NotFound or HttpStatusCode.Gone => new PushAnswer(PushOutcome.Gone),
-        HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable =>
-            new PushAnswer(PushOutcome.Postponed, WaitOf(response.Headers.RetryAfter)) { IsHostError = true },
+        HttpStatusCode.TooManyRequests => new PushAnswer(PushOutcome.Postponed, WaitOf(response.Headers.RetryAfter)) { IsOverQuota = true },
+        HttpStatusCode.ServiceUnavailable => new PushAnswer(PushOutcome.Postponed, WaitOf(response.Headers.RetryAfter)) { IsHostError = true },
 
         // ntfy responds with 507 if the phone is not connected. Repeating any of these gets the sender banned.
         HttpStatusCode.InsufficientStorage or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => new PushAnswer(PushOutcome.Failed) { IsFinal = true },
@@ -127,6 +127,9 @@ internal sealed record PushAnswer(PushOutcome Outcome, TimeSpan? RetryAfter = nu
 
     /// <summary>Whether the failure concerns the push service as a whole, rather than one device.</summary>
     public bool IsHostError { get; init; }
+
+    /// <summary>Whether the status is 429, which does not say whether the device or the sender is over its quota.</summary>
+    public bool IsOverQuota { get; init; }
 
     /// <summary>The cause, for the log. It does not contain the path of the address, which is a secret.</summary>
     public string Reason { get; init; } = string.Empty;

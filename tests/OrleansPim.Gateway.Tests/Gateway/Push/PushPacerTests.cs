@@ -12,7 +12,7 @@ public sealed class PushPacerTests
 {
     private static readonly Uri Large = new("https://push.example/a"), Ntfy = new("https://NTFY.sh./a");
     private static readonly PushAnswer Sent = new(PushOutcome.Sent), Throttled = new(PushOutcome.Postponed) { IsHostError = true };
-    private static readonly PushAnswer Offline = new(PushOutcome.Failed) { IsFinal = true };
+    private static readonly PushAnswer Offline = new(PushOutcome.Failed) { IsFinal = true }, OverQuota = new(PushOutcome.Postponed) { IsOverQuota = true };
 
     private readonly TestClock _clock = new();
     private PushPacer _pacer;
@@ -70,8 +70,8 @@ public sealed class PushPacerTests
         List<int> waits = [];
         foreach (var answer in (PushAnswer[])[.. Enumerable.Repeat(Throttled, 6), Sent, Throttled, Throttled with { RetryAfter = TimeSpan.FromDays(1) }])
         {
-            _pacer.Record(Ntfy, answer);
-            _pacer.Record(Ntfy, answer);
+            Record(Ntfy, answer);
+            Record(Ntfy, answer);
             Assert.Equal(0, await WaitAsync(Large));
             waits.Add(await WaitAsync(Ntfy));
         }
@@ -80,12 +80,43 @@ public sealed class PushPacerTests
     }
 
     [Fact]
+    public async Task Device_over_its_quota_is_paused_for_longer_each_time_and_its_host_is_not()
+    {
+        List<int> waits = [];
+        foreach (var answer in (PushAnswer[])[.. Enumerable.Repeat(OverQuota, 5), Sent, OverQuota])
+        {
+            Record(Large, answer);
+            Record(Large, answer);
+            Assert.Equal(0, await WaitAsync(Large));
+            waits.Add(await WaitAsync(Large, "phone"));
+        }
+
+        Assert.Equal([600, 1_200, 2_400, 3_600, 3_600, 2, 600], waits);
+    }
+
+    [Fact]
+    public async Task Status_429_for_several_subscribers_within_a_minute_pauses_the_host()
+    {
+        Record(Ntfy, OverQuota, "bob");
+        _clock.Advance(TimeSpan.FromMinutes(2));
+        List<int> waits = [];
+
+        foreach (var subscriber in (string[])["cat", "dan", "eve"])
+        {
+            Record(Ntfy, OverQuota, subscriber);
+            waits.Add(await WaitAsync(Ntfy));
+        }
+
+        Assert.Equal([0, 60, 120], waits);
+    }
+
+    [Fact]
     public async Task Five_errors_of_single_devices_in_a_row_pause_the_host()
     {
         List<int> waits = [];
         for (var count = 0; count < 6; count++)
         {
-            _pacer.Record(Large, Offline);
+            Record(Large, Offline);
             waits.Add(await WaitAsync(Large));
         }
 
@@ -96,11 +127,11 @@ public sealed class PushPacerTests
     public async Task Few_errors_do_not_pause_a_large_host_but_an_outage_does()
     {
         for (var count = 1; count <= 1_000; count++)
-            _pacer.Record(Large, count % 20 == 0 ? Throttled : Sent);
+            Record(Large, count % 20 == 0 ? Throttled : Sent);
         Assert.Equal(0, await WaitAsync(Large));
 
         for (var count = 0; count < 10; count++)
-            _pacer.Record(Large, Throttled);
+            Record(Large, Throttled);
 
         Assert.Equal(60, await WaitAsync(Large));
     }
@@ -109,7 +140,7 @@ public sealed class PushPacerTests
     public async Task Slow_host_holds_at_most_an_hour_of_messages_and_delays_no_other_host()
     {
         using var stop = new CancellationTokenSource();
-        _pacer.Record(Ntfy, Throttled);
+        Record(Ntfy, Throttled);
 
         var waits = Enumerable.Range(0, 700)
             .Select(number => _pacer.WaitAsync(SubscriberId.Parse("ann"), new DeviceId($"d{number}"), Ntfy, stop.Token)).ToList();
@@ -172,6 +203,9 @@ public sealed class PushPacerTests
 
         Assert.StartsWith("Pim:Push:HostLimits", failure.Message, StringComparison.Ordinal);
     }
+
+    private void Record(Uri address, PushAnswer answer, string subscriber = "ann") =>
+        _pacer.Record(SubscriberId.Parse(subscriber), new DeviceId("phone"), address, answer);
 
     /// <summary>Returns how many seconds a message waits, by default to a new device. Timers of the fake clock resume the pacer on this thread.</summary>
     private async Task<int> WaitAsync(Uri address, string? device = null)

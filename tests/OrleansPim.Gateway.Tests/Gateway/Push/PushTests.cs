@@ -244,23 +244,26 @@ public sealed class PushTests(PushHost host) : IAsyncDisposable
         Assert.True(heard[^1].Timestamp >= last);
     }
 
-    [Fact]
-    public async Task Status_429_pauses_the_other_devices_at_that_host()
+    [Theory, InlineData(503, true), InlineData(429, false)]
+    public async Task Status_503_pauses_the_other_devices_at_that_host_and_one_429_does_not(int status, bool pausesOthers)
     {
         var (_, laptop) = await ListeningAsync();
         var (_, other) = await ListeningAsync();
-        _receiver.Answers.Enqueue((429, "Retry-After: 3000"));
-        var postponed = host.Gateway.Meters.Read("pim.push.messages", "outcome=postponed");
+        _receiver.Answers.Enqueue((status, "Retry-After: 3000"));
+        var (postponed, sent) = (Count("postponed"), Count("sent"));
 
         await PutAsync(laptop, laptop.Calendar);
-        await host.Clock.AdvanceUntilAsync(
-            TimeSpan.FromMilliseconds(100), "the message is postponed", () => host.Gateway.Meters.Read("pim.push.messages", "outcome=postponed") != postponed);
-
+        await host.Clock.AdvanceUntilAsync(TimeSpan.FromMilliseconds(100), "the message is postponed", () => Count("postponed") != postponed);
         await PutAsync(other, other.Calendar);
+        if (!pausesOthers)
+            await host.Clock.AdvanceUntilAsync(TimeSpan.FromMilliseconds(100), "a message is sent", () => Count("sent") != sent);
 
         var heard = await HeardAsync();
-        Assert.Equal(3, heard.Count);
-        Assert.True(host.Clock.GetElapsedTime(heard[0].Timestamp, heard[1].Timestamp) >= TimeSpan.FromSeconds(3000));
+        Assert.Equal((3, sent + 2), (heard.Count, Count("sent")));
+        Assert.Equal(pausesOthers, host.Clock.GetElapsedTime(heard[0].Timestamp, heard[1].Timestamp) >= TimeSpan.FromSeconds(3000));
+        Assert.True(host.Clock.GetElapsedTime(heard[0].Timestamp, heard[2].Timestamp) >= TimeSpan.FromSeconds(3000));
+
+        double? Count(string outcome) => host.Gateway.Meters.Read("pim.push.messages", $"outcome={outcome}");
     }
 
     [Theory, InlineData(404), InlineData(410)]
