@@ -25,7 +25,7 @@ internal static partial class RepairLog
     public static partial void RebuildBrokeOff(ILogger logger, RegionName region, string reason);
 
     [LoggerMessage(1192, LogLevel.Warning, "The rebuild of region {Region} is waiting for a pause in the writes to {Count} registers, such as {Key}. "
-        + "Silos before version 0.5.0 do not pause; if one is running, finish the upgrade.")]
+        + "Finish the upgrade if a silo is older than 0.5.0, or rebuild from a silo that is closer to the other regions.")]
     public static partial void RebuildWaitsForLeaders(ILogger logger, RegionName region, int count, BlobKey key);
 
     [LoggerMessage(1104, LogLevel.Warning, "Region {Region} is not responding: {Reason}")]

@@ -12,8 +12,8 @@ using OrleansPim.Simulation.Subscribers;
 namespace OrleansPim.Simulation.Background;
 
 /// <summary>
-/// Goal: a rebuild ends beside a subscriber that is written without a pause, and never starts over. Method: two connections upload contacts through one
-/// process, while another process, up to 700 ms from the regions, rebuilds a wiped or suspended region or replaces one.
+/// Goal: a rebuild ends beside a subscriber that is written without a pause, never starts over, and fails no request. Method: two connections upload
+/// contacts through one process, while another process, up to 700 ms from the regions, rebuilds a wiped or suspended region or replaces one.
 /// </summary>
 internal sealed class BusyRebuildScenario(ulong seed, bool isTraced) : BackgroundScenario(seed, isTraced, spares: 1)
 {
@@ -22,6 +22,9 @@ internal sealed class BusyRebuildScenario(ulong seed, bool isTraced) : Backgroun
 
     private const int Connections = 2;
     private const int Contacts = 20;
+
+    // The most distant rebuild hits one pause in four, and the longest pauses are 33 s apart. It misses 50 of them in fewer than one of a million runs.
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(30);
 
     private static readonly RegisterName Head = KeysOf(0).Head;
 
@@ -40,6 +43,7 @@ internal sealed class BusyRebuildScenario(ulong seed, bool isTraced) : Backgroun
     /// <inheritdoc/>
     protected override void Play()
     {
+        World.Profile.ReplicaTimeout = new RegisterOptions().ReplicaTimeout;
         Fill(contacts: 0);
         var (leader, rebuilder) = (World.StartProcess(), World.StartProcess());
         var distance = Random.Duration(TimeSpan.FromMilliseconds(40), TimeSpan.FromMilliseconds(75));
@@ -54,10 +58,15 @@ internal sealed class BusyRebuildScenario(ulong seed, bool isTraced) : Backgroun
 
         var cause = (Cause)(_seed % 3);
         var (target, formerIncarnation) = (cause == Cause.Replaced ? World.Profile.Regions : 0, World.LifeOf(0));
+        var began = World.Scheduler.Now;
         Complete(() => BeginAsync(cause, rebuilder), "the rebuild starts");
-        Await(() => CheckNoRestart(cause, leader, rebuilder) && World.IsGood(target) && World.LifeOf(target) != formerIncarnation, "the region votes");
+        bool Votes() => CheckNoRestart(cause, leader, rebuilder) && World.IsGood(target) && World.LifeOf(target) != formerIncarnation;
+        Pass(Limit, Votes);
+        if (!Votes())
+            throw new Violation("liveness", $"Region r{target} has no vote after {Limit.TotalMinutes} minutes.");
         if (World.Vote(target, Head) is null)
             throw new Violation("admission", $"Region r{target} votes, but has no record of the busy subscriber.");
+        World.Reach($"busy rebuild: ended within {Math.Ceiling((World.Scheduler.Now - began).TotalMinutes):00} minutes");
         World.Reach($"busy rebuild: region {cause.ToString().ToLowerInvariant()}");
 
         World.IsHealing = true;
@@ -70,17 +79,17 @@ internal sealed class BusyRebuildScenario(ulong seed, bool isTraced) : Backgroun
         var grain = SubscriberBook.NewGrain(leader, 0);
         _sequenceBefore = (await grain.GetInfoAsync(ReadConsistency.Linearizable, CancellationToken.None)).Sequence;
         for (var connection = 0; connection < Connections; connection++)
-            leader.Start(() => UploadAsync(leader, grain));
+            leader.Start(() => UploadAsync(grain));
     }
 
-    private async Task UploadAsync(SimulatedProcess leader, SubscriberGrain grain)
+    private async Task UploadAsync(SubscriberGrain grain)
     {
         while (!World.IsHealing)
         {
             var name = new ItemName($"{Random.Next(Contacts)}.vcf");
             var body = World.Ids.NextId().ToByteArray();
             var item = new PutItem { Collection = CollectionId.Contacts, Name = name, Body = body, ContentType = "text/vcard", Uid = name.Value };
-            await InsistAsync(leader, () => PutAsync(grain, item));
+            await PutAsync(grain, item);
             _acknowledged++;
         }
 

@@ -124,7 +124,7 @@ internal sealed class RunProfile
     public double Lateness { get; }
 
     /// <summary>How long a process waits for one replica: long in a directed scenario, where requests are held.</summary>
-    public TimeSpan ReplicaTimeout { get; } = TimeSpan.FromSeconds(0.4);
+    public TimeSpan ReplicaTimeout { get; set; } = TimeSpan.FromSeconds(0.4);
 
     /// <summary>How long the witness' counters stay as they are: short, so that copies are soon old enough to be seen.</summary>
     public TimeSpan WitnessInterval { get; } = TimeSpan.FromSeconds(0.5);

@@ -21,6 +21,9 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <summary>The attempts to acquire a register before a rebuild leaves it to <see cref="ContestedRegisters"/> and continues with the others.</summary>
     private const int RebuildAcquireAttempts = 2;
 
+    /// <summary>The acquisitions of a contested register between two checks whether another process has filled it.</summary>
+    private const int ContestedRounds = 8;
+
     // Of the registers: what the regions do not answer together, whoever of them fails.
     private readonly Patience _patience = new() { RetriesLostRaces = reason != RepairReason.Rebuild };
 
@@ -88,6 +91,46 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         return await register.FenceAsync(cancellationToken) is { } chosen ? chosen with { Incarnation = Incarnation } : null;
     }
 
+    /// <summary>Fills a register whose leader is busy, with attempts that follow each other closely enough to hit one of its pauses.</summary>
+    /// <remarks>
+    /// The steps are those of <see cref="RefillBatch"/>: a hole is observed, then a quorum of the others promises, then the record is written under the hole's
+    /// version (rule B4). Without the store's replica and a second acceptance, the leader must be silent for only one round trip instead of three.
+    /// </remarks>
+    /// <returns>
+    /// <see langword="false"/> if every attempt lost its race. Otherwise the caller continues with <see cref="FillBlobAsync"/>, which reads the record back
+    /// and handles all other cases.
+    /// </returns>
+    /// <exception cref="QuorumUnavailableException">The store has started another incarnation.</exception>
+    /// <exception cref="RegionUnavailableException">The store does not respond.</exception>
+    public async Task<bool> TryFillContestedAsync(RegisterName name, RegionSet others, CancellationToken cancellationToken)
+    {
+        var found = await Store.ReadAsync(name.Key, cancellationToken);
+        var there = ReadOfThisIncarnation(found, name);
+        if (found is not { } hole || there is { IsBlank: false } || BlobCatalog.MethodOf(name.Key) != RepairMethod.Register)
+            return true;
+        await ConfirmIncarnationAsync(cancellationToken);
+        for (var round = 0; round < ContestedRounds; round++)
+        {
+            RegisterRecord? chosen;
+            try
+            {
+                chosen = await FenceAsync(name, others, beforePromises: null, cancellationToken);
+            }
+            catch (ReplicationException exception)
+            {
+                if (exception is QuorumUnavailableException { IsLostRace: true })
+                    continue;
+                return true;
+            }
+
+            if (chosen is not null && await WriteOverHoleAsync(chosen, there, hole.Version, cancellationToken))
+                CountRepair();
+            return true;
+        }
+
+        return false;
+    }
+
     // Another process may have admitted the store meanwhile, so this obeys rule B4 as every lane does: a hole is seen, becomes a
     // blank, then a quorum of others accepts, and only then the record goes in under the blank's token. A must-not-exist write
     // of a record could land late, after a newer one was acknowledged here and lost again.
@@ -143,13 +186,15 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
                 return;
             }
 
-            // What the blank has promised stays promised.
-            var promised = there is not null && there.Promised > chosen.Promised ? there.Promised : chosen.Promised;
-            await WriteAsync(chosen with { Incarnation = Incarnation, Promised = promised }, observed.Version, cancellationToken);
+            await WriteOverHoleAsync(chosen, there, observed.Version, cancellationToken);
         }
 
         throw new QuorumUnavailableException($"Register {name} could not be written to region {target.Name} in {MaximumAttempts} attempts.");
     }
+
+    // What the blank has promised stays promised.
+    private Task<bool> WriteOverHoleAsync(RegisterRecord chosen, RegisterRecord? blank, BlobVersion hole, CancellationToken cancellationToken) => WriteAsync(
+        chosen with { Incarnation = Incarnation, Promised = Ballot.Max(chosen.Promised, blank?.Promised ?? Ballot.Zero) }, hole, cancellationToken);
 
     /// <summary>A record of the store's present incarnation that promises next to nothing.</summary>
     public RegisterRecord NewBlank(RegisterName name) =>

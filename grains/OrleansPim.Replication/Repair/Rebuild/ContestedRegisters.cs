@@ -13,9 +13,6 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 /// </remarks>
 internal sealed class ContestedRegisters(RegionName target, RepairContext context)
 {
-    /// <summary>The number of registers that are retried at the same time.</summary>
-    private const int Concurrency = 64;
-
     /// <summary>The length from which the rebuild retries the list before it continues.</summary>
     private const int MaximumCount = 1_024;
 
@@ -34,23 +31,28 @@ internal sealed class ContestedRegisters(RegionName target, RepairContext contex
     public bool Contains(BlobKey key) => _keys.ContainsKey(key);
 
     /// <summary>Retries the registers until the list is empty.</summary>
-    /// <param name="retry">Tries one register, and calls <see cref="Add"/> again if it loses the race.</param>
+    /// <param name="tryFill">Tries one register, and returns <see langword="false"/> if it lost the race again.</param>
     /// <param name="cancellationToken">Stops the retries.</param>
-    public async Task RetryAllAsync(Func<BlobKey, Task> retry, CancellationToken cancellationToken)
+    /// <remarks>
+    /// All are retried at once, because each waits for its own leader's next pause. A retry sends about as many requests as the leader that it waits for.
+    /// </remarks>
+    public async Task RetryAllAsync(Func<BlobKey, Task<bool>> tryFill, CancellationToken cancellationToken)
     {
-        var warnedAt = context.Clock.Timestamp;
-        while (!_keys.IsEmpty)
+        var retries = Task.WhenAll(_keys.Keys.Order().Select(key => RetryAsync(key, tryFill, cancellationToken)));
+        while (!retries.IsCompleted && !cancellationToken.IsCancellationRequested)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var round = _keys.Keys.Order().Take(Concurrency).ToList();
-            if (context.Clock.ElapsedSince(warnedAt) >= WarningInterval)
-            {
-                RepairLog.RebuildWaitsForLeaders(context.Logger, target, _keys.Count, round[0]);
-                warnedAt = context.Clock.Timestamp;
-            }
-
-            round.ForEach(key => _keys.TryRemove(key, out _));
-            await Task.WhenAll(round.Select(retry));
+            await context.Clock.TryWaitAsync(retries, WarningInterval, cancellationToken);
+            if (!retries.IsCompleted && !cancellationToken.IsCancellationRequested && _keys.Keys.Order().ToList() is [var first, ..] waiting)
+                RepairLog.RebuildWaitsForLeaders(context.Logger, target, waiting.Count, first);
         }
+
+        await retries;
+    }
+
+    private async Task RetryAsync(BlobKey key, Func<BlobKey, Task<bool>> tryFill, CancellationToken cancellationToken)
+    {
+        while (!await tryFill(key))
+            cancellationToken.ThrowIfCancellationRequested();
+        _keys.TryRemove(key, out _);
     }
 }

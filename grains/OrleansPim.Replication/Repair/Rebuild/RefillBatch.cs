@@ -80,6 +80,9 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         return [.. left.Order()];
     }
 
+    /// <inheritdoc cref="BlobRefill.TryFillContestedAsync"/>
+    public Task<bool> TryFillContestedAsync(BlobKey key) => refill.TryFillContestedAsync(new RegisterName(key), _others, cancellationToken);
+
     /// <summary>A blob was done by itself, and read back: the next listing shows it as it is then.</summary>
     public void Vouch(BlobKey key) => _vouchedFor[key] = true;
 

@@ -231,13 +231,7 @@ internal sealed class RegionRebuild(
     }
 
     private Task FillContestedAsync(BlobRefill refill, RefillBatch batch, CancellationToken cancellationToken) => _contested.RetryAllAsync(
-        async key =>
-        {
-            // A lost race writes nothing, so only this check notices that the store has started another incarnation.
-            await refill.ConfirmIncarnationAsync(cancellationToken);
-            await FillOneAsync(refill, batch, key, cancellationToken);
-        },
-        cancellationToken);
+        async key => await batch.TryFillContestedAsync(key) && await TryFillOneAsync(refill, batch, key, cancellationToken), cancellationToken);
 
     // A stored blob that is still unverified at the second check is copied singly and read back. The next pass checks it again.
     private async Task<bool> FillStretchAsync(BlobRefill refill, RefillBatch batch, KeyStretch stretch, CancellationToken cancellationToken)
@@ -267,15 +261,23 @@ internal sealed class RegionRebuild(
 
     private async Task FillOneAsync(BlobRefill refill, RefillBatch batch, BlobKey key, CancellationToken cancellationToken)
     {
+        if (!await TryFillOneAsync(refill, batch, key, cancellationToken))
+            _contested.Add(key);
+    }
+
+    // Returns false if another proposer won the race for the register.
+    private async Task<bool> TryFillOneAsync(BlobRefill refill, RefillBatch batch, BlobKey key, CancellationToken cancellationToken)
+    {
         try
         {
             if (await TryCopyAsync(key, refill.FillBlobAsync(key, cancellationToken)))
                 batch.Vouch(key);
             CountOne();
+            return true;
         }
         catch (QuorumUnavailableException exception) when (exception.IsLostRace)
         {
-            _contested.Add(key);
+            return false;
         }
     }
 
