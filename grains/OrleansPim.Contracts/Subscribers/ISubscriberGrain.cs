@@ -154,7 +154,8 @@ public interface ISubscriberGrain : IGrainWithStringKey
     /// <summary>Revokes a device's app password at the request of another device.</summary>
     /// <returns>
     /// <see langword="null"/> if the device is signed out; <see cref="RefusalReason.ItemMissing"/> if it does not exist; or
-    /// <see cref="RefusalReason.NotAllowed"/> if it is the account password, or the requester is not a device.
+    /// <see cref="RefusalReason.NotAllowed"/> if it is the account password, if it owns the account and the requester does not, or if the requester is not a
+    /// device.
     /// </returns>
     [Alias("SignOut")]
     Task<RefusalReason?> SignOutAsync(RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken);

@@ -9,7 +9,7 @@ internal static class SignOutDecider
     /// <summary>The most signed-out devices that are remembered beside the history.</summary>
     public const int Remembered = 8;
 
-    /// <summary>Signs a device out. The account's own password is only ever replaced, so no phone locks its owner out.</summary>
+    /// <summary>Signs a device out. The account password is only ever replaced, and only an owner signs another owner out.</summary>
     /// <returns>Why nothing is done; <see langword="null"/> if it is signed out.</returns>
     public static Decision<RefusalReason?> Decide(SubscriberState state, RequestId requestId, DeviceId device, DeviceId by, DateTimeOffset time)
     {
@@ -17,7 +17,7 @@ internal static class SignOutDecider
             return Decision<RefusalReason?>.Nothing(null);
         if (state.FindDevice(device) is not { } found)
             return Decision<RefusalReason?>.Nothing(RefusalReason.ItemMissing);
-        if (state.FindDevice(by) is null || found.Kind == DeviceKind.Account)
+        if (state.FindDevice(by) is not { } asker || found.Kind == DeviceKind.Account || (found.OwnsAccount && !asker.OwnsAccount))
             return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
         return AccessEntry.Commit<RefusalReason?>(null, new Revocation(state, state.Devices[device.Value], by, time).SignOut());
     }

@@ -93,6 +93,19 @@ public sealed class AccountOwnerTests
     });
 
     [Fact]
+    public Task Phone_cannot_sign_out_the_first_password_while_that_owns_the_account() => GrainScheduler.RunAsync(async () =>
+    {
+        var world = await AccessWorld.ProvisionAsync(_cluster);
+        var phone = (await world.AddAsync()).Device;
+        var codes = await world.CodesAsync(AccessWorld.First);
+
+        Assert.Equal(RefusalReason.NotAllowed, await world.Access.SignOutAsync(world.NewRequest(), AccessWorld.First, phone, CancellationToken.None));
+
+        Assert.NotNull(await world.RedeemAsync(codes[0]));
+        Assert.Null(await world.Access.SignOutAsync(world.NewRequest(), AccessWorld.First, phone, CancellationToken.None));
+    });
+
+    [Fact]
     public Task Signed_out_phone_is_let_in_again_by_the_owner_or_by_who_signed_it_out_and_stays_a_phone() => GrainScheduler.RunAsync(async () =>
     {
         var world = await AccessWorld.ProvisionAsync(_cluster);

@@ -124,9 +124,10 @@ public sealed class PortalLinkTests
                 await SetAddressAsync(Address);
                 break;
             case "device revoked and reinstated":
-                var phone = (await _world.AddAsync()).Device;
-                Assert.Null(await _world.Access.SignOutAsync(_world.NewRequest(), AccessWorld.First, phone, CancellationToken.None));
-                Assert.Null(await _world.Access.LetInAsync(_world.NewRequest(), AccessWorld.First, phone, CancellationToken.None));
+                var owner = new DeviceId("laptop");
+                await CommitAsync((state, _) => DeviceDecider.Decide(state, _world.NewRequest(), owner, AppPassword.Generate(_cluster.Ids)));
+                Assert.Null(await _world.Access.SignOutAsync(_world.NewRequest(), AccessWorld.First, owner, CancellationToken.None));
+                Assert.Null(await _world.Access.LetInAsync(_world.NewRequest(), AccessWorld.First, owner, CancellationToken.None));
                 break;
             case "recovery code":
                 Assert.NotNull(await _world.RedeemAsync((await _world.CodesAsync(AccessWorld.First))[0]));
