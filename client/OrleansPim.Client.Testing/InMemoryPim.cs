@@ -79,7 +79,9 @@ public sealed class InMemoryPim : IAsyncDisposable
     }
 
     internal MemorySubscriber Find(string id) =>
-        _subscribers.GetOrAdd(id, static (key, pim) => new MemorySubscriber(pim._regions.NewGrain(SubscriberId.Parse(key)), pim._failures), this);
+        _subscribers.GetOrAdd(id, static (key, pim) => pim.NewSubscriber(SubscriberId.Parse(key)), this);
+
+    private MemorySubscriber NewSubscriber(SubscriberId id) => new(_regions.NewGrain(id, other => Find(other.Value)), _failures);
 }
 
 /// <summary>The failures that a test has injected, shared by all subscribers. Thread-safe.</summary>

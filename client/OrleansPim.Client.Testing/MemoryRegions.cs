@@ -30,7 +30,8 @@ internal sealed class MemoryRegions
         _instruments = new GrainInstruments(meters);
     }
 
-    public SubscriberGrain NewGrain(SubscriberId id) => new(id, _settings, _instruments, new NoWitness(), new MembershipWatch(_time));
+    public SubscriberGrain NewGrain(SubscriberId id, Func<SubscriberId, ISubscriberGrain> findSubscriber) =>
+        new(id, _settings, _instruments, new NoWitness(), new MembershipWatch(_time)) { FindSubscriber = findSubscriber };
 
     private static Region NewRegion(int index, RandomIdSource ids)
     {

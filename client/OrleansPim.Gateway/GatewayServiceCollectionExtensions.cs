@@ -49,6 +49,7 @@ public static class GatewayServiceCollectionExtensions
         services.TryAddSingleton<DenialThrottle>();
         services.TryAddSingleton<OverloadThrottle>();
         services.TryAddSingleton<BasicAuthenticator>();
+        services.TryAddSingleton<RequestCredentials>();
         services.TryAddSingleton<SyncTokenCodec>();
         services.TryAddSingleton<UploadReader>();
         services.TryAddSingleton<ThumbnailStore>();

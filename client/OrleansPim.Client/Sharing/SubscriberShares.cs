@@ -36,6 +36,9 @@ public sealed class SubscriberShares
         var result = await _own.ShareAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
         if (result.Offer is not { } offer)
             return result.Refusal;
+
+        // The grant is committed, so its invitation follows even if the credential is revoked now.
+        CallerCredential.Withdraw();
         try
         {
             await _client.Subscriber(share.With).ShareAsync(_requestIds.Next(), DeviceId.OfPerson(_own.Id), new OfferLink(offer), cancellationToken).ConfigureAwait(false);

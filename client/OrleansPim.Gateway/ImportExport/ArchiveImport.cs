@@ -89,7 +89,7 @@ internal sealed class ArchiveImport(
         {
             await ImportAsync(file, listed is null ? await KindOfAsync(file) : FileKind.Own, listed, dates);
         }
-        catch (Exception refusal) when (refusal is HttpRefusal or InvalidException)
+        catch (Exception refusal) when (ImportFailure.IsOfItem(refusal))
         {
             refuse(file.Path, refusal.Message);
         }
@@ -174,7 +174,7 @@ internal sealed class ArchiveImport(
         {
             await collections.EnsureAsync(model);
         }
-        catch (Exception refusal) when (refusal is HttpRefusal or InvalidException)
+        catch (Exception refusal) when (ImportFailure.IsOfItem(refusal))
         {
             tally.Refuse($"{Manifest.Path}: {model.Kind} {model.Name}", refusal.Message);
         }

@@ -239,7 +239,7 @@ internal sealed class ForeignImport(
                 return;
             await batch.AddAsync(path, put, null);
         }
-        catch (Exception refusal) when (refusal is HttpRefusal or InvalidException or ContentFormatException)
+        catch (Exception refusal) when (ImportFailure.IsOfItem(refusal) || refusal is ContentFormatException)
         {
             var name = ForeignName.Of(read.Source);
             tally.Refuse(name.Length > 0 ? $"{path}, {name}" : path, ReportedRefusal.Of(name.Trim('"'), refusal));

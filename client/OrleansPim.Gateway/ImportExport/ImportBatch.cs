@@ -146,12 +146,12 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
                 tally.Refuse(path, ReportedRefusal.Of(put is { Body: { } body, Uid: not null } ? ItemTitle.Of(body) : path, Refusals.Translate(refusal, call.Subscriber.Id, put.Collection)));
             return refusal.Index;
         }
-        catch (InvalidException refusal) when (items.Count == 1)
+        catch (InvalidException refusal) when (items.Count == 1 && ImportFailure.IsOfItem(refusal))
         {
             tally.Refuse(items[0].Path, refusal.Message);
             return 0;
         }
-        catch (InvalidException)
+        catch (InvalidException refusal) when (ImportFailure.IsOfItem(refusal))
         {
             // It does not say which: the first alone, then the others again.
             await StoreAsync([items[0]]);
@@ -207,7 +207,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
                 if (result.Refusal is { } refusal)
                     tally.Refuse(item.Path, Refusals.Translate(refusal, call.Subscriber.Id, item.Put.Collection).Message);
             }
-            catch (InvalidException refusal)
+            catch (InvalidException refusal) when (ImportFailure.IsOfItem(refusal))
             {
                 tally.Refuse(item.Path, refusal.Message);
             }

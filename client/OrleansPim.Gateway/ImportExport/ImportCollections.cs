@@ -61,7 +61,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, bool
             if (result.Refusal is { } refusal)
                 tally.Refuse(PathOf(collection), Refusals.Translate(refusal, call.Subscriber.Id, collection).Message);
         }
-        catch (InvalidException refusal)
+        catch (InvalidException refusal) when (ImportFailure.IsOfItem(refusal))
         {
             tally.Refuse(PathOf(collection), refusal.Message);
         }

@@ -95,7 +95,9 @@ internal sealed class BatchEndpoint(LockGuard locks, CollectionDirectory directo
         {
             throw RefusedException.At(0, refusal);
         }
-        catch (InvalidException invalid) when (request.Changes.Count == 1 && invalid.Reason is not (InvalidReason.RequestId or InvalidReason.ContentMissing))
+        catch (InvalidException invalid)
+            when (request.Changes.Count == 1
+                && invalid.Reason is not (InvalidReason.RequestId or InvalidReason.ContentMissing or InvalidReason.CredentialRevoked))
         {
             throw RefusedException.At(0, FailureAnswer.Translate(invalid));
         }

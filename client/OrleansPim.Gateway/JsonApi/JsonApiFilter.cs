@@ -5,7 +5,8 @@ using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 namespace OrleansPim.Gateway.JsonApi;
 
 /// <summary>Lets a device of the subscriber through, and nobody else. All that can go wrong becomes a problem document here.</summary>
-internal sealed class JsonApiFilter(BasicAuthenticator authenticator, PimClient client, ProblemAnswer problems) : IEndpointFilter
+internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCredentials credentials, PimClient client, ProblemAnswer problems)
+    : IEndpointFilter
 {
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
@@ -22,6 +23,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, PimClient 
             // The same words whether that subscriber exists or not.
             if (http.GetRouteValue("id") as string != device.Subscriber.Value)
                 return ProblemAnswer.Of(StatusCodes.Status403Forbidden, "You do not have access to this URL.");
+            credentials.Attach(http, device.ToCredential());
             var call = new JsonCall(http, client.Subscriber(device.Subscriber), device.Device);
             await FreshRead.EnsureAsync(http.Request, call.Subscriber, call.Cancellation);
             call.Attach();
@@ -30,6 +32,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, PimClient 
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http) || exception is RefusedException)
         {
+            authenticator.ChallengeIfRevoked(http, exception);
             return problems.Answer(http, exception);
         }
     }

@@ -20,6 +20,8 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
     public static HttpRefusal Translate(InvalidException invalid) => invalid.Reason switch
     {
         InvalidReason.UnknownSubscriber => HttpRefusal.Forbidden("You do not have access to this URL."),
+        InvalidReason.CredentialRevoked => new HttpRefusal(StatusCodes.Status401Unauthorized, invalid.Message),
+        InvalidReason.NotAuthorized => HttpRefusal.Forbidden(invalid.Message),
         InvalidReason.TooLarge => new HttpRefusal(StatusCodes.Status413PayloadTooLarge, invalid.Message),
         InvalidReason.CollectionId or InvalidReason.ItemName => HttpRefusal.Forbidden(invalid.Message),
         InvalidReason.Property => new HttpRefusal(StatusCodes.Status409Conflict, invalid.Message),

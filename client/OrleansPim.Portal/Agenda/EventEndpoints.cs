@@ -107,7 +107,7 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
         if (visit.Info.Profile is not { TimeZone: null } profile || ReaderZone.Find(form.Typed["zone"]) is not { } zone)
             return visit.Words.Zone;
         var request = ItemWriter.IntentionOf(visit, "zone");
-        await visit.Subscriber.SetProfileAsync(request, visit.Author, profile with { TimeZone = zone.Id }, visit.Cancellation);
+        await visit.EditProfileAsync(request, profile, profile with { TimeZone = zone.Id });
         return zone;
     }
 

@@ -33,6 +33,8 @@ internal sealed class PageFailures(FailureAnswer failures)
                 RefuseTooLarge(guest, guest.Words["limit.form", guest.Words.Bytes(RequestBudget.Of(guest.Http).Route.BodyBytes)]),
             HttpRefusal { Limit: { } limit } busy => RefuseForNow(guest, busy, limit),
             OtherAccountException => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-account"),
+            InvalidException { Reason: InvalidReason.CredentialRevoked } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.signed-out"),
+            InvalidException { Reason: InvalidReason.NotAuthorized } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.not-owner"),
             InvalidException { Reason: InvalidReason.HistoryLost } => guest.Trouble(StatusCodes.Status409Conflict, "trouble.history-lost"),
             InvalidException { Reason: InvalidReason.RequestId } => guest.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before"),
             InvalidException { Reason: not InvalidReason.ContentMissing } invalid => Refuse(guest, FailureAnswer.Translate(invalid).Status),

@@ -101,6 +101,13 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     public Task<ChangeResult> ChangeAsync(IReadOnlyList<Change> changes) =>
         subscriber.ChangeAsync(new ChangeRequest { RequestId = Request, Device = Author, Changes = changes }, Cancellation);
 
+    /// <summary>Saves the fields in which a profile differs from the one that was read. Concurrent changes of other fields stay.</summary>
+    public async Task EditProfileAsync(RequestId requestId, SubscriberProfile read, SubscriberProfile edited)
+    {
+        ProfileEdit.Announce(read, edited);
+        await subscriber.SetProfileAsync(requestId, Author, edited, Cancellation);
+    }
+
     /// <summary>The answer to a form: a page that says at its top what happened, also after it was reloaded.</summary>
     /// <param name="address">The page.</param>
     /// <param name="title">What happened.</param>

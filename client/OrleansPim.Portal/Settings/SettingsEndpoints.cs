@@ -46,7 +46,7 @@ internal sealed class SettingsEndpoints(
         // Links to the account's own password are sent there.
         if (profile.Email != before.Email && SignInGate.Demand(visit, Need.Owner) is { } prompt)
             return prompt;
-        await visit.Subscriber.SetProfileAsync(ItemWriter.IntentionOf(visit), visit.Author, profile, visit.Cancellation);
+        await visit.EditProfileAsync(ItemWriter.IntentionOf(visit), before, profile);
 
         // The very same words were saved and taken back before, and are not saved twice.
         if (profile != before && await visit.Subscriber.GetProfileAsync(visit.Cancellation) == before)
@@ -84,10 +84,17 @@ internal sealed class SettingsEndpoints(
             return await ShowAsync(
                 visit, ProfileForm.Of(visit.Info.Profile), new() { ["user-name"] = visit.Words["settings.delete.wrong", visit.Subscriber.Id] });
         var newest = await visit.Subscriber.GetInfoAsync(ReadConsistency.Linearizable, visit.Cancellation);
+        try
+        {
+            // A second click ends the first one's request, and must not leave half of it undone. A silo before 0.5.0 relies on this check of the owner.
+            if (newest.Devices.Any(device => visit.Session.IsOf(device) && device.OwnsAccount))
+                await visit.Subscriber.DeleteAccountAsync(CancellationToken.None);
+        }
+        catch (InvalidException refusal) when (refusal.Reason == InvalidReason.CredentialRevoked)
+        {
+            // The first click may have deleted the account. The next page shows that, or asks for a password.
+        }
 
-        // A second click ends the first one's request, and must not leave half of it undone.
-        if (newest.Devices.Any(device => visit.Session.IsOf(device) && device.OwnsAccount))
-            await visit.Subscriber.DeleteAccountAsync(CancellationToken.None);
         return new SeeOther(Address);
     }
 

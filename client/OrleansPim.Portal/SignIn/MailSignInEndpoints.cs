@@ -50,6 +50,9 @@ internal sealed class MailSignInEndpoints(PimClient client, Sessions sessions, L
         if (signIn.Owner is { } owner && guest.Field("renew").Length == 0)
             return await sessions.BeginAsync(guest, id, owner) is null ? Over(guest) : new SeeOther("/signed-in");
 
+        if (signIn.Owner is { } device)
+            new CallerCredential(id, device.Id, device.Stamp).Announce();
+
         // Without an owner's password there is none to bind a session to, so the subscriber gets a new one too.
         var request = new LinkRequest(LinkPurpose.Account, signIn.Owner?.Id ?? DeviceId.Administration);
         return (await client.Subscriber(id).Access.MakeLinkAsync(request, guest.Cancellation)).Link is { } link

@@ -179,6 +179,9 @@ internal sealed record Session(string Subscriber, string Device, DateTimeOffset 
     [JsonIgnore]
     public DateTimeOffset Until => Since + Sessions.Lifetime;
 
+    public CallerCredential ToCredential() =>
+        new(SubscriberId.Parse(Subscriber), new DeviceId(Device), Stamp) { Browser = Browser is { } browser ? new RequestId(browser) : null };
+
     public RememberedBrowser? FindBrowser(SubscriberInfo info) => info.SignIn?.Browsers.FirstOrDefault(browser => browser.Id.Value == Browser);
 
     /// <summary>Whether this is its device, and no other of the same label. A silo of an older release tells no stamp.</summary>

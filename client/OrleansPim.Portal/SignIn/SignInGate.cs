@@ -24,7 +24,7 @@ internal enum Need
 /// A form that comes too late is not lost: the sign-in form carries it in one field, goes to the same address, and is taken off again here. So it needs no memory, and
 /// reaches any gateway.
 /// </remarks>
-internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sessions)
+internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sessions, RequestCredentials credentials)
 {
     /// <summary>The field that carries a form.</summary>
     public const string KeptField = "kept-form";
@@ -44,7 +44,7 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
         if (found is not null)
         {
             found.CheckAccount(account);
-            return await answer(found);
+            return await AnswerAsync(found, answer);
         }
 
         if (isDeleted)
@@ -85,11 +85,17 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
             : guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.wrong"] }, StatusCodes.Status403Forbidden);
     }
 
-    private static Task<IResult> GoOnAsync(Visit visit, KeptForm kept, Func<Visit, Task<IResult>> answer)
+    private async Task<IResult> AnswerAsync(Visit visit, Func<Visit, Task<IResult>> answer)
+    {
+        credentials.Attach(visit.Http, visit.Session.ToCredential());
+        return await answer(visit);
+    }
+
+    private Task<IResult> GoOnAsync(Visit visit, KeptForm kept, Func<Visit, Task<IResult>> answer)
     {
         visit.CheckAccount(kept.Subscriber);
         visit.Resume(new FormCollection(kept.Fields.ToDictionary(field => field.Key, field => new StringValues(field.Value), StringComparer.OrdinalIgnoreCase)));
-        return answer(visit);
+        return AnswerAsync(visit, answer);
     }
 
     private static IResult Ask(Guest guest, SignInReason reason, string? subscriber)

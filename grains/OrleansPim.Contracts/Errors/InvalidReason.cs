@@ -88,4 +88,10 @@ public enum InvalidReason
 
     /// <summary>The stream of an item's body failed or ended early. No item was stored. The client library reports this.</summary>
     UploadInterrupted = 72,
+
+    /// <summary>The call's <see cref="CallerCredential"/> has been revoked. Authenticate again.</summary>
+    CredentialRevoked = 80,
+
+    /// <summary>The call's <see cref="CallerCredential"/> is valid, but lacks the right to make this change.</summary>
+    NotAuthorized = 81,
 }

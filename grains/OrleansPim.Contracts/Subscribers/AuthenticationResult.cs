@@ -13,4 +13,8 @@ public sealed record AuthenticationResult([property: Id(0)] DeviceId? Device)
     /// </summary>
     [Id(45)]
     public bool IsRollbackMessageDue { get; init; }
+
+    /// <summary>Gets the <see cref="DeviceInfo.Stamp"/> of the device, for a <see cref="CallerCredential"/>. It is 0 from a silo before 0.5.0.</summary>
+    [Id(46)]
+    public long Stamp { get; init; }
 }

@@ -12,7 +12,9 @@ namespace OrleansPim.Contracts.Subscribers;
 /// If the subscriber was never provisioned, every method except <see cref="ProvisionAsync"/>, <see cref="AuthenticateAsync"/>, <see cref="FindLinkAsync"/>,
 /// <see cref="RedeemAsync"/> and <see cref="GetStandingAsync"/> throws <see cref="InvalidException"/> with <see cref="InvalidReason.UnknownSubscriber"/>.
 /// Methods that write may also throw <see cref="UnknownOutcomeException"/> (retry with the same request id) and <see cref="ConflictException"/> (nothing
-/// changed, because another activation took over). .NET gateways use the client library, which adds request ids and retries.
+/// changed, because another activation took over). With a <see cref="CallerCredential"/>, they may throw <see cref="InvalidException"/> with
+/// <see cref="InvalidReason.CredentialRevoked"/> or <see cref="InvalidReason.NotAuthorized"/>. .NET gateways use the client library, which adds request ids
+/// and retries.
 /// </remarks>
 [Alias("pim.ISubscriberGrain")]
 public interface ISubscriberGrain : IGrainWithStringKey
@@ -30,7 +32,7 @@ public interface ISubscriberGrain : IGrainWithStringKey
     [Alias("GetInfo"), ReadOnly]
     Task<SubscriberInfo> GetInfoAsync(ReadConsistency consistency, CancellationToken cancellationToken);
 
-    /// <summary>Replaces the whole profile.</summary>
+    /// <summary>Replaces the whole profile, or the fields of a <see cref="ProfileEdit"/>.</summary>
     /// <param name="requestId">The idempotency key. A retry must use the same id.</param>
     /// <param name="device">The requester: a device, or <see cref="DeviceId.Administration"/>.</param>
     /// <param name="profile">The new profile.</param>

@@ -11,7 +11,7 @@ namespace OrleansPim.Grains.Access;
 internal static class PortalLinks
 {
     /// <summary>Stored purposes that are no <see cref="LinkPurpose"/>.</summary>
-    public const int Browser = 64, UsedSignIn = 65;
+    public const int Browser = AccessViews.BrowserPurpose, UsedSignIn = 65;
 
     public static SignInInfo Describe(SubscriberState state, DateTimeOffset time) => new(
         Current(state, time).Where(link => link.Purpose == Browser).Select(link => ToBrowser(state, link)).ToArray(),

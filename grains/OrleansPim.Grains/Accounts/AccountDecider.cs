@@ -29,7 +29,7 @@ internal static class AccountDecider
         subscriber.Deletion = new StoredAccountDeletion { AtUnixMs = time.ToUnixTimeMilliseconds(), BeforeSequence = state.Sequence };
         var content = AccountRecord.ToEntry(subscriber);
         content.Mutations.AddRange(state.Devices.Keys.Select(id => new Mutation { DeviceRevoked = new DeviceRevoked { Id = id } }));
-        return Decision<DateTimeOffset>.Commit(content, _ => time);
+        return Decision<DateTimeOffset>.Commit(content, _ => time) with { NeedsOwner = true };
     }
 
     /// <summary>The first step of a return: adds the devices that it had. None can sign in before <see cref="DecideReturn"/>.</summary>

@@ -2,6 +2,7 @@ using OrleansPim.Grains.Access;
 using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
+using OrleansPim.Grains.State;
 
 namespace OrleansPim.Grains.Accounts;
 
@@ -29,7 +30,11 @@ internal sealed class AccountDevices(
         _lastUse.Note(device);
         offload.Begin(state);
         history.Tidy();
-        return new AuthenticationResult(id) { IsRollbackMessageDue = RollbackNotice.IsMessageDue(state, subscriber.Settings.Time.GetUtcNow()) };
+        return new AuthenticationResult(id)
+        {
+            IsRollbackMessageDue = RollbackNotice.IsMessageDue(state, subscriber.Settings.Time.GetUtcNow()),
+            Stamp = device.Stamp(),
+        };
     }
 
     /// <inheritdoc cref="ISubscriberGrain.AddDeviceAsync"/>

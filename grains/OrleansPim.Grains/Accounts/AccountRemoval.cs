@@ -18,6 +18,9 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
     public async Task<AccountDeletion> DeleteAsync(CancellationToken cancellationToken)
     {
         var at = await changes.RunAsync(NewRequest(), DeviceId.Administration, AccountDecider.DecideDeletion, cancellationToken);
+
+        // That entry has revoked the caller's own credential, and the service completes the deletion.
+        CallerCredential.Withdraw();
         await _profile.FollowAsync(cancellationToken);
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         var scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true);
@@ -30,6 +33,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
     /// <exception cref="InvalidException">It is not deleted, or its history is gone.</exception>
     public async Task ReturnAsync(CancellationToken cancellationToken)
     {
+        ChangeAuthorization.RequireOperator();
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         if (ledger.Committed.Stored.Deletion is not { } deletion)
             throw new InvalidException(InvalidReason.NotDeleted, "The account is not deleted.");

@@ -8,12 +8,14 @@ namespace OrleansPim.Grains.Accounts;
 /// <remarks>The ledger decides. A change is acknowledged only when the copy follows it, so whoever was told "done" can be found.</remarks>
 internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChanges changes)
 {
-    /// <summary>Replaces the profile.</summary>
+    /// <summary>Replaces the profile, or the fields of a <see cref="ProfileEdit"/>.</summary>
     /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
     public async Task SetAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken)
     {
         profile.Check();
-        await changes.RunAsync(requestId, device, (state, _) => ProfileDecider.Decide(state, requestId, device, profile), cancellationToken);
+        var edit = ProfileEdit.Read(profile);
+        await changes.RunAsync(
+            requestId, device, (state, _) => ProfileDecider.Decide(state, requestId, device, edit(StoredProfiles.Of(state))), cancellationToken);
         await FollowAsync(cancellationToken);
     }
 

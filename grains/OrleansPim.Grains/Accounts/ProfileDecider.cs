@@ -28,8 +28,11 @@ internal static class ProfileDecider
         var own = former.HasOwnEmail ? former.OwnEmail : former.Email;
         if (subscriber.Profile is { } next && next.Email != own && (device == DeviceId.Administration || next.Email == former.Email))
             next.OwnEmail = own;
-        if (subscriber.Access is { } access && (subscriber.Profile?.Email ?? string.Empty) != former.Email)
+
+        // Links to the account password are mailed to the address.
+        var changesAddress = (subscriber.Profile?.Email ?? string.Empty) != former.Email;
+        if (subscriber.Access is { } access && changesAddress)
             MailedLinks.Reset(access);
-        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber, RequestKind.Profile), _ => true);
+        return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber, RequestKind.Profile), _ => true) with { NeedsOwner = changesAddress ? true : null };
     }
 }

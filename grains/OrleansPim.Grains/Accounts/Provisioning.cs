@@ -20,6 +20,7 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
     /// <exception cref="Replication.Errors.ReplicationException">The type of the exception says whether anything may have been committed.</exception>
     public async Task<ProvisionResult> RunAsync(ProvisionRequest request, CancellationToken cancellationToken)
     {
+        ChangeAuthorization.RequireOperator();
         if (request.LinkLifetime is { } lifetime)
             LinkDecider.Check(lifetime);
         await _lock.TakeAsync(cancellationToken);

@@ -99,6 +99,8 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
     /// <exception cref="InvalidException">This silo runs the release, or content of that time was deleted since.</exception>
     public async Task<RestoreResult> RevertAsync(RevertRequest request, CancellationToken cancellationToken)
     {
+        ChangeAuthorization.RequireOperator();
+
         // It would name itself as the writer of what it brings back, and a second call would take that away again.
         if (request.Release == subscriber.Settings.WriterRelease)
             throw new InvalidException(InvalidReason.ReleaseInUse, $"This silo still runs version {request.Release}. Replace all silos of that version first.");
@@ -233,13 +235,14 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
+    // The entries of a restore are in the operator's name, but every device may order one.
     private static Decision<long> Decide(RestoreStep step, StoredRestore sofar)
     {
         if (step.Mutations.Count == 0)
-            return Decision<long>.Nothing(0);
+            return Decision<long>.Nothing(0) with { NeedsOwner = false };
         var content = new EntryContent { Result = new RequestResult { Kind = RequestKind.Restore, Restore = sofar } };
         content.Mutations.AddRange(step.Mutations);
-        return Decision<long>.Commit(content, sequence => sequence);
+        return Decision<long>.Commit(content, sequence => sequence) with { NeedsOwner = false };
     }
 
     /// <summary>The items whose bodies are to come back.</summary>

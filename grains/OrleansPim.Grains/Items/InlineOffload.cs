@@ -39,6 +39,8 @@ internal sealed class InlineOffload(SubscriberLedger subscriber, SubscriberChang
 
     private async Task RunAsync()
     {
+        // The service makes these changes, not the caller whose request caused them.
+        CallerCredential.Withdraw();
         try
         {
             while (!_isEnded)

@@ -7,7 +7,7 @@ using OrleansPim.Replication.Ledger.Format;
 
 namespace OrleansPim.Grains.Ledger;
 
-/// <summary>Decides a request against the ledger and commits the resulting entry (rules L4 and L5).</summary>
+/// <summary>Decides a request against the ledger and commits the resulting entry (rules L4 to L6). No other class appends entries.</summary>
 /// <remarks>Not thread-safe: all calls and continuations on the grain's scheduler.</remarks>
 internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 {
@@ -21,6 +21,9 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 
     /// <summary>Called after each commit; <see langword="null"/> if the silo sends no push messages.</summary>
     public CommitObserver? OnCommitted { get; set; }
+
+    /// <summary>Returns the grain of a share's recipient, whose credential <see cref="ChangeAuthorization"/> checks there.</summary>
+    public Func<SubscriberId, ISubscriberGrain>? FindSubscriber { get; set; }
 
     /// <summary>Decides a request that references no content, and commits its entry if it has one.</summary>
     /// <param name="requestId">The idempotency key.</param>
@@ -57,13 +60,14 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         long? firstSequence = null;
         for (var attempt = 1; ; attempt++)
         {
+            var authorization = await ChangeAuthorization.ReadAsync(subscriber.Id, FindSubscriber, cancellationToken);
             var ledger = await OpenAsync(arrivedAt, cancellationToken);
             firstSequence ??= ledger.Committed.Sequence;
             if (subscriber.Settings.Time.GetElapsedTime(arrivedAt) > MaximumAge || ledger.Committed.Sequence - firstSequence >= RequestId.Remembered)
                 throw new FencedException("The request is too old: another activation may have executed it, and its id may no longer be remembered.");
             try
             {
-                return await CommitAsync(ledger, arrivedAt, requestId, device, decide, condemnationsSeen, cancellationToken);
+                return await CommitAsync(ledger, authorization, arrivedAt, requestId, device, decide, condemnationsSeen, cancellationToken);
             }
             catch (FencedException)
             {
@@ -76,13 +80,16 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 
     /// <summary>Decides a request once against a ledger that the caller has opened, and commits its entry if it has one.</summary>
     /// <inheritdoc cref="RunAsync{TResult}(RequestId, DeviceId, Func{SubscriberState, DateTimeOffset, Decision{TResult}}, CancellationToken)"/>
-    public Task<TResult> RunAsync<TResult>(
+    public async Task<TResult> RunAsync<TResult>(
         Ledger<SubscriberState> ledger,
         RequestId requestId,
         DeviceId device,
         Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide,
-        CancellationToken cancellationToken) =>
-        CommitAsync(ledger, subscriber.Settings.Time.GetTimestamp(), requestId, device, decide, null, cancellationToken);
+        CancellationToken cancellationToken)
+    {
+        var authorization = await ChangeAuthorization.ReadAsync(subscriber.Id, FindSubscriber, cancellationToken);
+        return await CommitAsync(ledger, authorization, subscriber.Settings.Time.GetTimestamp(), requestId, device, decide, null, cancellationToken);
+    }
 
     /// <summary>Commits a change that no device waits for, at the lowest admission priority. A failure is ignored: the caller tries again later.</summary>
     public void RunInBackground<TResult>(DeviceId device, Func<SubscriberState, DateTimeOffset, Decision<TResult>> decide)
@@ -91,6 +98,8 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 
         async Task CommitLaterAsync()
         {
+            // The service makes this change, not the caller whose request caused it.
+            CallerCredential.Withdraw();
             try
             {
                 await subscriber.OpenForChangeAsync(OpenPriority.Background, CancellationToken.None);
@@ -129,6 +138,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
     // 3. It has no entry, and ConfirmAsync has shown that the state is committed and was current at some time after the request arrived.
     private async Task<TResult> CommitAsync<TResult>(
         Ledger<SubscriberState> ledger,
+        ChangeAuthorization authorization,
         long arrivedAt,
         RequestId requestId,
         DeviceId device,
@@ -139,7 +149,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         var time = subscriber.Settings.Time;
         var now = time.GetUtcNow();
         var before = ledger.Decided;
-        var decision = decide(before, now);
+        var decision = authorization.Decide(before, now, requestId, device, decide);
         if (decision.Content is not { } content)
         {
             if (ledger.Committed.Requests.Find(requestId) is null)
@@ -149,6 +159,9 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
 
         if (decision.ReferencesContent && condemnationsSeen is null)
             throw new InvalidOperationException("An entry may only refer to content that was just checked: older content may have been garbage-collected.");
+
+        // The work that a commit starts, such as push messages, is the service's own.
+        CallerCredential.Withdraw();
         var start = time.GetTimestamp();
         try
         {

@@ -42,6 +42,8 @@ internal sealed class LossAcceptance(SubscriberLedger subscriber, SubscriberChan
     /// <inheritdoc cref="RunAsync(bool, CancellationToken)"/>
     public async Task<SubscriberHold> RunAsync(bool salvages, string? history, CancellationToken cancellationToken)
     {
+        ChangeAuthorization.RequireOperator();
+
         // The existence record may be undecided too (rule V2e), and an opening without a head needs it.
         if (salvages)
             await subscriber.Existence.DecideAsync(cancellationToken);

@@ -5,6 +5,9 @@ namespace OrleansPim.Grains.State;
 /// <summary>What a state says of who may get into the account, and with which rights. Pure.</summary>
 internal static class AccessViews
 {
+    /// <summary>The stored purpose of a link that stands for a remembered browser.</summary>
+    public const int BrowserPurpose = 64;
+
     private static readonly StoredAccess Nothing = new();
 
     /// <summary>As it is stored; not to be changed.</summary>
@@ -16,6 +19,13 @@ internal static class AccessViews
     /// <summary>A device that is let in; <see langword="null"/> if there is none of that label.</summary>
     public static DeviceInfo? FindDevice(this SubscriberState state, DeviceId id) => state.Devices.TryGetValue(id.Value, out var device) ? state.Describe(device) : null;
 
+    /// <summary>The device of one of this subscriber's credentials; <see langword="null"/> if the credential is revoked.</summary>
+    public static DeviceInfo? FindDevice(this SubscriberState state, CallerCredential credential) =>
+        state.Stored.Deletion is null && state.FindDevice(credential.Device) is { } device && credential.IsOf(device)
+        && (credential.Browser is not { } browser || IsRemembered(state, browser))
+            ? device
+            : null;
+
     /// <summary>A device with the rights that it has now: once the account has a password of its own, all others are phones.</summary>
     public static DeviceInfo Describe(this SubscriberState state, StoredDevice device) =>
         device.ToInfo() is var info && info.Kind == DeviceKind.First && state.Access().HasOwnPassword ? info with { Kind = DeviceKind.Phone } : info;
@@ -23,4 +33,7 @@ internal static class AccessViews
     /// <summary>When staff made the password from which a device's is derived, in Unix milliseconds; <see langword="null"/> if staff made none.</summary>
     public static long? StaffOrigin(this StoredDevice device) =>
         !device.IsByStaff ? null : device.StaffOriginUnixMs > 0 ? device.StaffOriginUnixMs : device.CreatedUnixMs;
+
+    private static bool IsRemembered(SubscriberState state, RequestId browser) => state.Access().Links.Any(link =>
+        link.IsOfPortal() && link.Purpose == BrowserPurpose && link.Epoch == state.Stored.Epoch && link.Hash == FormerEpochs.ToBytes(browser.Value));
 }

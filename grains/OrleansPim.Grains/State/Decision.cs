@@ -15,6 +15,11 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
     /// <summary>The software version of the sender; empty if it is unknown.</summary>
     public string SenderRelease { get; init; } = string.Empty;
 
+    /// <summary>
+    /// Whether a caller's credential must own the account (rule L6). By default it must if the author of the entry is <see cref="DeviceId.Administration"/>.
+    /// </summary>
+    public bool? NeedsOwner { get; init; }
+
     /// <summary>Creates a decision without an entry, such as a refusal or the result of a repeated request.</summary>
     public static Decision<TResult> Nothing(TResult answer) => new(null, _ => answer);
 

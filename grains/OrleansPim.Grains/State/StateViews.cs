@@ -55,9 +55,13 @@ internal static class StateViews
             StaffOriginAt = device.StaffOriginUnixMs > 0 ? ToTime(device.StaffOriginUnixMs) : null,
             Name = device.Name.Length > 0 ? device.Name : null,
             Kind = Enum.IsDefined((DeviceKind)device.Kind) ? (DeviceKind)device.Kind : DeviceKind.Phone,
-            Stamp = BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(device.Salt.Span)) ^ (device.CreatedUnixMs + device.Returns),
+            Stamp = device.Stamp(),
             AddedBy = device.AddedBy.Length > 0 ? new DeviceId(device.AddedBy) : null,
         };
+
+    /// <inheritdoc cref="DeviceInfo.Stamp"/>
+    public static long Stamp(this StoredDevice device) =>
+        BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(device.Salt.Span)) ^ (device.CreatedUnixMs + device.Returns);
 
     public static DateTimeOffset ToTime(long unixMilliseconds) => DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds);
 

@@ -64,6 +64,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         _wait = new ChangeWait(_ledger, context.ActivationServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
         _hints = context.ActivationServices.GetService<IPushOutlet>() is { } outlet ? new PushHints(_ledger.Id, outlet) : null;
         _changes.OnCommitted = _hints is null ? null : _hints.Give;
+        FindSubscriber = other => GrainFactory.GetGrain<ISubscriberGrain>(other.Value);
     }
 
     /// <summary>Creates the grain without an Orleans runtime, for the simulation and for tests. <see cref="Grain.GrainContext"/> is then null.</summary>
@@ -91,6 +92,13 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         _syncs = new SyncAnswers(_ledger);
         _wait = new ChangeWait(_ledger, CancellationToken.None);
         _ledger.Residency = capacity is null ? null : new Residency(capacity, () => _ledger.Loader.EstimatedMemory + _history.EstimatedMemory, EvictAsync);
+    }
+
+    /// <inheritdoc cref="SubscriberChanges.FindSubscriber"/>
+    internal Func<SubscriberId, ISubscriberGrain>? FindSubscriber
+    {
+        get => _changes.FindSubscriber;
+        set => _changes.FindSubscriber = value;
     }
 
     private LinkReaders LinkReaders => field ??= new LinkReaders(_ledger, _changes);

@@ -13,7 +13,8 @@ namespace OrleansPim.Gateway.Dav.Dispatch;
 
 /// <summary>Takes every request: who asks, for what, with which method. All that can go wrong becomes an answer here.</summary>
 internal sealed class DavEndpoint(
-    IEnumerable<IDavMethod> methods, BasicAuthenticator authenticator, LockGuard locks, PimClient client, CollectionDirectory directory, ShareResources shares, FailureAnswer failures)
+    IEnumerable<IDavMethod> methods, BasicAuthenticator authenticator, RequestCredentials credentials, LockGuard locks, PimClient client,
+    CollectionDirectory directory, ShareResources shares, FailureAnswer failures)
 {
     private readonly FrozenDictionary<string, IDavMethod> _methods = methods.ToFrozenDictionary(method => method.Verb);
 
@@ -38,6 +39,7 @@ internal sealed class DavEndpoint(
                 return;
             }
             RequestBudget.Of(http).SignIn(device.Subscriber);
+            credentials.Attach(http, device.ToCredential());
             call = await NewCallAsync(http, device);
             await (call.Path.Kind switch
             {
@@ -50,6 +52,7 @@ internal sealed class DavEndpoint(
         {
             if (call is not null && exception is HttpRefusal { Status: StatusCodes.Status405MethodNotAllowed } && !http.Response.HasStarted)
                 http.Response.Headers.Allow = OptionsAnswer.AllowOf(call.Path, http.Request.Method);
+            authenticator.ChallengeIfRevoked(http, exception);
             await failures.WriteAsync(http, exception, call?.HasBegunAnswer ?? false);
         }
     }

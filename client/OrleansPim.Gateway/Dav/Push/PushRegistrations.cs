@@ -58,6 +58,7 @@ internal sealed class PushRegistrations(
         {
             if (await authenticator.AuthenticateAsync(http) is not { } who)
                 throw new HttpRefusal(StatusCodes.Status401Unauthorized, "Authentication is required. Sign in with your user name and an app password.");
+            who.ToCredential().Announce();
             if (PushId.Read(http.GetRouteValue("id") as string) is not { } id
                 || !await client.Subscriber(who.Subscriber).Push.UnregisterAsync(id, who.Device, http.RequestAborted))
             {
@@ -68,6 +69,7 @@ internal sealed class PushRegistrations(
         }
         catch (Exception exception) when (FailureAnswer.CanAnswer(exception, http))
         {
+            authenticator.ChallengeIfRevoked(http, exception);
             await failures.WriteAsync(http, exception, hasBegunAnswer: false);
         }
     }

@@ -43,6 +43,16 @@ internal sealed partial class BasicAuthenticator(
         ? ConfirmAsync(http, credentials, CredentialFingerprint.Of(header))
         : Task.FromResult(Refuse(http, "a credential that is too long"));
 
+    /// <summary>Adds the challenge to the response, and drops the cached password, if a request failed because its credential was revoked.</summary>
+    public void ChallengeIfRevoked(HttpContext http, Exception failure)
+    {
+        if (failure is not InvalidException { Reason: InvalidReason.CredentialRevoked })
+            return;
+        cache.Remove(CredentialFingerprint.Of(http.Request.Headers.Authorization.ToString()));
+        if (!http.Response.HasStarted)
+            Challenge(http);
+    }
+
     private async Task<AuthenticatedDevice?> ConfirmAsync(HttpContext http, BasicCredentials credentials, CredentialFingerprint fingerprint)
     {
         // Phones like to capitalise the first letter; ids have lower-case letters only, so nobody else can be meant.
@@ -71,7 +81,7 @@ internal sealed partial class BasicAuthenticator(
         }
         if (result.IsRollbackMessageDue)
             rollbacks.Add(subscriber);
-        var authenticated = new AuthenticatedDevice(subscriber, device);
+        var authenticated = new AuthenticatedDevice(subscriber, device, result.Stamp);
         cache.Add(fingerprint, authenticated);
         return authenticated;
     }
@@ -111,7 +121,11 @@ internal sealed partial class BasicAuthenticator(
 /// <summary>Who makes a request.</summary>
 /// <param name="Subscriber">The subscriber.</param>
 /// <param name="Device">The device whose app password was given.</param>
-internal sealed record AuthenticatedDevice(SubscriberId Subscriber, DeviceId Device);
+/// <param name="Stamp">The <see cref="AuthenticationResult.Stamp"/> of that device.</param>
+internal sealed record AuthenticatedDevice(SubscriberId Subscriber, DeviceId Device, long Stamp)
+{
+    public CallerCredential ToCredential() => new(Subscriber, Device, Stamp);
+}
 
 /// <summary>User and password of an <c>Authorization: Basic</c> header.</summary>
 /// <param name="User">Before the first colon.</param>
@@ -166,7 +180,7 @@ internal readonly record struct CredentialFingerprint(ulong High, ulong Low)
 
 /// <summary>Remembers which credentials were right: so that guessing locks out nobody, and for a while without asking the grain, if that is wanted.</summary>
 /// <remarks>
-/// Thread-safe. Only successes are remembered. A revoked password therefore works for at most
+/// Thread-safe. Only successes are remembered. A revoked password can therefore read for at most
 /// <see cref="GatewayOptions.AuthenticationCacheDuration"/> more.
 /// </remarks>
 internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, TimeProvider time)

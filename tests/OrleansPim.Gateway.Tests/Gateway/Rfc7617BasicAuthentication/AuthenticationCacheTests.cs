@@ -10,7 +10,7 @@ namespace OrleansPim.Tests.Gateway.Rfc7617BasicAuthentication;
 public sealed class AuthenticationCacheTests
 {
     private readonly TestClock _time = new();
-    private readonly AuthenticatedDevice _device = new(SubscriberId.Parse("ann"), new DeviceId("phone"));
+    private readonly AuthenticatedDevice _device = new(SubscriberId.Parse("ann"), new DeviceId("phone"), Stamp: 7);
 
     [Fact]
     public void Credentials_are_remembered_for_the_stated_time_only()

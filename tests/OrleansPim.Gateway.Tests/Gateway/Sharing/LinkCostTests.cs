@@ -2,7 +2,7 @@ using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Gateway.Sharing;
 
-/// <summary>Goal: a request through a link costs one call more than an own one. Method: count the calls that reach the grains of two subscribers.</summary>
+/// <summary>Goal: a link adds one call to a read, and two to a change. Method: count the calls that reach the grains of two subscribers.</summary>
 [Collection(nameof(GatewayTests))]
 public sealed class LinkCostTests(GatewayHost host)
 {
@@ -10,12 +10,13 @@ public sealed class LinkCostTests(GatewayHost host)
     [InlineData("read", "GET", 1)]
     [InlineData("read", "PROPFIND", 2)]
     [InlineData("read", "REPORT", 1)]
-    [InlineData("read-write", "PUT", 1)]
-    [InlineData("read-write", "DELETE", 1)]
-    public Task Request_through_a_link_costs_one_call_more(string access, string method, int own) => AssertCallsAsync(access, method, own, own + 1);
+    public Task Read_through_a_link_costs_one_call_more(string access, string method, int own) => AssertCallsAsync(access, method, own, own + 1);
+
+    [Theory, InlineData("PUT"), InlineData("DELETE")]
+    public Task Change_through_a_link_costs_a_second_call_that_checks_the_recipients_device(string method) => AssertCallsAsync("read-write", method, 1, 3);
 
     [Fact]
-    public Task Replacing_an_event_through_a_link_costs_a_further_call_for_the_owners_alarms() => AssertCallsAsync("read-write", "replace", 1, 3);
+    public Task Replacing_an_event_through_a_link_costs_a_further_call_for_the_owners_alarms() => AssertCallsAsync("read-write", "replace", 1, 4);
 
     private async Task AssertCallsAsync(string access, string method, int own, int shared)
     {

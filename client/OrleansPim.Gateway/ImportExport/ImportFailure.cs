@@ -1,0 +1,10 @@
+using OrleansPim.Gateway.Requests;
+
+namespace OrleansPim.Gateway.ImportExport;
+
+/// <summary>Decides whether an import continues after a failure.</summary>
+internal static class ImportFailure
+{
+    /// <summary>Whether only one item or collection was refused, which the import reports and skips. A revoked credential ends the whole import.</summary>
+    public static bool IsOfItem(Exception failure) => failure is HttpRefusal or InvalidException { Reason: not InvalidReason.CredentialRevoked };
+}

@@ -1,0 +1,58 @@
+using System.Globalization;
+
+namespace OrleansPim.Contracts.Access;
+
+/// <summary>The credential that a front end has authenticated for a request. The grain refuses a change if this credential is revoked by then.</summary>
+/// <remarks>
+/// The credential is sent as text in the request context, so a silo before 0.5.0 ignores it. A call without a credential has an operator's rights.
+/// The credential is no secret, and does not protect a silo from its clients. Thread-safe.
+/// </remarks>
+/// <param name="Subscriber">The authenticated subscriber. For a change through a share, this is the recipient.</param>
+/// <param name="Device">The device whose password was checked.</param>
+/// <param name="Stamp">The <see cref="AuthenticationResult.Stamp"/> of that check. With 0, any device with the same label is accepted.</param>
+public sealed record CallerCredential(SubscriberId Subscriber, DeviceId Device, long Stamp)
+{
+    private const string Key = "pim.credential";
+
+    /// <summary>Gets the credential of the current flow, or <see langword="null"/> if there is none.</summary>
+    /// <exception cref="InvalidException">The request context holds a malformed credential (<see cref="InvalidReason.Argument"/>).</exception>
+    public static CallerCredential? Announced => RequestContext.Get(Key) is { } value
+        ? Parse(value as string) ?? throw new InvalidException(InvalidReason.Argument, "The credential in the request context is malformed.")
+        : null;
+
+    /// <summary>Gets the <see cref="RememberedBrowser.Id"/> whose revocation also ends this credential, or <see langword="null"/>.</summary>
+    public RequestId? Browser { get; init; }
+
+    /// <summary>Gets a value indicating whether the current flow has a credential.</summary>
+    public static bool IsAnnounced => RequestContext.Get(Key) is not null;
+
+    /// <summary>Removes the credential from all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
+    public static void Withdraw() => RequestContext.Remove(Key);
+
+    /// <summary>Creates the exception for a credential that has been revoked.</summary>
+    public static InvalidException Revoked() => new(InvalidReason.CredentialRevoked, "This device or browser has been signed out. Sign in again.");
+
+    /// <summary>Attaches the credential to all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
+    public void Announce() =>
+        RequestContext.Set(Key, string.Create(CultureInfo.InvariantCulture, $"{Subscriber.Value}\n{Device.Value}\n{Stamp}\n{Browser?.Value:N}"));
+
+    /// <summary>Determines whether this is the credential of a device, and not of an earlier device with the same label.</summary>
+    public bool IsOf(DeviceInfo device) => device.Id == Device && (device.Stamp == Stamp || Stamp == 0 || device.Stamp == 0);
+
+    /// <summary>Determines whether the credential is valid according to its subscriber's information.</summary>
+    public bool IsValidIn(SubscriberInfo info) => info.Id == Subscriber && info.DeletedAt is null && info.Devices.Any(IsOf)
+        && (Browser is null || info.SignIn is null || info.SignIn.Browsers.Any(browser => browser.Id == Browser));
+
+    // A later version may append fields.
+    private static CallerCredential? Parse(string? text)
+    {
+        if (text?.Split('\n') is not [var name, var device, var number, var browser, ..] || !SubscriberId.TryParse(name, out var subscriber)
+            || !long.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var stamp))
+        {
+            return null;
+        }
+
+        var credential = new CallerCredential(subscriber, new DeviceId(device), stamp);
+        return browser.Length == 0 ? credential : Guid.TryParse(browser, out var id) ? credential with { Browser = new RequestId(id) } : null;
+    }
+}
