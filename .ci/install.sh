@@ -13,9 +13,9 @@ is_beyond_gate() {
 
 # The build needs some of these packages, so they come first.
 install_debian_packages() {
-    local package missing=() packages=(ca-certificates git openssl procps python3)
+    local package missing=() packages=(ca-certificates gcc git libc6-dev openssl procps python3)
     if is_beyond_gate; then
-        packages+=(bsdutils cadaver chromium dbus evolution-data-server gcc gir1.2-ebook-1.2 gir1.2-ecal-2.0 iproute2 jq khal khard libc6-dev libfaketime
+        packages+=(bsdutils cadaver chromium dbus evolution-data-server gir1.2-ebook-1.2 gir1.2-ecal-2.0 iproute2 jq khal khard libfaketime
             libheif1 litmus prometheus python3-gi spin sqlite3 vdirsyncer)
     fi
     if among long "${parts[@]}"; then packages+=(thunderbird); fi

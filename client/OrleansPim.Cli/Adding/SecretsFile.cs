@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using OrleansPim.Client.Administration;
+using OrleansPim.Replication.Files;
 using OrleansPim.Stores.Files;
 
 namespace OrleansPim.Cli.Adding;
@@ -53,7 +54,7 @@ internal sealed class SecretsFile : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new CliException(ExitCode.Usage, $"Cannot write {path}: {exception.Message}");
+            throw new CliException(DiskSync.IsCauseOf(exception) ? ExitCode.Failed : ExitCode.Usage, $"Cannot write {path}: {exception.Message}");
         }
         finally
         {

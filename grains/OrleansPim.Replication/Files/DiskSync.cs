@@ -61,6 +61,9 @@ internal static partial class DiskSync
         }
     }
 
+    /// <summary>Whether an exception is a failed sync, or wraps one.</summary>
+    public static bool IsCauseOf(Exception? exception) => exception is SyncFailedException || (exception is not null && IsCauseOf(exception.InnerException));
+
     // Returns errno, or 0.
     private static int SyncFolder(string path)
     {
@@ -113,7 +116,7 @@ internal static partial class DiskSync
     private static IOException Failure(string what, int error)
     {
         var message = $"{what} could not be synced to disk: {Marshal.GetPInvokeErrorMessage(error)}.";
-        return error == NotFound ? new DirectoryNotFoundException(message) : new IOException(message, error);
+        return error == NotFound ? new DirectoryNotFoundException(message) : new SyncFailedException(message, error);
     }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
@@ -123,4 +126,6 @@ internal static partial class DiskSync
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Control(int descriptor, int command);
+
+    private sealed class SyncFailedException(string message, int error) : IOException(message, error);
 }

@@ -9,7 +9,7 @@ using OrleansPim.Silo.Monitoring.Health;
 namespace OrleansPim.Silo.AdminApi;
 
 /// <summary>Turns the kinds of <see cref="PimException"/> into answers of the administration.</summary>
-internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
+internal sealed partial class ProblemFilter(Readiness readiness, ILogger<ProblemFilter> logger) : IEndpointFilter
 {
     /// <summary>What a caller is asked to wait before it tries again, in seconds.</summary>
     public const int RetryAfterSeconds = 2;
@@ -31,8 +31,11 @@ internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
         }
         catch (IOException exception) when (exception is not BadHttpRequestException)
         {
-            // A local file, such as the node's token or its recovery keys, could not be saved. The message names it.
-            return Problem(StatusCodes.Status500InternalServerError, exception);
+            // A local file, such as the node's token or its recovery keys, could not be saved. The message names it, which the desk has no use for.
+            LogFileFailed(exception);
+            return context.HttpContext.Request.Path.StartsWithSegments("/admin")
+                ? Problem(StatusCodes.Status500InternalServerError, exception)
+                : TypedResults.Problem("A file of the node could not be read or saved. Its log has the cause.");
         }
         catch (ReplicationException exception)
         {
@@ -41,6 +44,7 @@ internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
         catch (Exception exception) when (CallPolicy.IsTransport(exception))
         {
             // Some endpoints call a grain directly, without the client library's retries.
+            LogCallFailed(exception.GetType().Name);
             return Answer(context.HttpContext, HttpMethods.IsGet(context.HttpContext.Request.Method)
                 ? new UnavailableException(NoResponse, exception)
                 : new UnknownOutcomeException(NoResponse, exception));
@@ -66,6 +70,13 @@ internal sealed class ProblemFilter(Readiness readiness) : IEndpointFilter
         context.Response.Headers[HeaderNames.RetryAfter] = RetryAfterSeconds.ToString(System.Globalization.CultureInfo.InvariantCulture);
         return TypedResults.Problem(detail, statusCode: StatusCodes.Status503ServiceUnavailable);
     }
+
+    [LoggerMessage(5190, LogLevel.Error, "An admin request failed because a local file could not be read or saved. Check the disk.")]
+    private partial void LogFileFailed(Exception exception);
+
+    // Only the type, because Orleans' messages name subscribers.
+    [LoggerMessage(5191, LogLevel.Warning, "An admin request got 503 because a call inside the cluster failed with {Failure}.")]
+    private partial void LogCallFailed(string failure);
 }
 
 /// <summary>Marks what is answered while the process still waits for its regions: what an operator needs to end that wait.</summary>

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Files;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Runtime;
 
@@ -46,6 +47,11 @@ internal static class NodeProgram
         {
             await error.WriteLineAsync($"OrleansPim stops:{Environment.NewLine}{refused.Message}");
             return (int)refused.ExitCode;
+        }
+        catch (IOException exception) when (DiskSync.IsCauseOf(exception))
+        {
+            await error.WriteLineAsync($"OrleansPim stops:{Environment.NewLine}{exception.Message} Check the disk and the kernel log, and start again.");
+            return (int)NodeExitCode.Failed;
         }
         catch (Exception exception)
         {

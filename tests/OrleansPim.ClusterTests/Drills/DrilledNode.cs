@@ -1,7 +1,6 @@
 using OrleansPim.Cli;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.Drills.Targets;
-using OrleansPim.TestKit;
 
 namespace OrleansPim.ClusterTests.Drills;
 

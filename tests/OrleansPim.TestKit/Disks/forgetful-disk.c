@@ -252,7 +252,14 @@ int fsync(int fd)
     return -1;
 }
 
-int fdatasync(int fd) { if (synchronised(fd)) return REAL(fdatasync)(fd); errno = EIO; return -1; }
+int fdatasync(int fd)
+{
+    char path[PATH] = "";
+    path_of(fd, path);
+    if (!matches("BROKEN_SYNC", path) && synchronised(fd)) return REAL(fdatasync)(fd);
+    errno = EIO;
+    return -1;
+}
 
 int posix_fadvise(int fd, off_t offset, off_t length, int advice)
 {

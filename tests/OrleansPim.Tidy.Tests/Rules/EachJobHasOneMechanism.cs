@@ -22,7 +22,7 @@ internal sealed class EachJobHasOneMechanism : ISourceRule
         new(IsRateLimiter, "Use KeyedCounter, which is bounded and takes a TimeProvider.", []),
         new(IsKeyedByAddress, "Use ClientAddress as the key: an IPv6 host can choose any address of its /64.", []),
         new(IsPagingLoop, "Use Paging or RegionListing.", ["RegionListing", "HeadListing"]),
-        new(ReadsRequestBody, "Use BodyReader, which reserves the memory first.", ["BodyReader", "Guest"]),
+        new(ReadsRequestBody, "Use BodyReader, which reserves the memory first.", ["BodyReader", "Guest", "RequestCredentials"]),
         new(SearchesMessage, "Add a reason or a flag to the exception.", []),
     ];
 

@@ -7,7 +7,7 @@ namespace OrleansPim.Silo.Regions.Start;
 
 /// <summary>The devices that had seen more than was brought back: each tells it once, and an operator asks later.</summary>
 /// <remarks>Kept in the data folder, a line for each. Thread-safe; never fails: who cannot be written down is remembered until the node stops.</remarks>
-internal sealed partial class AheadDevices(NodeOptions options, TimeProvider time, ILogger<AheadDevices> logger)
+internal sealed partial class AheadDevices(NodeOptions options, TimeProvider time, ILogger<AheadDevices> logger) : IAsyncDisposable
 {
     /// <summary>No more are remembered: a report of more than these is read by nobody.</summary>
     private const int MaximumCount = 100_000;
@@ -19,6 +19,8 @@ internal sealed partial class AheadDevices(NodeOptions options, TimeProvider tim
     private readonly string _path = NodeFiles.AheadDevices(options);
     private readonly LineFile _file = new(NodeFiles.AheadDevices(options));
     private Dictionary<string, IReadOnlyList<AheadDevice>>? _devices;
+    private Task? _saving;
+    private bool _hasUnsaved;
 
     /// <summary>The devices of one subscriber.</summary>
     public IReadOnlyList<AheadDevice> Of(string subscriber)
@@ -36,16 +38,42 @@ internal sealed partial class AheadDevices(NodeOptions options, TimeProvider tim
             if (!TryAdd(Load(), one))
                 return;
             _file.Queue(JsonSerializer.Serialize(one));
+            _hasUnsaved = true;
+            _saving ??= SaveAsync();
         }
+    }
 
-        try
+    /// <summary>Waits until the disk has all devices.</summary>
+    public ValueTask DisposeAsync()
+    {
+        lock (_turn)
+            return new ValueTask(_saving ?? Task.CompletedTask);
+    }
+
+    // After a restore, many grains call Note at once. One pool thread syncs for all of them, so that no grain waits for the disk.
+    private async Task SaveAsync()
+    {
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        while (TakeUnsaved())
         {
-            // The device reports this only once, so its response waits for the disk. Devices that arrive meanwhile share the next sync.
-            _file.Save();
+            try
+            {
+                _file.Save();
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                LogNotWritten(_path, exception);
+            }
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+    }
+
+    private bool TakeUnsaved()
+    {
+        lock (_turn)
         {
-            LogNotWritten(_path, exception);
+            if (!_hasUnsaved)
+                _saving = null;
+            return Interlocked.Exchange(ref _hasUnsaved, false);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using OrleansPim.Replication.Stores;
 using SQLitePCL;
 using static SQLitePCL.raw;
@@ -20,9 +21,7 @@ internal static class SqliteFailure
     /// <param name="connection">Who failed: it knows what the operating system said.</param>
     public static RegionUnavailableException From(int code, sqlite3 connection) => new(
         OfDisk(code, connection) ?? ReasonOf(code),
-        code == SQLITE_IOERR_FSYNC
-            ? "The disk failed to persist a write, so the write does not count. See the kernel log for the cause."
-            : $"SQLite failed with code {code}: {MessageOf(code, connection)}.");
+        code == SQLITE_IOERR_FSYNC ? DescribeFailedSync(connection) : $"SQLite failed with code {code}: {MessageOf(code, connection)}.");
 
     /// <summary>Tells whether the connections that met <paramref name="failure"/> can go on being used: nothing was written, and nothing lost.</summary>
     /// <remarks>A file cannot be opened where nobody may write, but goes on being read.</remarks>
@@ -41,6 +40,12 @@ internal static class SqliteFailure
             ReadOnlyFileSystem or NotPermitted => RegionFailure.ReadOnly,
             _ => null,
         };
+    }
+
+    private static string DescribeFailedSync(sqlite3 connection)
+    {
+        var cause = SqliteNative.SystemError(connection.DangerousGetHandle()) is not 0 and var error ? $": {Marshal.GetPInvokeErrorMessage(error)}" : "";
+        return $"{sqlite3_db_filename(connection, "main").utf8_to_string()} or its log could not be synced to disk{cause}. The write does not count.";
     }
 
     // The connection tells more, of what it was itself that failed.

@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Silo.AdminApi;
-using OrleansPim.Silo.Monitoring.Health;
 
 namespace OrleansPim.Tests.Silo.AdminApi;
 
@@ -13,7 +12,7 @@ public sealed class ProblemFilterTests(RunningNode node)
     [Theory, InlineData("GET", false), InlineData("POST", true)]
     public async Task Error_of_the_grain_directory_becomes_503(string method, bool isOutcomeUnknown)
     {
-        var filter = new ProblemFilter(node.Node.Services.GetRequiredService<Readiness>());
+        var filter = ActivatorUtilities.CreateInstance<ProblemFilter>(node.Node.Services);
         var http = new DefaultHttpContext { Request = { Method = method } };
 
         var result = await filter.InvokeAsync(EndpointFilterInvocationContext.Create(http), _ => throw new OrleansException("The hop limit is reached."));
@@ -21,5 +20,16 @@ public sealed class ProblemFilterTests(RunningNode node)
         var problem = Assert.IsType<ProblemHttpResult>(result);
         Assert.Equal((StatusCodes.Status503ServiceUnavailable, "2"), (problem.StatusCode, http.Response.Headers.RetryAfter.ToString()));
         Assert.Equal(isOutcomeUnknown, problem.ProblemDetails.Detail!.StartsWith("The outcome is unknown", StringComparison.Ordinal));
+    }
+
+    [Theory, InlineData("/admin/token", true), InlineData("/desk/ann", false)]
+    public async Task Failure_of_a_local_file_is_500_and_only_the_admin_API_names_the_file(string path, bool namesFile)
+    {
+        var filter = ActivatorUtilities.CreateInstance<ProblemFilter>(node.Node.Services);
+        var context = EndpointFilterInvocationContext.Create(new DefaultHttpContext { Request = { Path = path } });
+
+        var problem = Assert.IsType<ProblemHttpResult>(await filter.InvokeAsync(context, _ => throw new IOException("admin.token could not be saved.")));
+
+        Assert.Equal((500, namesFile), (problem.StatusCode, problem.ProblemDetails.Detail!.Contains("admin.token", StringComparison.Ordinal)));
     }
 }

@@ -117,6 +117,10 @@ public sealed class FailedSyncTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Region_that_cannot_be_synced_is_named_with_the_systems_error() =>
+        AssertFailed(await RunAsync([("BROKEN_SYNC", "*/regions/*/*")], Restore), Path.Combine(Data, "regions"));
+
+    [Fact]
     public async Task Interrupted_sync_is_repeated() => AssertSucceeded(await RunAsync([("INTERRUPTED_SYNC", Data)], Restore));
 
     [Fact]
@@ -136,6 +140,7 @@ public sealed class FailedSyncTests : IAsyncLifetime
         Assert.True(result.ExitCode == 1, $"Exit code {result.ExitCode}: {result.Output}");
         Assert.Contains(path, result.Output, StringComparison.Ordinal);
         Assert.Contains("Input/output error", result.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("unexpected error", result.Output, StringComparison.Ordinal);
     }
 
     private Task<(int ExitCode, string Output)> RunAsync((string Name, string Value)[] faults, params string[] more)
