@@ -42,9 +42,11 @@ internal sealed class GarbageScenario(ulong seed, bool isTraced) : BackgroundSce
             if (Random.Chance(0.4))
                 Collect(isKilled: true);
 
-            // A killed collector's last requests may leave the cursor's first value in one region. Only all regions can finish that creation (rule V2b).
+            // The cursor may have been created by a collector that was killed, or during another region's outage, and no scrub runs here. If the outage then
+            // hides its quorum, that is a second fault, and only all regions can decide it (rule V2b).
             Pass(TimeSpan.FromSeconds(1));
-            if (Enumerable.Range(0, World.Stores.Length).Count(store => World.Vote(store, GarbageCursorStore.Name) is not null) == 1)
+            var holders = Enumerable.Range(0, World.Stores.Length).Where(store => World.Vote(store, GarbageCursorStore.Name) is not null).ToList();
+            if (holders.Count > 0 && holders.Count(store => !World.Network.IsCut(string.Empty, store)) < World.Quorum)
                 World.Network.Heal();
             Collect(isKilled: false);
             World.Network.Heal();
