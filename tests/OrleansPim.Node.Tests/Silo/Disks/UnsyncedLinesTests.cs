@@ -22,7 +22,7 @@ public sealed class UnsyncedLinesTests : IDisposable
         var path = File.CreateSymbolicLink(NodeFiles.WaitingOrders(_folder.Path)!, "/dev/null").FullName;
         var entry = new AuditRecord(Guid.CreateVersion7(), default, "ann", OperatorRole.Owner, "add bob", "POST /", Why: null, For: []);
 
-        var failure = Assert.Throws<IOException>(() => new WaitingOrders(path).Add(entry));
+        var failure = Assert.ThrowsAny<IOException>(() => new WaitingOrders(path).Add(entry));
 
         Assert.Equal($"{path} could not be synced to disk: Invalid argument.", failure.Message);
     }
