@@ -45,6 +45,9 @@ public static class GatewayServiceCollectionExtensions
         services.AddOptions<PimClientOptions>()
             .Configure<IOptions<GatewayOptions>>((client, gateway) => client.SubscriberQuota ??= gateway.Value.SubscriberQuota);
         services.TryAddSingleton<GatewayLimits>();
+        services.TryAddSingleton<DeviceTraffic>();
+        services.TryAddSingleton(provider => new TrafficExchange(
+            provider.GetRequiredService<DeviceTraffic>(), provider.GetRequiredService<IGrainFactory>(), provider.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton<AuthenticationCache>();
         services.TryAddSingleton<DenialThrottle>();
         services.TryAddSingleton<OverloadThrottle>();

@@ -1091,6 +1091,27 @@ tests:
     alert_rule_test:
       - {alertname: PimOverloaded, eval_time: 15m, exp_alerts: []}
 
+  - name: PimLimitRefusals fires
+    interval: 1m
+    input_series:
+      - {series: 'pim_limit_refusals_total{instance="a",limit="large_bodies",exceeded="total"}', values: 0+60x20}
+    alert_rule_test:
+      - alertname: PimLimitRefusals
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: ticket, limit: large_bodies, exceeded: total}
+            exp_annotations:
+              summary: Gateways refuse requests beyond the total of the limit large_bodies.
+              runbook: runbooks/PimLimitRefusals.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimLimitRefusals.md
+  - name: PimLimitRefusals is silent for a burst and for a suspension
+    interval: 1m
+    input_series:
+      - {series: 'pim_limit_refusals_total{instance="a",limit="large_bodies",exceeded="share"}', values: 0 0 500x18}
+      - {series: 'pim_limit_refusals_total{instance="a",limit="suspension",exceeded="share"}', values: 0+600x20}
+    alert_rule_test:
+      - {alertname: PimLimitRefusals, eval_time: 20m, exp_alerts: []}
+
   - name: PimOpenQueueLong fires
     interval: 1m
     input_series:

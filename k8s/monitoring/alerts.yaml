@@ -798,6 +798,18 @@ groups:
           runbook: runbooks/PimOverloaded.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimOverloaded.md'
 
+      # A suspension refuses on purpose.
+      - alert: PimLimitRefusals
+        expr: sum by (namespace, limit, exceeded) (rate(pim_limit_refusals_total{limit!="suspension"}[5m])) > 0.1
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}Gateways refuse requests beyond the {{ $labels.exceeded }} of the limit {{ $labels.limit }}.
+          runbook: runbooks/PimLimitRefusals.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimLimitRefusals.md'
+
       - alert: PimOpenQueueLong
         expr: avg_over_time(pim_open_queue_length[5m]) > 20
         for: 10m

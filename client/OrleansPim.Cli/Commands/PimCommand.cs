@@ -20,6 +20,8 @@ internal static class PimCommand
         root.Subcommands.Add(CheckCommand.Create(context));
         root.Subcommands.Add(SubscriberCommands.Create(context));
         root.Subcommands.Add(DeviceCommands.Create(context));
+        root.Subcommands.Add(TrafficCommands.CreateTop(context));
+        root.Subcommands.Add(TrafficCommands.CreateSuspension(context));
         root.Subcommands.Add(OperatorCommands.Create(context));
         root.Subcommands.Add(AuditCommands.Create(context));
         root.Subcommands.Add(ApproveCommand.Create(context));

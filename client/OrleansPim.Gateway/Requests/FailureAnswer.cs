@@ -88,7 +88,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
             response.Headers.Remove(name);
         if (exception is HttpRefusal { Limit: { } limit })
             response.Headers[LimitHeader] = limit;
-        var wait = CallPolicy.RetryAfterOf(exception) ?? WaitForRestore(exception, options.Value.RetryAfter);
+        var wait = (exception as HttpRefusal)?.RetryAfter ?? CallPolicy.RetryAfterOf(exception) ?? WaitForRestore(exception, options.Value.RetryAfter);
         response.Headers.RetryAfter = ((long)wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);
     }
 

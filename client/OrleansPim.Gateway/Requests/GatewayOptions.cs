@@ -43,6 +43,13 @@ public sealed class GatewayOptions
     public int MaximumEventStreams { get; set; } = 10_000;
 
     /// <summary>
+    /// Gets or sets the maximum number of requests per hour of one device at this gateway, at least 100. Further requests get 429. The default is 500,000:
+    /// five for each item in the first sync of a full account.
+    /// </summary>
+    [Range(100, int.MaxValue)]
+    public int MaximumDeviceRequestsPerHour { get; set; } = 500_000;
+
+    /// <summary>
     /// Gets or sets how long a verified password is cached, and therefore how long a revoked password keeps working, from 0 to 60 s.
     /// The default is 0: the grain checks every request, so a revocation applies to the next request.
     /// </summary>

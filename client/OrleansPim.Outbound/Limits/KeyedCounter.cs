@@ -40,6 +40,24 @@ internal sealed class KeyedCounter<TKey>(TimeSpan window, int capacity, TimeProv
         }
     }
 
+    /// <summary>Returns the time until the key's window ends; zero without a window.</summary>
+    public TimeSpan RemainingWindowOf(TKey key)
+    {
+        lock (_lock)
+            return _entries.TryGetValue(key, out var entry) && time.GetElapsedTime(entry.Since) is var age && age < window ? window - age : TimeSpan.Zero;
+    }
+
+    /// <summary>Ends all windows, and returns their counts.</summary>
+    public (TKey Key, long Count)[] Drain()
+    {
+        lock (_lock)
+        {
+            var counts = _entries.Select(entry => (entry.Key, entry.Value.Count)).ToArray();
+            _entries.Clear();
+            return counts;
+        }
+    }
+
     /// <summary>Ends the key's window.</summary>
     public void Reset(TKey key)
     {

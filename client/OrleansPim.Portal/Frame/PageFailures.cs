@@ -68,7 +68,10 @@ internal sealed class PageFailures(FailureAnswer failures)
 
         // The page cannot offer to repeat a form that was not read.
         var canRepeat = guest.Form.Count > 0 || !HttpMethods.IsPost(guest.Http.Request.Method);
-        return guest.Show<TroublePage>(new Trouble("trouble.busy", canRepeat) { Limit = guest.Words["limit.reached", limit] }, refusal.Status);
+        var trouble = limit == GatewayLimits.SuspensionName
+            ? new Trouble("trouble.suspended", canRepeat)
+            : new Trouble("trouble.busy", canRepeat) { Limit = guest.Words["limit.reached", limit] };
+        return guest.Show<TroublePage>(trouble, refusal.Status);
     }
 
     private IResult Postpone(Guest guest, Exception exception)

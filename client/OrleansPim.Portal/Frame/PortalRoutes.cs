@@ -15,7 +15,7 @@ internal interface IPortalArea
 /// <summary>Takes every request for a page: where it comes from, who asks, and what is shown if it fails.</summary>
 internal sealed class PortalRoutes(
     IEndpointRouteBuilder endpoints, PageSupplies supplies, SignInGate gate, Sessions sessions, PimClient client, ShownFeeds feeds, PageFailures failures,
-    RequestInstruments instruments)
+    RequestInstruments instruments, DeviceTraffic traffic)
 {
     private static readonly RouteLimits OpenForm = new(Guest.MaximumOpenFormLength);
 
@@ -57,6 +57,7 @@ internal sealed class PortalRoutes(
 
     private async Task<IResult> WithSharedAsync(Visit visit, Func<Visit, Task<IResult>> answer)
     {
+        traffic.Admit(visit.Subscriber.Id, visit.DeviceInfo.Id);
         RequestBudget.Of(visit.Http).SignIn(visit.Subscriber.Id);
         await visit.FindSharedAsync(client.Shares(visit.Subscriber.Id));
         visit.Outside = await feeds.FindAsync(visit);

@@ -111,7 +111,7 @@ internal sealed class SettingsEndpoints(
                     ? await ShowAsync(visit, ProfileForm.Of(visit.Info.Profile), [])
                     : guest.Trouble(StatusCodes.Status401Unauthorized, "settings.basic");
         }
-        catch (HttpRefusal exception) when (exception.Status == StatusCodes.Status429TooManyRequests)
+        catch (HttpRefusal exception) when (exception is { Status: StatusCodes.Status429TooManyRequests, Limit: null })
         {
             return guest.Trouble(exception.Status, "settings.basic");
         }

@@ -75,7 +75,7 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
         {
             who = await authenticator.CheckAsync(guest.Http, new BasicCredentials(form.User, password));
         }
-        catch (HttpRefusal exception) when (exception.Status == StatusCodes.Status429TooManyRequests)
+        catch (HttpRefusal exception) when (exception is { Status: StatusCodes.Status429TooManyRequests, Limit: null })
         {
             return guest.Show<SignInPage>(form with { Error = guest.Words["sign-in.paused"] }, exception.Status);
         }

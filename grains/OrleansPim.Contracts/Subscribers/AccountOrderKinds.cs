@@ -32,4 +32,16 @@ public static class AccountOrderKinds
 
     /// <summary>The deleted account was restored.</summary>
     public const string ReturnAccount = "return-account";
+
+    /// <summary>The account was suspended.</summary>
+    public const string Suspend = "suspend";
+
+    /// <summary>A device was suspended.</summary>
+    public const string SuspendDevice = "suspend-device";
+
+    /// <summary>The account's suspension was ended.</summary>
+    public const string Resume = "resume";
+
+    /// <summary>A device's suspension was ended.</summary>
+    public const string ResumeDevice = "resume-device";
 }

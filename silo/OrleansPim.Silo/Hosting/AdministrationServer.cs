@@ -176,6 +176,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         administration.MapImpact();
         administration.MapReleases();
         administration.MapMassDeletions();
+        administration.MapTraffic();
         administration.MapProcesses();
         administration.MapMail();
         if (HoldsLedgers)

@@ -39,7 +39,7 @@ internal static class GatewayHosting
     {
         if (string.IsNullOrEmpty(gateway.SyncTokenKey))
             gateway.SyncTokenKey = SecretFile.ReadOrCreate(NodeFiles.SyncTokenKey(settings.Node));
-    }).AddPimPortal().AddPimHeicThumbnails(typeof(GatewayHosting).Assembly);
+    }).AddPimPortal().AddPimHeicThumbnails(typeof(GatewayHosting).Assembly).AddPeriodicJob<TrafficJob>();
 
     /// <summary>Adds a gateway that knows no regions. It listens before it has found a silo, and says 503 until then.</summary>
     public static void AddGatewayAlone(this WebApplicationBuilder builder, NodeSettings settings)

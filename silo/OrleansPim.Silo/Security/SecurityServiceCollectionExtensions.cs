@@ -19,6 +19,7 @@ internal static class SecurityServiceCollectionExtensions
         services.AddSingleton<OperatorGate>();
         services.AddSingleton<SingleSignOn>();
         services.AddSingleton<ApprovalStore>();
+        services.AddSingleton<SuspensionStore>();
 
         // A process that is told all its secrets may have no folder.
         var folder = Directory.Exists(node.DataPath) ? node.DataPath : null;
@@ -40,6 +41,6 @@ internal static class SecurityServiceCollectionExtensions
 
     /// <summary>Passes on the services that the admin API needs.</summary>
     public static void ShareSecurity(this SharedServices shared) => shared
-        .Share<BearerToken>().Share<OperatorStore>().Share<ApprovalStore>().Share<ListedSubscribers>()
+        .Share<BearerToken>().Share<OperatorStore>().Share<ApprovalStore>().Share<ListedSubscribers>().Share<SuspensionStore>()
         .Share<AuditLog>().Share<AuditLogMemory>().Share<AdminActions>().Share<LastUseNote>().Share<AccountLimit>();
 }

@@ -113,7 +113,7 @@ internal sealed partial class VaultKeeper(
         async writer =>
         {
             if (await writer.AcceptAsync(new LedgerId(subscriber.Value), reason, cancellationToken))
-                LogAccepted(subscriber, reason);
+                LogAccepted(new LedgerId(subscriber.Value), reason);
             _state = _state.WithForks(writer);
             return true;
         },
@@ -383,5 +383,5 @@ internal sealed partial class VaultKeeper(
 
     [LoggerMessage(5308, LogLevel.Warning, "An operator accepted the regions' history of subscriber {Subscriber}, although it contradicts the vault. "
         + "The vault keeps both. Reason: {Reason}")]
-    private partial void LogAccepted(SubscriberId subscriber, string reason);
+    private partial void LogAccepted(LedgerId subscriber, string reason);
 }

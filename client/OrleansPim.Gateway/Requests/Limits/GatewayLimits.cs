@@ -17,6 +17,9 @@ internal sealed class GatewayLimits
     /// <summary>The limit on anonymous connections with the smallest heap. Half of it is enough for a thousand phones behind one NAT address.</summary>
     public const int FewestAnonymousConnections = 2_048;
 
+    /// <summary>The name of the limit that refuses a suspended device or subscriber.</summary>
+    public const string SuspensionName = "suspension";
+
     /// <summary>Bounds the search for a connection to close.</summary>
     private const int MostAnonymousConnections = 16_384;
 
@@ -70,10 +73,23 @@ internal sealed class GatewayLimits
     /// <summary>The open connections, if the host limits them.</summary>
     public ConnectionTable Connections { get; }
 
+    /// <summary>The rate limit of <see cref="DeviceTraffic"/>.</summary>
+    public RefusalCounter DeviceRequests { get; } = new("device_requests");
+
+    /// <summary>The suspensions of <see cref="DeviceTraffic"/>.</summary>
+    public RefusalCounter Suspensions { get; } = new(SuspensionName);
+
     private static IEnumerable<Measurement<long>> Read(string name, OutcomeCounter<Exceeded> refusals) =>
         refusals.Read("exceeded").Select(series => new Measurement<long>(series.Value, new("limit", name), series.Tags[0]));
 
     private IEnumerable<Measurement<long>> ReadRefusals() =>
         new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Imports, TemporaryFiles, Thumbnails }
-            .SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions));
+            .SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions))
+            .Concat(new[] { DeviceRequests, Suspensions }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
+}
+
+/// <summary>The name and the refusals of a limit that is not a <see cref="SharedLimit"/>.</summary>
+internal sealed record RefusalCounter(string Name)
+{
+    public OutcomeCounter<Exceeded> Refusals { get; } = new();
 }

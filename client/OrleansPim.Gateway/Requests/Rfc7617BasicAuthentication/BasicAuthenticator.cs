@@ -1,18 +1,16 @@
-using System.Buffers.Binary;
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
-using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 
 /// <summary>Finds out who makes a request.</summary>
 internal sealed partial class BasicAuthenticator(
-    PimClient client, AuthenticationCache cache, DenialThrottle throttle, OverloadThrottle overload, PendingRollbacks rollbacks,
+    PimClient client, AuthenticationCache cache, DenialThrottle throttle, OverloadThrottle overload, PendingRollbacks rollbacks, DeviceTraffic traffic,
     IOptions<GatewayOptions> options, ILogger<BasicAuthenticator> logger)
 {
     private const string ChallengeText = "Basic realm=\"OrleansPim\", charset=\"UTF-8\"";
@@ -20,7 +18,7 @@ internal sealed partial class BasicAuthenticator(
     /// <summary>Checks the request's app password.</summary>
     /// <returns>Who it is; <see langword="null"/> when denied, with the challenge already in the answer's headers.</returns>
     /// <exception cref="PimException">The subscriber's state cannot be read now: never taken for a wrong password.</exception>
-    /// <exception cref="HttpRefusal">Too many denials.</exception>
+    /// <exception cref="HttpRefusal">Too many denials, or <see cref="DeviceTraffic"/> refuses the device.</exception>
     public async ValueTask<AuthenticatedDevice?> AuthenticateAsync(HttpContext http)
     {
         string? header = http.Request.Headers.Authorization;
@@ -31,7 +29,11 @@ internal sealed partial class BasicAuthenticator(
             return Deny(http, "a credential that is too long");
         var fingerprint = CredentialFingerprint.Of(header);
         if (cache.Find(fingerprint) is { } known)
+        {
+            traffic.Admit(known.Subscriber, known.Device);
             return known;
+        }
+
         if (!BasicCredentials.TryParse(header, out var credentials))
             return Deny(http, "a malformed credential");
         return await ConfirmAsync(http, credentials, fingerprint) ?? Challenge(http);
@@ -60,7 +62,14 @@ internal sealed partial class BasicAuthenticator(
         if (!SubscriberId.TryParse(user, out var subscriber))
             return Refuse(http, "an invalid user name");
         var address = http.Connection.RemoteIpAddress ?? IPAddress.None;
-        if (!cache.WasRight(fingerprint) && !throttle.TryEnter(address, user))
+
+        // A known device is refused before the grain call, so that a looping phone costs the silos nothing.
+        var former = cache.FindFormer(fingerprint);
+        if (former is not null)
+        {
+            traffic.Admit(former.Subscriber, former.Device);
+        }
+        else if (!throttle.TryEnter(address, user))
         {
             LogDenied(address, "too many failed attempts");
             http.Response.Headers.RetryAfter = ((long)options.Value.DenialWindow.TotalSeconds).ToString(CultureInfo.InvariantCulture);
@@ -83,6 +92,8 @@ internal sealed partial class BasicAuthenticator(
             rollbacks.Add(subscriber);
         var authenticated = new AuthenticatedDevice(subscriber, device, result.Stamp);
         cache.Add(fingerprint, authenticated);
+        if (former is null)
+            traffic.Admit(subscriber, device);
         return authenticated;
     }
 
@@ -159,78 +170,4 @@ internal sealed record BasicCredentials(string User, string Password)
 
     /// <summary>Without the password, so that no log shows it.</summary>
     public override string ToString() => $"BasicCredentials {{ User = {User} }}";
-}
-
-/// <summary>Stands for an authorization header in memory, which so never holds the password.</summary>
-/// <param name="High">The first half of a keyed hash.</param>
-/// <param name="Low">The second half.</param>
-internal readonly record struct CredentialFingerprint(ulong High, ulong Low)
-{
-    /// <summary>Random for each process, so that a memory dump of one says nothing about another.</summary>
-    private static readonly byte[] Key = RandomNumberGenerator.GetBytes(HMACSHA256.HashSizeInBytes);
-
-    public static CredentialFingerprint Of(string header)
-    {
-        Span<byte> text = stackalloc byte[BasicCredentials.MaximumLength * 3];
-        Span<byte> hash = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(Key, text[..Encoding.UTF8.GetBytes(header, text)], hash);
-        return new(BinaryPrimitives.ReadUInt64LittleEndian(hash), BinaryPrimitives.ReadUInt64LittleEndian(hash[8..]));
-    }
-}
-
-/// <summary>Remembers which credentials were right: so that guessing locks out nobody, and for a while without asking the grain, if that is wanted.</summary>
-/// <remarks>
-/// Thread-safe. Only successes are remembered. A revoked password can therefore read for at most
-/// <see cref="GatewayOptions.AuthenticationCacheDuration"/> more.
-/// </remarks>
-internal sealed class AuthenticationCache(IOptions<GatewayOptions> options, TimeProvider time)
-{
-    /// <summary>The most credentials remembered at once, however large the budget is.</summary>
-    public const int MaximumEntries = 65_536;
-
-    private static readonly TimeSpan ActiveTime = TimeSpan.FromSeconds(3);
-
-    private readonly ConcurrentDictionary<CredentialFingerprint, Entry> _entries = new();
-    private readonly Lock _makingRoom = new();
-    private readonly int _capacity = (int)Math.Clamp(CacheBudget.Of(options.Value).Credentials / CacheBudget.EntryOverhead, 4, MaximumEntries);
-    private readonly TimeSpan _duration = options.Value.AuthenticationCacheDuration;
-
-    /// <summary>Who these credentials belong to, if that was confirmed recently.</summary>
-    public AuthenticatedDevice? Find(CredentialFingerprint fingerprint) =>
-        _entries.TryGetValue(fingerprint, out var entry) && IsFresh(entry) ? entry.Device : null;
-
-    /// <summary>Whether these credentials were right once, however long ago that was.</summary>
-    public bool WasRight(CredentialFingerprint fingerprint) => _entries.ContainsKey(fingerprint);
-
-    /// <summary>Whether these credentials were confirmed so recently that their device is still in the middle of a sync.</summary>
-    public bool IsActive(CredentialFingerprint fingerprint) =>
-        _entries.TryGetValue(fingerprint, out var entry) && time.GetElapsedTime(entry.ConfirmedAt) < ActiveTime;
-
-    /// <summary>Notes that the grain confirmed the credentials just now.</summary>
-    public void Add(CredentialFingerprint fingerprint, AuthenticatedDevice device)
-    {
-        // Counting takes all locks of the dictionary, so it is done for new entries only.
-        if (!_entries.ContainsKey(fingerprint) && _entries.Count >= _capacity)
-            MakeRoom();
-        _entries[fingerprint] = new Entry(device, time.GetTimestamp());
-    }
-
-    /// <summary>Notes that the grain denied the credentials.</summary>
-    public void Remove(CredentialFingerprint fingerprint) => _entries.TryRemove(fingerprint, out _);
-
-    private bool IsFresh(Entry entry) => time.GetElapsedTime(entry.ConfirmedAt) < _duration;
-
-    // Forgets who was not seen for longest, and many of them, so that it is seldom done.
-    private void MakeRoom()
-    {
-        lock (_makingRoom)
-        {
-            if (_entries.Count < _capacity)
-                return;
-            foreach (var (fingerprint, _) in _entries.ToArray().OrderBy(pair => pair.Value.ConfirmedAt).Take(_capacity / 4))
-                _entries.TryRemove(fingerprint, out _);
-        }
-    }
-
-    private readonly record struct Entry(AuthenticatedDevice Device, long ConfirmedAt);
 }

@@ -3,14 +3,15 @@ using OrleansPim.Replication;
 
 namespace OrleansPim.Silo.Monitoring.Traces;
 
-/// <summary>Replaces subscriber ids by their <see cref="LogAlias"/> in the messages of Orleans, which names grains in warnings such as that of a slow turn.</summary>
-/// <remarks>Those messages lose their separate fields, which repeat the id. Thread-safe.</remarks>
+/// <summary>Replaces subscriber ids by their <see cref="LogAlias"/> where Orleans names a grain, as in its warning about a slow turn.</summary>
+/// <remarks>
+/// Thread-safe. It covers all categories, because any code may log an exception of Orleans. A changed message loses its separate fields, which repeat the id.
+/// </remarks>
 internal sealed partial class AliasingLoggerFactory(LoggerFactory inner) : ILoggerFactory
 {
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
-    public ILogger CreateLogger(string categoryName) =>
-        categoryName.StartsWith("Orleans.", StringComparison.Ordinal) ? new AliasingLogger(inner.CreateLogger(categoryName)) : inner.CreateLogger(categoryName);
+    public ILogger CreateLogger(string categoryName) => new AliasingLogger(inner.CreateLogger(categoryName));
 
     public void Dispose()
     {

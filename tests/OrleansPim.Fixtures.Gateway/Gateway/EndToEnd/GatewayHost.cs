@@ -16,6 +16,7 @@ using OrleansPim.Gateway.Outbound;
 using OrleansPim.Grains.Hosting;
 using OrleansPim.Portal;
 using OrleansPim.Replication.Stores;
+using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Phones;
@@ -70,7 +71,7 @@ public sealed class GatewayHost : IAsyncLifetime
         builder.Services.AddSingleton<IMeterFactory>(Meters);
         builder.Services.AddSingleton(Cluster.Regions);
         builder.Services.AddDocuments();
-        builder.Services.AddSingleton<AccountAuditLog>();
+        builder.Services.AddSingleton<AccountAuditLog>().AddSingleton<SuspensionStore>();
         builder.Services.AddPimGateway(gateway =>
         {
             gateway.SyncTokenKey = Convert.ToBase64String(new byte[32]);

@@ -23,7 +23,7 @@ public sealed class AuthenticationCacheTests
         Assert.Equal(_device, cache.Find(fingerprint));
         _time.Advance(TimeSpan.FromSeconds(0.2));
         Assert.Null(cache.Find(fingerprint));
-        Assert.True(cache.WasRight(fingerprint));
+        Assert.NotNull(cache.FindFormer(fingerprint));
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class AuthenticationCacheTests
         cache.Remove(fingerprint);
 
         Assert.Null(cache.Find(fingerprint));
-        Assert.False(cache.WasRight(fingerprint));
+        Assert.Null(cache.FindFormer(fingerprint));
     }
 
     [Fact]
@@ -48,9 +48,9 @@ public sealed class AuthenticationCacheTests
             _time.Advance(TimeSpan.FromSeconds(1));
         }
 
-        Assert.False(cache.WasRight(new CredentialFingerprint(0, 0)));
-        Assert.True(cache.WasRight(new CredentialFingerprint(AuthenticationCache.MaximumEntries / 2, 0)));
-        Assert.True(cache.WasRight(new CredentialFingerprint(AuthenticationCache.MaximumEntries, 0)));
+        Assert.Null(cache.FindFormer(new CredentialFingerprint(0, 0)));
+        Assert.NotNull(cache.FindFormer(new CredentialFingerprint(AuthenticationCache.MaximumEntries / 2, 0)));
+        Assert.NotNull(cache.FindFormer(new CredentialFingerprint(AuthenticationCache.MaximumEntries, 0)));
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class AuthenticationCacheTests
         fingerprints.ForEach(fingerprint => cache.Add(fingerprint, _device));
 
         var budget = CacheBudget.Of(options).Credentials;
-        Assert.InRange(fingerprints.Count(cache.WasRight) * CacheBudget.EntryOverhead, budget / 2, budget);
+        Assert.InRange(fingerprints.Count(one => cache.FindFormer(one) is not null) * CacheBudget.EntryOverhead, budget / 2, budget);
     }
 
     private AuthenticationCache NewCache() => new(Options.Create(new GatewayOptions { AuthenticationCacheDuration = TimeSpan.FromSeconds(5) }), _time);

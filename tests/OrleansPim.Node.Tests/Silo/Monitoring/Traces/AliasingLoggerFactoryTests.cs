@@ -18,6 +18,20 @@ public sealed class AliasingLoggerFactoryTests
             .Select(type => type.Name[..^nameof(Grain).Length].ToLowerInvariant()),
     ];
 
+    [Theory, InlineData("OrleansPim.Gateway.Requests.FailureAnswer"), InlineData("Microsoft.AspNetCore.Server.Kestrel")]
+    public void An_exception_of_Orleans_has_the_alias_in_any_category(string category)
+    {
+        var log = new GatewayLog(category);
+        using var inner = new LoggerFactory([log]);
+        using var factory = new AliasingLoggerFactory(inner);
+        var failure = new InvalidOperationException("The call failed.", new TimeoutException($"No response from subscriber/{Id}"));
+
+        factory.CreateLogger(category).Log(LogLevel.Error, default, "A request failed.", failure, (text, _) => text);
+
+        Assert.DoesNotContain("zaphod", Assert.Single(log.Lines), StringComparison.Ordinal);
+        Assert.Contains($"No response from subscriber/{LogAlias.Of(Id)}", log.Lines.Single(), StringComparison.Ordinal);
+    }
+
     [Theory, MemberData(nameof(GrainTypes))]
     public void A_warning_of_Orleans_has_the_alias_in_place_of_the_id(string type)
     {

@@ -1,0 +1,45 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Gateway;
+using OrleansPim.Silo.Security;
+using OrleansPim.Silo.Subscribers.Traffic;
+using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Gateway.EndToEnd;
+
+namespace OrleansPim.Tests.Portal;
+
+/// <summary>Goal: a suspension reaches every gateway and every kind of client. Method: two gateways of one cluster, and a change of the stored list.</summary>
+public sealed class SuspensionTests
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Suspension_reaches_all_gateways_and_the_portal_and_outlasts_a_lost_quorum()
+    {
+        await using var first = new GatewayHost();
+        await first.InitializeAsync();
+        await using var second = new GatewayHost { First = first, Cluster = first.Cluster };
+        await second.InitializeAsync();
+        var (ann, bob) = (await first.NewPhoneAsync("ann"), await first.NewPhoneAsync("bob"));
+        using var browser = await second.SignInAsync(ann);
+        var grain = first.Services.GetRequiredService<IGrainFactory>().GetGrain<ITrafficAdministrationGrain>(0);
+
+        await first.Services.GetRequiredService<SuspensionStore>().AddAsync(SubscriberId.Parse("ann"), device: null, "olga", Stop);
+        await grain.ReloadAsync(Stop);
+        await Task.WhenAll(ExchangeAsync(first), ExchangeAsync(second));
+
+        Assert.Equal((429, 429), (await PollAsync(ann), await PollAsync(ann.At(second.Address))));
+        Assert.Contains("Access is paused", (await browser.GetAsync("/contacts")).Text, StringComparison.Ordinal);
+        Assert.Equal((207, 401), (await PollAsync(bob), await PollAsync(ann.With("wrong"))));
+        first.Cluster.Lose(0);
+        first.Cluster.Lose(1);
+        await Assert.ThrowsAnyAsync<PimException>(() => grain.ReloadAsync(Stop));
+        await Assert.ThrowsAnyAsync<PimException>(() => ExchangeAsync(first));
+        Assert.Equal(429, await PollAsync(ann));
+    }
+
+    private static Task ExchangeAsync(GatewayHost host) => host.Services.GetRequiredService<TrafficExchange>().RunAsync(Stop);
+
+    private static async Task<int> PollAsync(Phone phone) => (await phone.SyncAsync(phone.Contacts, string.Empty)).Code;
+}
