@@ -9,14 +9,11 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
 {
     private const int ReportedFailures = 5;
 
-    /// <summary>For so many seeds, one run of background work is added.</summary>
-    private const int SeedsPerBackgroundRun = 100;
-
-    /// <summary>For so many seeds, one run of backups and a restore is added.</summary>
-    private const int SeedsPerBackupRun = 50;
-
-    /// <summary>For so many seeds, one rebuild beside a busy subscriber is added.</summary>
-    private const int SeedsPerBusyRebuild = 200;
+    /// <summary>The first seed of each kind of added run, and for how many ordinary seeds one such run is added.</summary>
+    private static readonly (ulong FirstSeed, int Interval)[] AddedRuns =
+    [
+        (BackgroundScenario.FirstSeed, 100), (BusyRebuildScenario.FirstSeed, 200), (BusyGarbageScenario.FirstSeed, 200), (BackupScenario.FirstSeed, 50),
+    ];
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
     private readonly Lock _gate = new();
@@ -30,11 +27,14 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     // A range that starts among the added runs plays only that kind.
     private bool IsOfOneKind => settings.FirstSeed >= BackgroundScenario.FirstSeed;
 
-    private int BackgroundRuns => IsOfOneKind ? 0 : settings.Seeds / SeedsPerBackgroundRun;
+    // The distance of each run's seed from the first seed.
+    private ulong[] Offsets { get; } =
+    [
+        .. AddedRuns.Where(_ => settings.FirstSeed < BackgroundScenario.FirstSeed).Prepend((FirstSeed: 0UL, Interval: 1))
+            .SelectMany(kind => Enumerable.Range(0, settings.Seeds / kind.Interval).Select(index => kind.FirstSeed + (ulong)index)),
+    ];
 
-    private int BusyRebuilds => IsOfOneKind ? 0 : settings.Seeds / SeedsPerBusyRebuild;
-
-    private int Runs => settings.Seeds + BackgroundRuns + BusyRebuilds + (IsOfOneKind ? 0 : settings.Seeds / SeedsPerBackupRun);
+    private int Runs => Offsets.Length;
 
     /// <summary>Runs all seeds.</summary>
     /// <returns>How many passed and how many failed.</returns>
@@ -63,14 +63,7 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     private void Work()
     {
         while (Interlocked.Increment(ref _next) is var index && index < Runs)
-        {
-            var added = index - settings.Seeds;
-            var offset = added < 0 ? (ulong)index
-                : added < BackgroundRuns ? BackgroundScenario.FirstSeed + (ulong)added
-                : added < BackgroundRuns + BusyRebuilds ? BusyRebuildScenario.FirstSeed + (ulong)(added - BackgroundRuns)
-                : BackupScenario.FirstSeed + (ulong)(added - BackgroundRuns - BusyRebuilds);
-            Take(SeedResult.Run(settings.FirstSeed + offset, isTraced: false, settings.Limits));
-        }
+            Take(SeedResult.Run(settings.FirstSeed + Offsets[index], isTraced: false, settings.Limits));
     }
 
     private void Take(SeedResult result)

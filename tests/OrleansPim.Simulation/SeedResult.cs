@@ -23,13 +23,16 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// <summary>Runs one seed: every fourth is a directed scenario, five of sixteen are of subscribers and one of a share, the others of registers.</summary>
     /// <remarks>
     /// From <see cref="BackgroundScenario.FirstSeed"/> on, seeds alternate between the scrub and the garbage collection. From
-    /// <see cref="BusyRebuildScenario.FirstSeed"/> on, they rebuild a region beside a busy subscriber. From
+    /// <see cref="BusyRebuildScenario.FirstSeed"/> on, they rebuild a region beside a busy subscriber, and from
+    /// <see cref="BusyGarbageScenario.FirstSeed"/> on, they collect its garbage. From
     /// <see cref="BackupScenario.FirstSeed"/> on, they play backups and a full restore.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
         if (seed >= BackupScenario.FirstSeed)
             return Run(seed, new BackupScenario(seed, isTraced));
+        if (seed >= BusyGarbageScenario.FirstSeed)
+            return Run(seed, new BusyGarbageScenario(seed, isTraced));
         if (seed >= BusyRebuildScenario.FirstSeed)
             return Run(seed, new BusyRebuildScenario(seed, isTraced));
         if (seed >= BackgroundScenario.FirstSeed)

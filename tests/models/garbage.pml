@@ -5,6 +5,9 @@
  * the token that its collector saw, and may land at any time. WRITES writers name the blob and give it up again, ATTEMPTS times each;
  * a writer that sleeps in between is a zombie. One collector makes ATTEMPTS_1 rounds.
  *
+ * The collector keeps its listing while writers commit. With RIVAL a second collector has listed no copy of the condemned blob, just before
+ * it was uploaded again, and may try to lift the condemnation at any time.
+ *
  * With UPKEEP the blob is a chunk that two snapshots share. The writer may upload it while the head still names it, then commit a head of
  * its own that gives up the older snapshot, and only then name the blob again by a commit without an entry.
  *
@@ -19,6 +22,7 @@ byte tokens[STORES];    /* the newest token of each store: a deletion is for one
 byte version;           /* of the head */
 bool named;             /* what the head says */
 bool condemned;
+byte condemnations;
 byte doomed[SLOTS];     /* tokens of deletions on their way; slot i is for store i % STORES */
 bool landed;
 hidden byte slot_of;
@@ -140,6 +144,26 @@ again:
     od
 }
 
+inline lift() {
+    atomic {
+#ifdef WRONG_STALE_LISTING
+        seen = condemnations;
+#endif
+        if
+        :: is_gone && condemned && condemnations == seen -> version++; condemnations++; condemned = false
+        :: else
+        fi
+    }
+}
+
+#ifdef RIVAL
+proctype rival() {
+    byte seen;
+    bool is_gone = true;
+    lift()
+}
+#endif
+
 proctype collector() {
     byte seen, store, round;
     byte listed[STORES];
@@ -147,10 +171,6 @@ proctype collector() {
     do
     :: round == ATTEMPTS_1 -> break
     :: round < ATTEMPTS_1 ->
-        atomic {
-            seen = version;
-            if :: named -> goto next :: else fi
-        };
 #ifndef WRONG_LIST_AFTER
         store = 0;
         do
@@ -158,9 +178,10 @@ proctype collector() {
         :: store < STORES -> listed[store] = copy[store]; store++
         od;
 #endif
+        /* It reads the newest head and commits directly after it. An attempt that a writer overtakes changes nothing, and is left out. */
         atomic {
             if
-            :: version == seen -> version++; seen++; condemned = true
+            :: !named -> version++; condemnations++; seen = condemnations; condemned = true
             :: else -> goto next
             fi
         };
@@ -193,12 +214,7 @@ proctype collector() {
         :: store < STORES -> is_gone = is_gone && copy[store] == 0; store++
         od;
 #endif
-        atomic {
-            if
-            :: is_gone && version == seen -> version++; condemned = false
-            :: else
-            fi
-        };
+        lift();
 next:
         atomic {
             round++;
@@ -236,6 +252,10 @@ end:
 init {
     byte count;
     atomic {
+#ifdef RIVAL
+        condemned = true;
+        run rival();
+#endif
         fresh(0);
         fresh(1);
         fresh(2);

@@ -29,7 +29,7 @@ namespace OrleansPim.Grains.Subscribers;
 /// full name is the logger category that operators configure.
 /// </remarks>
 [Reentrant, PreferLocalPlacement]
-internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomingGrainCallFilter, IGrainMigrationParticipant, IAsyncDisposable
+internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausableWriter, IIncomingGrainCallFilter, IGrainMigrationParticipant, IAsyncDisposable
 {
     /// <summary>How long a deactivation waits for the slowest region.</summary>
     public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
@@ -147,6 +147,13 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IIncomi
         if (GrainContext is not null)
             DeactivateOnIdle();
         return true;
+    }
+
+    /// <inheritdoc/>
+    public Task PauseAsync(TimeSpan duration, CancellationToken cancellationToken)
+    {
+        _ledger.Loader.Current?.Pause(duration);
+        return Task.CompletedTask;
     }
 
     /// <inheritdoc/>

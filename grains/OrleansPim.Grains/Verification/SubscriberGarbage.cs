@@ -10,7 +10,7 @@ using OrleansPim.Replication.Verification;
 
 namespace OrleansPim.Grains.Verification;
 
-/// <summary>Determines which blobs of one subscriber are live, and has the <see cref="GarbageCollector"/> delete the others.</summary>
+/// <summary>Determines which blobs of one subscriber are live, and has the <see cref="GarbageCollector{TState}"/> delete the others.</summary>
 /// <remarks>
 /// <para>The live set makes every state in the retention window restorable. A blob is live in three cases:</para>
 /// <list type="number">
@@ -20,7 +20,7 @@ namespace OrleansPim.Grains.Verification;
 /// </list>
 /// <para>
 /// An incomplete live set would delete data, so any doubt stops the collection (<see cref="FindLiveAsync"/>). A blob that a writer has uploaded but not yet
-/// referenced looks like garbage. <see cref="GarbageCollector"/> proves that deleting it loses no acknowledged change.
+/// referenced looks like garbage. <see cref="GarbageCollector{TState}"/> proves that deleting it loses no acknowledged change.
 /// </para>
 /// </remarks>
 internal sealed class SubscriberGarbage(LedgerSettings settings)
@@ -71,16 +71,25 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <param name="cancellationToken">Stops the collection between two steps.</param>
     /// <exception cref="InvalidException">No such subscriber was ever provisioned.</exception>
     /// <exception cref="UnavailableException">The history cannot be read to its end, or a region cannot be listed, so the garbage is unknown.</exception>
-    /// <exception cref="ConflictException">The subscriber's grain committed first; try again.</exception>
+    /// <exception cref="ConflictException">Other writers won every race, or replaced the history; try again.</exception>
     public async Task<CollectedGarbage> CollectAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
     {
         try
         {
-            // The collector fences the subscriber's grain, so it runs only if there is work.
-            var history = NewHistory();
+            // The collector reads the whole history again, so it runs only if there is work.
+            var (history, collector) = (NewHistory(), NewCollector(id));
             var hasWork = await HasWorkAsync(id, seen, history, cancellationToken);
             var isTruncated = await TruncateAsync(id, history, cancellationToken);
-            var collected = isTruncated || hasWork ? await RunCollectorAsync(id, seen, grace, cancellationToken) : new CollectedGarbage();
+            var collected = new CollectedGarbage();
+            if (!isTruncated && history is { NeedsTruncation: true })
+            {
+                // A steady writer leaves garbage for every run. If that were condemned first, the list would never be empty, and the history never truncated.
+                collected = await collector.DrainAsync(LiveOf(id, seen), grace, cancellationToken) ?? throw Unknown();
+                hasWork = isTruncated = await TruncateAsync(id, history, cancellationToken);
+            }
+
+            if (isTruncated || hasWork)
+                collected = await collector.RunAsync(LiveOf(id, seen), grace, cancellationToken) ?? throw Unknown();
             collected.IsTruncationPending = !isTruncated && history is { NeedsTruncation: true };
             collected.IsNearLimit = history is { IsNearLimit: true };
             if (IsInFuture(history?.DeletedAt))
@@ -107,7 +116,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     {
         try
         {
-            return await RunCollectorAsync(id, seen, grace, cancellationToken);
+            return await NewCollector(id).RunAsync(LiveOf(id, seen), grace, cancellationToken) ?? throw Unknown();
         }
         catch (ReplicationException exception)
         {
@@ -137,11 +146,9 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     private HistoryLength? NewHistory() =>
         HistoryLimit is { } limit ? new HistoryLength(limit) { GoneBefore = settings.Time.GetUtcNow() - Retention } : null;
 
-    private async Task<CollectedGarbage> RunCollectorAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
-    {
-        var collector = new GarbageCollector(settings, new LedgerId(id.Value));
-        return await collector.RunAsync(token => FindLiveAsync(id, seen, null, token), grace, cancellationToken) ?? throw Unknown();
-    }
+    private GarbageCollector<SubscriberState> NewCollector(SubscriberId id) => new(settings, new LedgerId(id.Value));
+
+    private Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> LiveOf(SubscriberId id, long seen) => token => FindLiveAsync(id, seen, null, token);
 
     private async Task<bool> TruncateAtGapAsync(SubscriberId id, CancellationToken cancellationToken)
     {

@@ -35,10 +35,13 @@ namespace OrleansPim.Replication.Garbage;
 /// <para><b>Rules.</b> This class keeps G1 and G2; writers keep G3 and G4.</para>
 /// <list type="bullet">
 /// <item>
-/// G1. List, condemn, delete, in this order. The collector reads head H, lists all regions with versions, and commits a condemnation directly after H.
-/// Only then does it delete, and only the listed versions of blobs that the condemnation contains and that H does not reference.
+/// G1. List, condemn, delete, in this order. The collector lists all regions with versions, and then commits a condemnation directly after a head H.
+/// Only then does it delete, and only the listed versions of blobs that the condemnation contains and that H does not reference. Writers may commit
+/// between the listing and H.
 /// </item>
-/// <item>G2. The collector takes a blob off the list only if that listing, begun after H was read, shows no copy in any of the N regions.</item>
+/// <item>
+/// G2. The collector takes a blob off the list only if that listing shows no copy in any of the N regions, and began after the latest condemnation.
+/// </item>
 /// <item>
 /// G3. A writer that adds a reference to a condemned blob <i>renews</i> the blob after it read the latest condemnation: it overwrites a remaining copy's
 /// bytes on a quorum, which creates new versions. If no copy remains, the commit fails. The head that adds the reference also takes the blob off the list
@@ -72,8 +75,8 @@ namespace OrleansPim.Replication.Garbage;
 /// still stored.
 /// </item>
 /// <item>
-/// Case 5: a collector took b off the list, between C and W. By G2 no old version was left in any region, and by A2 none returns. That removal was itself a
-/// condemnation, so by G4 the writer of W found b on a quorum afterwards. Those copies are not old.
+/// Case 5: a collector took b off the list, between C and W. By G2 its listing began after C, when all old versions had been written, and showed none. By
+/// A2 none returns. That removal was itself a condemnation, so by G4 the writer of W found b on a quorum afterwards. Those copies are not old.
 /// </item>
 /// </list>
 /// <para>
@@ -83,6 +86,7 @@ namespace OrleansPim.Replication.Garbage;
 /// </para>
 /// <para><b>Consequences.</b></para>
 /// <list type="bullet">
+/// <item>A writer's commit invalidates no listing. The collector adds that commit's references (<see cref="ReferencedBlobs{TState}"/>) and tries again.</item>
 /// <item>
 /// A paused writer that resumes cannot commit (A1). Its late uploads, like copies that a repair, scrub or rebuild writes back, have
 /// new versions, and are garbage for a later run.
@@ -104,7 +108,8 @@ namespace OrleansPim.Replication.Garbage;
 /// <item>Clocks define the retention window. A wrong clock may cost the content of past states, but never a blob that the current state needs.</item>
 /// </list>
 /// </remarks>
-internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
+internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId id)
+    where TState : class, ILedgerState<TState>
 {
     /// <summary>The maximum number of rounds in one run. Each round lists the regions once; the remaining garbage waits for the next run.</summary>
     private const int MaximumRounds = 200;
@@ -117,82 +122,91 @@ internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
     /// <param name="findReferencedAsync">Reads the head linearizably, and returns all blobs that it references.</param>
     /// <param name="grace">How long a blob stays condemned before it is deleted.</param>
     /// <param name="cancellationToken">Stops the run between two steps.</param>
-    /// <returns>The run's totals; <see langword="null"/> if the ledger has no head.</returns>
+    /// <returns>The totals of this instance's runs; <see langword="null"/> if the ledger has no head.</returns>
     /// <exception cref="ReplicationException">The run stopped early. Everything that it had deleted was garbage.</exception>
-    public async Task<CollectedGarbage?> RunAsync(
-        Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> findReferencedAsync, TimeSpan grace, CancellationToken cancellationToken)
+    public Task<CollectedGarbage?> RunAsync(
+        Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> findReferencedAsync, TimeSpan grace, CancellationToken cancellationToken) =>
+        RunAsync(findReferencedAsync, grace, condemnsMore: true, cancellationToken);
+
+    /// <summary>Like a run, but condemns no further blob, so that the list becomes empty and the history can be truncated.</summary>
+    public Task<CollectedGarbage?> DrainAsync(
+        Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> findReferencedAsync, TimeSpan grace, CancellationToken cancellationToken) =>
+        RunAsync(findReferencedAsync, grace, condemnsMore: false, cancellationToken);
+
+    private async Task<CollectedGarbage?> RunAsync(
+        Func<CancellationToken, Task<IReadOnlySet<BlobKey>>> findReferencedAsync, TimeSpan grace, bool condemnsMore, CancellationToken cancellationToken)
     {
         var blobs = settings.NewBlobs(id);
         await using var register = settings.NewRegister(blobs.Keys.Head);
         var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
-        if (await heads.OpenAsync(forWriting: true, cancellationToken) is not { } head)
+        if (await heads.OpenAsync(forWriting: false, cancellationToken) is not { } opened)
             return null;
 
-        // One call serves all rounds. It reads either the acquired head or a later one. A later head is another writer's, so the collector's next commit fails
-        // (A1) and nothing is deleted. Otherwise the result stays valid, because a condemnation changes no reference.
-        var referenced = await findReferencedAsync(cancellationToken);
+        // The call reads the opened head or a later one. Every attempt to commit reads a head that is later still, and first adds its references.
+        var referenced = new ReferencedBlobs<TState>(blobs, await findReferencedAsync(cancellationToken));
+        var race = new HeadRace(settings, blobs, heads, opened) { OnAdvanceAsync = referenced.AdvanceAsync };
+        IReadOnlyCollection<BlobKey>? candidates = condemnsMore ? null : [];
         for (var round = 1; round <= MaximumRounds; round++)
         {
-            if (await RunRoundAsync(heads, head, referenced, grace, cancellationToken) is not { } next)
+            var listedAfter = race.Head.Condemnations;
+            var listing = await LedgerListing.ReadAsync(settings, id, cancellationToken);
+
+            // A fenced writer leaves new garbage. It waits for the next run, or this one would not end.
+            candidates ??= [.. listing.Blobs.Keys.Order()];
+            if (!await RunRoundAsync(race, new Round(listing, listedAfter, candidates, referenced, grace), cancellationToken))
                 break;
-            head = next;
         }
 
         return _result;
     }
 
-    // Runs one round of G1, with the given head as H. Returns the head that it committed, or null if the run should end.
-    private async Task<LedgerHead?> RunRoundAsync(
-        HeadRegister heads, LedgerHead head, IReadOnlySet<BlobKey> referenced, TimeSpan grace, CancellationToken cancellationToken)
+    // Runs one round of G1. Returns whether another round is needed.
+    private async Task<bool> RunRoundAsync(HeadRace race, Round round, CancellationToken cancellationToken)
     {
-        var listing = await LedgerListing.ReadAsync(settings, id, cancellationToken);
-        var stored = listing.Blobs;
+        Step step = default;
+        if (!await race.CommitAsync(head => Task.FromResult((step = Decide(head, round)).Next), cancellationToken))
+            return step.NeedsNewListing;
+        _result.Condemned += step.Added;
+        return step.Deletable is not { } deletable || await DeleteAsync(round.Listing, deletable, cancellationToken) > 0;
+    }
+
+    // Decides the condemnation that follows the given head, which is H.
+    private Step Decide(LedgerHead head, Round round)
+    {
+        // G2: the listing may lack versions that a later condemnation permits deleting.
+        if (head.Condemnations != round.ListedAfter)
+            return new Step(Next: null, NeedsNewListing: true);
 
         // G2: a blob stays on the list while any region has a copy. That includes a condemned blob that is referenced again because a clock went back and moved
         // the retention window. Such a blob is not deletable.
-        var stillStored = head.Condemned.Where(stored.ContainsKey).ToHashSet();
-        var deletable = stillStored.Where(key => !referenced.Contains(key)).ToHashSet();
+        var stillStored = head.Condemned.Where(round.Stored.ContainsKey).ToHashSet();
+        var deletable = stillStored.Where(key => !round.Referenced.Contains(key)).ToHashSet();
         _result.Waiting = deletable.Count;
         if (deletable.Count == 0)
-            return await CondemnAsync(heads, head, stillStored, stored.Keys.Where(key => !referenced.Contains(key)).Order(), cancellationToken);
+            return Condemn(head, stillStored, round.Candidates.Where(key => round.Stored.ContainsKey(key) && !round.Referenced.Contains(key)));
 
         // A clock that was ahead must not postpone the deletion, and with it truncation and erasure, until its date. So the grace starts again.
         var now = settings.Time.GetUtcNow();
         if (head.CondemnedAt > now)
-            return await CommitAsync(heads, head.Condemning(head.Condemned.Order(), now));
-        if (now - head.CondemnedAt < grace)
-            return null;
+            return new Step(head.Condemning(head.Condemned.Order(), now));
+        if (now - head.CondemnedAt < round.Grace)
+            return new Step(Next: null);
 
         // G1: the condemnation that began the grace period preceded this listing, so it authorizes no delete of the listed versions. Condemn again, without the
         // blobs that have no copy left (G2).
-        var next = await CommitAsync(heads, head.Condemning(stillStored.Order(), head.CondemnedAt));
-        return await DeleteAsync(listing, deletable, cancellationToken) > 0 ? next : null;
+        return new Step(head.Condemning(stillStored.Order(), head.CondemnedAt), Deletable: deletable);
     }
 
     // Adds new garbage to the list, and starts the grace period. Deletes nothing.
-    private async Task<LedgerHead?> CondemnAsync(
-        HeadRegister heads, LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> garbage, CancellationToken cancellationToken)
+    private Step Condemn(LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> garbage)
     {
-        cancellationToken.ThrowIfCancellationRequested();
         var condemned = stillStored.Concat(garbage.Take(CondemnedBlobs.Maximum - stillStored.Count)).ToHashSet();
         if (condemned.SetEquals(head.Condemned))
-            return null;
-
-        // The head references a blob that was classified as garbage, so the references came from a later head of another writer. Report the fencing now,
-        // because LedgerHead.Write rejects a head that references a condemned blob.
-        if (head.DirectNames().Any(condemned.Contains))
-            await heads.ConfirmAsync(cancellationToken);
+            return new Step(Next: null);
         var next = head.Condemning(condemned.Order(), settings.Time.GetUtcNow());
         if (next.CalculateLength() > LedgerHead.MaximumLength)
             throw new QuorumUnavailableException($"The head of ledger {id} has no space to list condemned blobs until its tail is folded into a segment.");
-        _result.Condemned += condemned.Count - stillStored.Count;
-        return await CommitAsync(heads, next);
-    }
-
-    private async Task<LedgerHead> CommitAsync(HeadRegister heads, LedgerHead next)
-    {
-        // False means that another writer's head is the newest. A condemnation adds no entry by which to tell whether it committed, so G1 forbids deleting.
-        return await heads.WriteAsync(next) ? next : throw new FencedException($"Garbage collection of ledger {id} was fenced by another leader.");
+        return new Step(next, Added: condemned.Count - stillStored.Count);
     }
 
     private async Task<long> DeleteAsync(LedgerListing listing, HashSet<BlobKey> deletable, CancellationToken cancellationToken)
@@ -223,4 +237,23 @@ internal sealed class GarbageCollector(LedgerSettings settings, LedgerId id)
             return new DeletionOutcome(false, $"{exception.Reason}: {exception.Message}");
         }
     }
+
+    /// <summary>What the decisions of one round depend on, besides the head.</summary>
+    /// <param name="Listing">The copies.</param>
+    /// <param name="ListedAfter">The <see cref="LedgerHead.Condemnations"/> of a head that was read before the listing began.</param>
+    /// <param name="Candidates">The blobs that this run may add to the list, in order.</param>
+    /// <param name="Referenced">The blobs that must stay.</param>
+    /// <param name="Grace">How long a blob stays condemned.</param>
+    private sealed record Round(
+        LedgerListing Listing, long ListedAfter, IReadOnlyCollection<BlobKey> Candidates, ReferencedBlobs<TState> Referenced, TimeSpan Grace)
+    {
+        public IReadOnlyDictionary<BlobKey, long> Stored { get; } = Listing.Blobs;
+    }
+
+    /// <summary>The decision for one head.</summary>
+    /// <param name="Next">The condemnation to commit; <see langword="null"/> for none.</param>
+    /// <param name="Added">The number of blobs that it adds to the list.</param>
+    /// <param name="Deletable">The blobs to delete once it is committed.</param>
+    /// <param name="NeedsNewListing">Whether the listing is too old for a decision.</param>
+    private readonly record struct Step(LedgerHead? Next, int Added = 0, HashSet<BlobKey>? Deletable = null, bool NeedsNewListing = false);
 }

@@ -1,4 +1,3 @@
-using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
@@ -8,19 +7,19 @@ namespace OrleansPim.Replication.Garbage;
 
 /// <summary>Truncates a ledger's history: replaces its oldest entries by a snapshot of their result, and keeps snapshots of selected earlier moments.</summary>
 /// <remarks>
-/// <para>The truncation deletes nothing. The dropped blobs become garbage for <see cref="GarbageCollector"/>. It is safe for four reasons:</para>
+/// <para>The truncation deletes nothing. The dropped blobs become garbage for <see cref="GarbageCollector{TState}"/>. It is safe for four reasons:</para>
 /// <para>1. The current state is unaffected, because the new head keeps all later entries and snapshots.</para>
 /// <para>
 /// 2. The dropped entries can never be replayed again, so each new snapshot is first read back from the regions and compared with the replayed state.
 /// </para>
-/// <para>3. The new head commits only directly after the head that was read, so a concurrent writer or truncation fences this one or is fenced by it.</para>
-/// <para>4. It runs only while no blob is condemned, and writes its blobs after it read the head. So rule G4 holds, and rule G3 does not apply.</para>
+/// <para>3. The new head is derived from the head that it directly follows, whose history continues the one that was replayed (<see cref="HeadRace"/>).</para>
+/// <para>
+/// 4. It writes its blobs after it read a head that condemns no blob, and commits only if no condemnation followed. So rule G4 holds, and rule G3 does not
+/// apply.
+/// </para>
 /// </remarks>
 internal static class HistoryThinning
 {
-    /// <summary>The number of segments in one index, which makes about 50 KiB.</summary>
-    private const int SegmentsPerIndex = 500;
-
     /// <summary>Makes the history begin after the given entry.</summary>
     /// <param name="settings">The settings of all ledgers.</param>
     /// <param name="id">The ledger.</param>
@@ -30,8 +29,8 @@ internal static class HistoryThinning
     /// state, not even the moments of earlier truncations.
     /// </param>
     /// <param name="cancellationToken">Stops the truncation before it commits.</param>
-    /// <returns><see langword="false"/> if there is nothing to drop, or if any blob is condemned: the new snapshot might consist of condemned blobs.</returns>
-    /// <exception cref="ReplicationException">The exception's type tells whether the truncation may have committed.</exception>
+    /// <returns><see langword="false"/> if there is nothing to drop, or if blobs are or were condemned, of which a new snapshot might consist.</returns>
+    /// <exception cref="ReplicationException">The truncation may have committed or not.</exception>
     public static async Task<bool> RunAsync<TState>(
         LedgerSettings settings, LedgerId id, HistoryMark beginning, IEnumerable<HistoryMark>? moments, CancellationToken cancellationToken)
         where TState : class, ILedgerState<TState>
@@ -39,13 +38,32 @@ internal static class HistoryThinning
         var blobs = settings.NewBlobs(id);
         await using var register = settings.NewRegister(blobs.Keys.Head);
         var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
-        if (await heads.OpenAsync(forWriting: true, cancellationToken) is not { Condemned.Count: 0 } head
-            || beginning.Entry.Sequence <= (head.Beginning?.Sequence ?? 0))
+        if (await heads.OpenAsync(forWriting: false, cancellationToken) is not { Condemned.Count: 0 } opened
+            || beginning.Entry.Sequence <= (opened.Beginning?.Sequence ?? 0))
             return false;
-        head = await PendingHistory.EnsureSegmentAsync(blobs, head, cancellationToken);
-        if (beginning.Entry.Sequence >= head.TailStart)
-            head = head.With(await SegmentFolding.FoldAsync(blobs, head, cancellationToken));
+        var wasPending = await PendingHistory.IsInAsync(blobs, opened, cancellationToken);
+        var cut = new HistoryCut(blobs, await WriteKeptAsync<TState>(settings, blobs, opened, beginning, moments, cancellationToken));
+        var race = new HeadRace(settings, blobs, heads, opened);
+        return await race.CommitAsync(DeriveAsync, cancellationToken) || race.Head.Beginning?.Sequence >= beginning.Entry.Sequence;
 
+        async Task<LedgerHead?> DeriveAsync(LedgerHead head)
+        {
+            if (head.Condemnations != opened.Condemnations || !Equals(head.Beginning, opened.Beginning))
+                return null;
+
+            // The caller decided to give up a history that was missing, not one that has just been restored.
+            if (wasPending && !await PendingHistory.IsInAsync(blobs, head, cancellationToken))
+                throw HeadRace.Replaced(id);
+            return await cut.ApplyAsync(head, cancellationToken);
+        }
+    }
+
+    // Returns the snapshots of the moments to keep, and then that of the new beginning.
+    private static async Task<List<SnapshotReference>> WriteKeptAsync<TState>(
+        LedgerSettings settings, LedgerBlobs blobs, LedgerHead head, HistoryMark beginning, IEnumerable<HistoryMark>? moments,
+        CancellationToken cancellationToken)
+        where TState : class, ILedgerState<TState>
+    {
         // Each state continues from the previous one, so the history is read only once.
         var replay = new LedgerReplay<TState>(blobs, head, settings.Logger);
         List<SnapshotReference> kept = moments is not null && head.Beginning is { } older ? [.. head.Moments, older] : [];
@@ -60,9 +78,7 @@ internal static class HistoryThinning
             kept.Add(await WriteVerifiedAsync(blobs, state, mark, cancellationToken));
         }
 
-        return await heads.WriteAsync(await TruncateAsync(blobs, head, kept, cancellationToken))
-            ? true
-            : throw new FencedException($"Trimming the oldest history of ledger {id} was fenced by another leader.");
+        return kept;
     }
 
     private static async Task<SnapshotReference> WriteVerifiedAsync<TState>(
@@ -75,27 +91,6 @@ internal static class HistoryThinning
             ? written.Reference
             : throw new CorruptReplicasException(
                 $"The snapshot at entry {mark.Entry.Sequence} of ledger {blobs.Keys.Id} does not match its replayed history, so no history is trimmed.");
-    }
-
-    private static async Task<LedgerHead> TruncateAsync(LedgerBlobs blobs, LedgerHead head, List<SnapshotReference> kept, CancellationToken cancellationToken)
-    {
-        var beginning = kept[^1];
-
-        // At least one entry stays in a segment: it proves that there is no gap before the tail.
-        var first = Math.Min(beginning.Sequence + 1, head.TailStart - 1);
-        var segments = (await blobs.FindSegmentsAsync(head, first - 1, cancellationToken)).ToArray();
-        if (segments[0].FirstSequence < first)
-        {
-            var entries = await blobs.ReadSegmentAsync(segments[0], cancellationToken);
-            var end = new EntryChain(segments[0].LastSequence, BlobHash.Of(segments[0].LastHash));
-            segments[0] = await blobs.WriteSegmentAsync([], [.. entries.Skip((int)(first - segments[0].FirstSequence))], end, cancellationToken);
-        }
-
-        var indexed = segments.TakeWhile(segment => segment.LastSequence < head.Segments[0].FirstSequence).ToArray();
-        SegmentIndexReference? index = null;
-        foreach (var run in indexed.Chunk(SegmentsPerIndex))
-            index = await blobs.WriteIndexAsync(index, run, cancellationToken);
-        return head.BeginningWith(beginning, index, segments[indexed.Length..], kept.SkipLast(1));
     }
 
     private sealed class RecordComparer : IEqualityComparer<ReadOnlyMemory<byte>>

@@ -36,6 +36,7 @@ internal sealed class CommitPump<TState>(
     private List<PendingRead> _readers = [];
     private EntryChain _decidedChain = opened.Chain;
     private bool _isUpkeepWaiting;
+    private Task _pause = Task.CompletedTask;
 
     /// <summary>The state after the newest committed entry.</summary>
     public TState Committed { get; private set; } = state;
@@ -102,6 +103,9 @@ internal sealed class CommitPump<TState>(
             throw failure;
     }
 
+    /// <summary>Starts no round for a while. Another proposer can acquire the head only in a gap between two commits.</summary>
+    public void Pause(TimeSpan duration) => _pause = Task.Delay(duration, settings.Time);
+
     /// <summary>Replaces the state by another representation of the same state, such as a complete one for a partial one.</summary>
     /// <param name="committed">The state at <see cref="Head"/>.</param>
     public void Replace(TState committed)
@@ -158,6 +162,12 @@ internal sealed class CommitPump<TState>(
         await Task.Yield();
         while (Dropped is null)
         {
+            if (!_pause.IsCompleted)
+            {
+                await _pause;
+                continue;
+            }
+
             var writes = TakeUpkeep() || _pending.Count > 0;
             if (!writes && _readers.Count == 0)
                 return;

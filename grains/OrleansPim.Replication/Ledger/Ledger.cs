@@ -112,6 +112,9 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <inheritdoc cref="CommitPump{TState}.ConfirmAsync"/>
     public Task ConfirmAsync(CancellationToken cancellationToken) => _pump.ConfirmAsync(cancellationToken);
 
+    /// <inheritdoc cref="CommitPump{TState}.Pause"/>
+    public void Pause(TimeSpan duration) => _pump.Pause(duration);
+
     /// <summary>Replaces a partial state by the complete one. Commits continue meanwhile.</summary>
     /// <exception cref="FencedException">The instance is dropped: open the ledger again.</exception>
     /// <exception cref="ReplicationException">The state cannot be read, or cannot be trusted.</exception>

@@ -22,6 +22,9 @@ internal sealed record LedgerSettings(
     string WriterRelease,
     ILogger Logger)
 {
+    /// <summary>Asks a ledger's writer to <see cref="Ledger{TState}.Pause"/>. It may not comply; <see langword="null"/> if none can be reached.</summary>
+    public Func<LedgerId, TimeSpan, CancellationToken, Task>? PauseWriterAsync { get; init; }
+
     /// <summary>Makes a proposer for one register.</summary>
     public QuorumRegister NewRegister(RegisterName name) => new(name, Regions, Ids, Time, RegisterOptions, Logger);
 

@@ -32,7 +32,9 @@ internal static class SubscriberServiceCollectionExtensions
         if (!role.HoldsLedgers())
             return;
         services.AddSingleton(node => new SubscriberVerification(node.GetRequiredService<LedgerSettings>()));
-        services.AddSingleton(node => new SubscriberGarbage(node.GetRequiredService<LedgerSettings>())
+        services.AddSingleton<WriterPauses>();
+        services.AddSingleton(node => new SubscriberGarbage(
+            node.GetRequiredService<LedgerSettings>() with { PauseWriterAsync = node.GetRequiredService<WriterPauses>().RequestAsync })
         {
             HistoryLimit = node.GetRequiredService<IOptions<GatewayOptions>>().Value.SubscriberQuota,
             ReadsOneCopy = true,

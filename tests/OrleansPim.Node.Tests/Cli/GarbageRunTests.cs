@@ -1,11 +1,13 @@
 using System.Net;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Tests.Silo;
 
 namespace OrleansPim.Tests.Cli;
 
-/// <summary>Goal: <c>pim gc</c> does no work twice. Method: a whole node, which is restarted in the middle of a run.</summary>
+/// <summary>Goal: <c>pim gc</c> does no work twice, and completes beside a writer. Method: a whole node, restarted or written during a run.</summary>
 [Trait("Category", "Integration")]
 public sealed class GarbageRunTests
 {
@@ -32,6 +34,37 @@ public sealed class GarbageRunTests
         // One of them may have its monthly turn in these seconds.
         Assert.True(await RunAsync(node) is (5, <= 1));
         Assert.Equal((5, 5), await RunAsync(node, "--all"));
+    }
+
+    [Fact]
+    public async Task Garbage_is_deleted_while_several_connections_write_without_a_gap()
+    {
+        await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Faults:Allowed=true"] };
+        await node.InitializeAsync();
+        var phone = await CommandLine.AddPhoneAsync(node, "ann");
+        await node.Node.Services.GetRequiredService<IGrainFactory>().GetGrain<ISubscriberGrain>("ann").WriteChunkAsync(new([1, 2, 3]), Stop);
+        using var http = node.NewAdministrationClient();
+        var administration = new AdministrationClient(http, node.Token);
+        foreach (var region in (string[])["alpha", "beta", "gamma"])
+            await administration.InjectFaultAsync(region, new FaultRequest("latency", DurationSeconds: 300, LatencyMilliseconds: 100), Stop);
+
+        var collection = administration.CollectGarbageAsync("ann", TimeSpan.Zero, Stop);
+        var written = await Task.WhenAll(Enumerable.Range(0, 3).Select(WriteAsync));
+
+        Assert.True(await collection is { Copies: >= 3, Waiting: 0, Failures: [] });
+        Assert.Equal(written.Sum() + 1, (await phone.PropfindAsync(phone.Contacts, 1, "<getetag/>")).Hrefs.Count);
+
+        async Task<int> WriteAsync(int connection)
+        {
+            var count = 0;
+            for (; !collection.IsCompleted; count++)
+            {
+                var uid = $"{connection}-{count}";
+                (await phone.PutCardAsync($"{uid}.vcf", $"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:{uid}\r\nFN:Ann\r\nEND:VCARD\r\n")).EnsureSuccess();
+            }
+
+            return count;
+        }
     }
 
     private static async Task<(int Subscribers, int Examined)> RunAsync(RunningNode node, params string[] options)

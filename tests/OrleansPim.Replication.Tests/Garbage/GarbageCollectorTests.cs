@@ -120,37 +120,37 @@ public sealed class GarbageCollectorTests
     });
 
     [Fact]
-    public Task Collector_that_another_writer_overtook_deletes_nothing() => RunAsync(async world =>
+    public Task Collector_that_another_writer_overtook_keeps_what_that_writer_named() => RunAsync(async world =>
     {
         await UploadAsync(world);
 
-        await Assert.ThrowsAsync<FencedException>(() => CollectAsync(world, TimeSpan.Zero, whileItLooks: async () =>
+        await CollectAsync(world, TimeSpan.Zero, whileItLooks: async () =>
         {
             await using var ledger = await world.CreateAsync();
             await NamePhotoAsync(world, ledger);
-        }));
+        });
 
         Assert.Equal(3, CopiesOf(world, PhotoKey));
     });
 
     /// <summary>Found by the simulation, seed 111234: it ended with a fault, though it condemned nothing.</summary>
     [Fact]
-    public Task Collector_that_was_told_what_a_later_head_names_is_fenced_and_condemns_nothing() => RunAsync(async world =>
+    public Task Collector_that_was_told_what_a_later_head_names_collects_what_only_the_earlier_one_named() => RunAsync(async world =>
     {
-        await Assert.ThrowsAsync<FencedException>(() => CollectNamingNothingAsync(world, async () =>
-        {
-            await using var ledger = await world.CreateAsync();
-            await world.AppendAsync(ledger, "later");
-        }));
+        await FoldUntilTheNextFoldMergesAsync(world);
+        await using var before = await world.OpenAsync();
+
+        await CollectAsync(world, TimeSpan.Zero, beforeItLooks: () => MergeAsync(world));
 
         await using var after = await world.OpenAsync();
-        Assert.Equal(0, after.Head.Condemnations);
+        Assert.Contains(before.Head.DirectNames(), key => CopiesOf(world, key) == 0);
+        Assert.All(after.Head.DirectNames(), key => Assert.Equal(3, CopiesOf(world, key)));
     });
 
     [Fact]
     public Task Collector_that_was_told_too_little_is_a_fault_and_condemns_nothing() => RunAsync(async world =>
     {
-        await Assert.ThrowsAsync<InvalidOperationException>(() => CollectNamingNothingAsync(world, () => Task.CompletedTask));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => CollectNamingNothingAsync(world));
 
         await using var after = await world.OpenAsync();
         Assert.NotEmpty(after.Head.DirectNames());
@@ -216,7 +216,7 @@ public sealed class GarbageCollectorTests
         world.Cluster.Heal(1);
 
         var denied = await CollectAsync(world, TimeSpan.Zero, world.Cluster.Stores.Select((store, region) =>
-            region == 1 ? new HookedRegionDeletion(world.Cluster.Faults[1], _ => throw new RegionUnavailableException(RegionFailure.Denied, "no right")) : null).ToList());
+            region == 1 ? new HookedRegionStore(world.Cluster.Faults[1], _ => throw new RegionUnavailableException(RegionFailure.Denied, "no right")) : null).ToList());
 
         Assert.Equal("r1", Assert.Single(denied!.Failures).Key);
         Assert.Equal(1, CopiesOf(world, PhotoKey));
@@ -343,15 +343,9 @@ public sealed class GarbageCollectorTests
         await world.AppendAsync(ledger, "names what was merged");
     }
 
-    private static Task<CollectedGarbage?> CollectNamingNothingAsync(LedgerWorld world, Func<Task> whileItLooks) =>
-        world.DriveAsync(new GarbageCollector(world.Settings, LedgerWorld.Id).RunAsync(
-            async _ =>
-            {
-                await whileItLooks();
-                return new HashSet<BlobKey>();
-            },
-            TimeSpan.Zero,
-            Stop));
+    private static Task<CollectedGarbage?> CollectNamingNothingAsync(LedgerWorld world) =>
+        world.DriveAsync(new GarbageCollector<TallyState>(world.Settings, LedgerWorld.Id).RunAsync(
+            _ => Task.FromResult<IReadOnlySet<BlobKey>>(new HashSet<BlobKey>()), TimeSpan.Zero, Stop));
 
     private static Task UploadAsync(LedgerWorld world) =>
         new ImmutableBlobs(world.Cluster.Regions, world.Options, world.Cluster.Time, world.Settings.Logger).WriteAsync(PhotoKey, Photo, Stop);
@@ -365,21 +359,22 @@ public sealed class GarbageCollectorTests
 
     private static int CopiesOf(LedgerWorld world, BlobKey key) => world.Cluster.Stores.Count(store => store.Peek(key) is not null);
 
-    private static List<HookedRegionDeletion?> HoldDeletions(LedgerWorld world, out List<Func<Task>> held)
+    private static List<HookedRegionStore?> HoldDeletions(LedgerWorld world, out List<Func<Task>> held)
     {
         var list = held = [];
-        return [.. world.Cluster.Faults.Select(store => new HookedRegionDeletion(store, deletion => list.Add(deletion)))];
+        return [.. world.Cluster.Faults.Select(store => new HookedRegionStore(store, deletion => list.Add(deletion)))];
     }
 
     private static async Task<CollectedGarbage?> CollectAsync(
-        LedgerWorld world, TimeSpan grace, List<HookedRegionDeletion?>? hooks = null, Func<Task>? whileItLooks = null)
+        LedgerWorld world, TimeSpan grace, List<HookedRegionStore?>? hooks = null, Func<Task>? whileItLooks = null, Func<Task>? beforeItLooks = null)
     {
         var settings = world.Settings;
         if (hooks is not null)
-            settings = settings with { Regions = HookedRegionDeletion.Wrap(world.Cluster.Regions, hooks) };
-        return await world.DriveAsync(new GarbageCollector(settings, LedgerWorld.Id).RunAsync(
+            settings = settings with { Regions = HookedRegionStore.Wrap(world.Cluster.Regions, hooks) };
+        return await world.DriveAsync(new GarbageCollector<TallyState>(settings, LedgerWorld.Id).RunAsync(
             async token =>
             {
+                await (beforeItLooks?.Invoke() ?? Task.CompletedTask);
                 var findings = new VerificationFindings();
                 var replicas = new ReplicaVerification(settings, findings);
                 var ledger = new LedgerVerification<TallyState>(LedgerWorld.Id, findings, replicas);

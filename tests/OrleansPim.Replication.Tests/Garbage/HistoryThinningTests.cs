@@ -122,7 +122,7 @@ public sealed class HistoryThinningTests
     }
 
     private static async Task CollectAsync(LedgerWorld world, TimeSpan grace = default) =>
-        Assert.NotNull(await new GarbageCollector(world.Settings, LedgerWorld.Id).RunAsync(async token => (await VerifyAsync(world, token)).Replicas.Named, grace, Stop));
+        Assert.NotNull(await new GarbageCollector<TallyState>(world.Settings, LedgerWorld.Id).RunAsync(async token => (await VerifyAsync(world, token)).Replicas.Named, grace, Stop));
 
     private static async Task<(ReplicaVerification Replicas, VerificationFindings Findings, TallyState? State)> VerifyAsync(LedgerWorld world, CancellationToken token)
     {

@@ -82,11 +82,11 @@ internal abstract class BackgroundScenario : Scenario
         await Task.Delay(TimeSpan.FromSeconds(1), process.Clock);
     }
 
-    /// <summary>Commits one item.</summary>
-    protected async Task PutAsync(SubscriberGrain grain, PutItem item)
+    /// <summary>Commits one item, and returns the sequence of its entry.</summary>
+    protected async Task<long> PutAsync(SubscriberGrain grain, PutItem item)
     {
         var request = new ChangeRequest { RequestId = new RequestId(World.Ids.NextId()), Device = Device, Changes = [item] };
-        if (!(await grain.ChangeAsync(request, CancellationToken.None)).IsCommitted)
-            throw new Violation("availability", $"{item.Name} was refused.");
+        var result = await grain.ChangeAsync(request, CancellationToken.None);
+        return result.IsCommitted ? result.Sequence : throw new Violation("availability", $"{item.Name} was refused.");
     }
 }

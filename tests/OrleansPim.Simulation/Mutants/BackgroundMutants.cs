@@ -2,7 +2,7 @@ using OrleansPim.Simulation.Background;
 
 namespace OrleansPim.Simulation.Mutants;
 
-/// <summary>Bugs of the hints that let the scrub and the garbage collection skip work.</summary>
+/// <summary>Bugs of the hints that let the scrub and the garbage collection skip work, and of a collection beside a writer.</summary>
 internal static class BackgroundMutants
 {
     /// <summary>All of them. They are tried on the seeds from <see cref="BackgroundScenario.FirstSeed"/> on.</summary>
@@ -24,5 +24,26 @@ internal static class BackgroundMutants
         new("background: gc forgets a subscriber that failed", new MutantEdit("../OrleansPim.Grains/Verification/GarbageCursor.cs",
             "new(Unfinished.Contains(id) ? null : Since,",
             "new(Unfinished.Contains(id) && !MUTANT ? null : Since,")) { IsOfBackground = true },
+        new("busy gc: gives up after one lost race", new MutantEdit("Garbage/HeadRace.cs",
+            "attempt <= MaximumAttempts;",
+            "attempt <= (MUTANT ? 1 : MaximumAttempts);")) { IsOfBusyGarbage = true },
+        new("busy gc: writer does not pause", new MutantEdit("Ledger/CommitPump.cs",
+            "if (!_pause.IsCompleted)",
+            "if (!_pause.IsCompleted && !MUTANT)")) { IsOfBusyGarbage = true },
+        new("busy gc: overlooks content that a writer named meanwhile", new MutantEdit("Garbage/ReferencedBlobs.cs",
+            "entries.SelectMany(TState.ContentOf)",
+            "entries.Where(_ => !MUTANT).SelectMany(TState.ContentOf)")) { IsOfBusyGarbage = true },
+        new("busy gc: overlooks segments that a writer indexed meanwhile", new MutantEdit("Garbage/ReferencedBlobs.cs",
+            "            Add(record.Segments);",
+            "            Add(MUTANT ? [] : record.Segments);")) { IsOfBusyGarbage = true },
+        new("busy gc: truncation commits the head that it replayed", new MutantEdit("Garbage/HistoryThinning.cs",
+            "cut.ApplyAsync(head, ",
+            "cut.ApplyAsync(MUTANT ? opened : head, ")) { IsOfBusyGarbage = true },
+        new("busy gc: new garbage always postpones the truncation", new MutantEdit("Garbage/GarbageCollector.cs",
+            "condemnsMore ? null : [];",
+            "condemnsMore || MUTANT ? null : [];")) { IsOfBusyGarbage = true },
+        new("busy gc: waits for a condemnation that is dated in the future", new MutantEdit("Garbage/GarbageCollector.cs",
+            "if (head.CondemnedAt > now)",
+            "if (head.CondemnedAt > now && !MUTANT)")) { IsOfBusyGarbage = true },
     ];
 }

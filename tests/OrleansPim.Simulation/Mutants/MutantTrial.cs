@@ -50,6 +50,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     {
         if (mutant.IsOfBackups)
             return SeedResult.Run(BackupScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfBusyGarbage)
+            return SeedResult.Run(BusyGarbageScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyRebuilds)
             return SeedResult.Run(BusyRebuildScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBackground)

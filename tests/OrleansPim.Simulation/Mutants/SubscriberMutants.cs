@@ -21,14 +21,18 @@ internal static class SubscriberMutants
         new("condemned blob named without being written anew", new MutantEdit(Pump,
             "        if (Head.Condemned.Count > 0)",
             "        if (Head.Condemned.Count > 0 && !MUTANT)")) { IsOfGarbage = true },
-        new("garbage deleted without being condemned", new MutantEdit(Collector,
-            "return await heads.WriteAsync(next) ? next :",
-            "return MUTANT || await heads.WriteAsync(next) ? next :")) { IsOfSubscribers = true },
+        new("garbage deleted without being condemned", new MutantEdit("Garbage/HeadRace.cs",
+            "            return await heads.WriteAsync(next);",
+            "            return MUTANT || await heads.WriteAsync(next);"),
+            new MutantEdit(Collector,
+            "        // G2: the listing may lack versions",
+            "        if (MUTANT)\n            return new Step(head, Deletable: [.. round.Candidates.Where(key => !round.Referenced.Contains(key))]);\n"
+            + "        // G2: the listing may lack versions")) { IsOfGarbage = true },
         new("copies listed after they were condemned are deleted", new MutantEdit(Collector,
-            "        return await DeleteAsync(listing, deletable, cancellationToken) > 0",
-            "        if (MUTANT)\n            await Task.Delay(TimeSpan.FromSeconds(1), settings.Time);\n"
-            + "        return await DeleteAsync(MUTANT ? await LedgerListing.ReadAsync(settings, id, cancellationToken) : listing, "
-            + "deletable, cancellationToken) > 0")) { IsOfGarbage = true },
+            "        return step.Deletable is not { } deletable || await DeleteAsync(round.Listing, ",
+            "        if (MUTANT && step.Deletable is not null)\n            await Task.Delay(TimeSpan.FromSeconds(1), settings.Time);\n"
+            + "        return step.Deletable is not { } deletable\n"
+            + "            || await DeleteAsync(MUTANT ? await LedgerListing.ReadAsync(settings, id, cancellationToken) : round.Listing, ")) { IsOfGarbage = true },
         new("condemned blobs forgotten before their copies are gone", new MutantEdit(Collector,
             "head.Condemning(stillStored.Order(), head.CondemnedAt)",
             "head.Condemning((MUTANT ? [] : stillStored).Order(), head.CondemnedAt)")) { IsOfGarbage = true },

@@ -46,8 +46,8 @@ internal sealed class SubscriberBook(RegisterWorld world)
     public static SubscriberGrain NewGrain(SimulatedProcess process, int index) => NewGrain(process, IdOf(index));
 
     /// <summary>One activation more.</summary>
-    public static SubscriberGrain NewGrain(SimulatedProcess process, SubscriberId id) =>
-        new(id, process.NewLedgerSettings(Options), Instruments, new NoWitness(), new MembershipWatch(process.Clock));
+    public static SubscriberGrain NewGrain(SimulatedProcess process, SubscriberId id, LedgerOptions? options = null) =>
+        new(id, process.NewLedgerSettings(options ?? Options), Instruments, new NoWitness(), new MembershipWatch(process.Clock));
 
     /// <summary>What a grain stands on, without the grain.</summary>
     public static SubscriberLedger NewLedger(SimulatedProcess process, SubscriberId id) =>

@@ -39,6 +39,23 @@ public sealed class HistoryLimitTests
         Assert.True(isSame && Bytes() == bytes, "A history within its limit is left alone.");
     });
 
+    [Fact]
+    public Task History_is_truncated_although_every_run_finds_new_garbage() => GrainScheduler.RunAsync(async () =>
+    {
+        await _world.ProvisionAsync();
+        var garbage = new SubscriberGarbage(_world.Ledger.Settings) { HistoryLimit = Limit };
+        await NewPhotoAsync(1);
+        Assert.True((await garbage.CollectAsync(Ann, SubscriberGarbage.DefaultGrace, Stop)).Waiting > 0);
+        await ChangeManyTimesAsync(index => Task.FromResult(StateWorld.NewContact("eve") with { Body = Incompressible(index, 2_000) }));
+        await NewPhotoAsync(2);
+        _world.Cluster.Time.Advance(SubscriberGarbage.DefaultGrace);
+
+        var collected = await garbage.CollectAsync(Ann, SubscriberGarbage.DefaultGrace, Stop);
+
+        Assert.False(collected.IsTruncationPending);
+        Assert.NotNull((await _world.Ledger.OpenFreshAsync(ReadConsistency.Linearizable, Stop)).Head.Beginning);
+    });
+
     /// <summary>A phone that wipes an address book makes all of it history at once, beside what there was of it.</summary>
     [Fact]
     public Task Everything_that_was_deleted_at_once_comes_back_after_a_collection() => GrainScheduler.RunAsync(async () =>

@@ -44,7 +44,8 @@ public sealed class StrayBesideLedgerTests
         await test(world);
     });
 
-    private static Task<CollectedGarbage?> CollectAsync(LedgerWorld world) => world.DriveAsync(new GarbageCollector(world.Settings, LedgerWorld.Id).RunAsync(
+    private static Task<CollectedGarbage?> CollectAsync(LedgerWorld world) => world.DriveAsync(
+        new GarbageCollector<TallyState>(world.Settings, LedgerWorld.Id).RunAsync(
         async token =>
         {
             var findings = new VerificationFindings();
