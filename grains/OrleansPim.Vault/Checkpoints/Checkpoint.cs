@@ -21,7 +21,13 @@ internal sealed class Checkpoint
     public const string Folder = "checkpoints";
 
     private const string Suffix = ".checkpoint";
-    private const int CurrentFormat = 1;
+    private const string VolumeSuffix = ".volume";
+
+    /// <summary>A checkpoint with volumes has the second format, so that older versions ignore it.</summary>
+    private const int SingleFormat = 1, VolumesFormat = 2;
+
+    /// <summary>The parts in one file, which is in memory as a whole: about 12 MB.</summary>
+    private const int VolumeParts = 32;
 
     /// <summary>The subscribers and content chunks in one part. Only one part is uncompressed at a time.</summary>
     private const int PartSize = 10_000;
@@ -34,6 +40,9 @@ internal sealed class Checkpoint
     /// <summary>The file's path in the vault.</summary>
     public string Name => _file.Name;
 
+    /// <summary>The paths of the further files of a large checkpoint.</summary>
+    public IEnumerable<string> Volumes => (_table.Volumes ?? []).Select(volume => volume.File.Name);
+
     /// <summary>When it was written.</summary>
     public DateTimeOffset WrittenAt => _table.WrittenAt;
 
@@ -45,12 +54,12 @@ internal sealed class Checkpoint
     /// <exception cref="VaultUnavailableException">The folder cannot be listed.</exception>
     public static async Task<Checkpoint?> FindAsync(IVaultStore store, VaultSeals seals, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        foreach (var file in (await store.ListAsync(Folder, cancellationToken)).Reverse())
+        foreach (var file in (await store.ListAsync(Folder, cancellationToken)).Where(file => file.Name.Contains(Suffix, StringComparison.Ordinal)).Reverse())
         {
             try
             {
                 if (await TableFile.TryReadTableAsync(store, file, Suffix, cancellationToken) is { } bytes && seals.HasSealed(file.Name, bytes)
-                    && VaultJson.TryRead<Table>(bytes) is { Format: CurrentFormat } table && table.WrittenAt <= now)
+                    && VaultJson.TryRead<Table>(bytes) is { Format: SingleFormat or VolumesFormat } table && table.WrittenAt <= now)
                 {
                     return new Checkpoint(file, table);
                 }
@@ -66,10 +75,11 @@ internal sealed class Checkpoint
 
     /// <summary>Writes a checkpoint of an index that has at least one pack and exact tips.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static Task WriteAsync(IVaultStore store, VaultSeals seals, VaultIndex index, DateTimeOffset now, CancellationToken cancellationToken)
+    public static async Task WriteAsync(IVaultStore store, VaultSeals seals, VaultIndex index, DateTimeOffset now, CancellationToken cancellationToken)
     {
         if (!index.Tips.IsExact)
             throw new InvalidOperationException("Inexact tips must not be stored.");
+        var (place, volumes) = ($"{Folder}/{PackName.TextOf(now)}", new List<Volume>());
         var (file, part, size) = (new TableFile(), new List<SavedTip>(), 0);
         foreach (var tip in index.Tips.Subscribers.Values)
         {
@@ -79,12 +89,19 @@ internal sealed class Checkpoint
                 continue;
             file.Add(part);
             (part, size) = ([], 0);
+            if (file.Parts.Count < VolumeParts)
+                continue;
+            var parts = JsonSerializer.SerializeToUtf8Bytes(file.Parts, VaultJson.Options);
+            volumes.Add(new Volume(await file.WriteAsync(store, place, VolumeSuffix, parts, cancellationToken), file.Parts));
+            file = new TableFile();
         }
 
         file.Add(part);
-        var place = $"{Folder}/{PackName.TextOf(now)}";
-        var table = new Table(CurrentFormat, now, index.Packs[^1].Name.Path, DigestOf(index.Packs), file.Parts);
-        return file.WriteAsync(store, place, Suffix, seals.Seal(place, JsonSerializer.SerializeToUtf8Bytes(table, VaultJson.Options)), cancellationToken);
+        var table = new Table(volumes.Count > 0 ? VolumesFormat : SingleFormat, now, index.Newest!.Name.Path, DigestOf(index.Packs), file.Parts)
+        {
+            Volumes = volumes.Count > 0 ? volumes : null,
+        };
+        await file.WriteAsync(store, place, Suffix, seals.Seal(place, JsonSerializer.SerializeToUtf8Bytes(table, VaultJson.Options)), cancellationToken);
     }
 
     /// <summary>Whether the usable packs up to <see cref="Through"/> are exactly those from which it was computed.</summary>
@@ -101,17 +118,22 @@ internal sealed class Checkpoint
 
     /// <summary>Reads the tips. They are valid only if the checkpoint <see cref="Matches"/> the packs.</summary>
     /// <returns><see langword="null"/> if a part is damaged or unreadable.</returns>
-    public async Task<VaultTips?> TryLoadAsync(IVaultStore store, CancellationToken cancellationToken)
+    public async Task<VaultTips?> TryLoadAsync(IVaultStore store, ScratchSpace scratch, CancellationToken cancellationToken)
     {
+        var tips = new VaultTips(scratch: scratch);
         try
         {
-            var tips = new VaultTips();
-            foreach (var part in _table.Parts)
-                (await TableFile.ReadPartAsync<SavedTip>(store, _file, part, cancellationToken)).ForEach(tips.Load);
+            foreach (var (file, parts) in (_table.Volumes ?? []).Append(new Volume(_file, _table.Parts)))
+            {
+                foreach (var part in parts)
+                    (await TableFile.ReadPartAsync<SavedTip>(store, file, part, cancellationToken)).ForEach(tips.Load);
+            }
+
             return tips;
         }
         catch (Exception exception) when (exception is InvalidDataException or JsonException or VaultUnavailableException)
         {
+            tips.Dispose();
             return null;
         }
     }
@@ -127,5 +149,10 @@ internal sealed class Checkpoint
 
     private static byte[] LineOf(Pack pack) => Encoding.ASCII.GetBytes(FormattableString.Invariant($"{pack.Name} {pack.Length}\n"));
 
-    private sealed record Table(int Format, DateTimeOffset WrittenAt, string Through, string Packs, IReadOnlyList<TablePart> Parts);
+    private sealed record Table(int Format, DateTimeOffset WrittenAt, string Through, string Packs, IReadOnlyList<TablePart> Parts)
+    {
+        public IReadOnlyList<Volume>? Volumes { get; init; }
+    }
+
+    private sealed record Volume(VaultFile File, IReadOnlyList<TablePart> Parts);
 }

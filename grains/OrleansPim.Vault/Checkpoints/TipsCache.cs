@@ -8,7 +8,7 @@ namespace OrleansPim.Vault.Checkpoints;
 
 /// <summary>Builds the vault process's index, from a checkpoint where one is valid, and decides when to write the next checkpoint.</summary>
 /// <remarks>Memory use is the same with and without a checkpoint, because pieces are never kept. Not thread-safe.</remarks>
-internal sealed class TipsCache(IVaultStore store, KeyRing keys, TimeProvider time)
+internal sealed class TipsCache(IVaultStore store, KeyRing keys, ScratchSpace scratch, TimeProvider time)
 {
     /// <summary>Fewer new pieces than this are read too quickly to be worth a checkpoint.</summary>
     public const int MinimumPieces = 2_000;
@@ -23,23 +23,26 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, TimeProvider ti
 
     private DateTimeOffset _writtenAt = DateTimeOffset.MinValue;
 
+    /// <summary>Takes the names of the packs and chunks.</summary>
+    public ScratchSpace Scratch => scratch;
+
     /// <summary>Reads the index at a start. Packs whose keys are lost count as damaged, so that their data is backed up again.</summary>
     /// <inheritdoc cref="ReadAsync"/>
     public async Task<VaultIndex> OpenAsync(IReadOnlyCollection<DamagedPackException> known, CancellationToken cancellationToken)
     {
         var index = await ReadAsync(known, cancellationToken);
-        await keys.RefreshAsync(cancellationToken);
-        var lost = new HashSet<(string, string)>();
-        foreach (var (subscriber, tip) in index.Tips.Subscribers)
+        var isKept = false;
+        try
         {
-            foreach (var key in tip.Keys)
-            {
-                if (await keys.FindAsync(subscriber, key, cancellationToken) is null)
-                    lost.Add((subscriber, key));
-            }
+            var lost = await FindLostKeysAsync(index.Tips, cancellationToken);
+            isKept = lost.Count == 0;
+            return isKept ? index : await ReadAllAsync(known, new IndexScope { LostKeys = lost }, cancellationToken);
         }
-
-        return lost.Count == 0 ? index : await ReadAllAsync(known, new IndexScope { LostKeys = lost }, cancellationToken);
+        finally
+        {
+            if (!isKept)
+                index.Dispose();
+        }
     }
 
     /// <summary>Reads the index, with exact tips.</summary>
@@ -66,26 +69,43 @@ internal sealed class TipsCache(IVaultStore store, KeyRing keys, TimeProvider ti
         tips.UnsavedPieces = 0;
     }
 
+    private async Task<HashSet<(string, string)>> FindLostKeysAsync(VaultTips tips, CancellationToken cancellationToken)
+    {
+        await keys.RefreshAsync(cancellationToken);
+        var lost = new HashSet<(string, string)>();
+        foreach (var (subscriber, key) in tips.Subscribers.SelectMany(pair => pair.Value.Keys, (pair, key) => (pair.Key, key)))
+        {
+            if (await keys.FindAsync(subscriber, key, cancellationToken) is null)
+                lost.Add((subscriber, key));
+        }
+
+        return lost;
+    }
+
     private async Task<VaultIndex?> TryResumeAsync(IReadOnlyCollection<DamagedPackException> known, CancellationToken cancellationToken)
     {
         if (await Checkpoint.FindAsync(store, keys.Seals, time.GetUtcNow(), cancellationToken) is not { } checkpoint)
             return null;
         _writtenAt = checkpoint.WrittenAt;
-        if (await checkpoint.TryLoadAsync(store, cancellationToken) is not { } tips)
+        if (await checkpoint.TryLoadAsync(store, scratch, cancellationToken) is not { } tips)
             return null;
-        var scope = new IndexScope { Tips = tips, CoveredThrough = checkpoint.Through };
+        var scope = new IndexScope { Scratch = scratch, Tips = tips, CoveredThrough = checkpoint.Through };
         var index = await VaultIndex.ReadAsync(store, known, scope, cancellationToken);
-        return tips.IsExact && checkpoint.Matches(index.Packs) ? index : null;
+        if (tips.IsExact && checkpoint.Matches(index.Packs))
+            return index;
+        index.Dispose();
+        return null;
     }
 
     // Each repetition knows more cuts, of which there are at most as many as pieces. Usually none is needed, or one after an interrupted pruning.
     private async Task<VaultIndex> ReadAllAsync(IReadOnlyCollection<DamagedPackException> known, IndexScope scope, CancellationToken cancellationToken)
     {
-        for (var tips = new VaultTips(); ; tips = new VaultTips(tips))
+        for (var tips = new VaultTips(scratch: scratch); ; tips = new VaultTips(tips, scratch))
         {
-            var index = await VaultIndex.ReadAsync(store, known, scope with { Tips = tips }, cancellationToken);
+            var index = await VaultIndex.ReadAsync(store, known, scope with { Scratch = scratch, Tips = tips }, cancellationToken);
             if (tips.IsExact)
                 return index;
+            index.Dispose();
         }
     }
 }

@@ -1,20 +1,24 @@
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.History;
 
-/// <summary>The tips of all subscribers. Its memory grows with subscribers and content chunks, but not with changes.</summary>
+/// <summary>The tips of all subscribers. Its memory grows with subscribers, but not with changes or content chunks.</summary>
 /// <remarks>Not thread-safe.</remarks>
-internal sealed class VaultTips
+internal sealed class VaultTips : IDisposable
 {
     private readonly Dictionary<string, SubscriberTip> _subscribers = new(StringComparer.Ordinal);
     private readonly HashSet<(LedgerId, long)> _cuts;
+    private readonly ScratchList<ChunkLink> _chunks;
     private readonly int _knownCuts;
 
     /// <summary>Creates empty tips.</summary>
     /// <param name="inexact">An earlier attempt on the same packs that was not <see cref="IsExact"/>, or <see langword="null"/>.</param>
-    public VaultTips(VaultTips? inexact = null)
+    /// <param name="scratch">Takes the names of the chunks. By default they stay in memory.</param>
+    public VaultTips(VaultTips? inexact = null, ScratchSpace? scratch = null)
     {
+        _chunks = new ScratchList<ChunkLink>(scratch ?? ScratchSpace.None());
         _cuts = inexact?._cuts ?? [];
         _knownCuts = _cuts.Count;
     }
@@ -28,6 +32,9 @@ internal sealed class VaultTips
     /// </summary>
     public bool IsExact => _cuts.Count == _knownCuts;
 
+    /// <inheritdoc cref="ScratchList{T}.IsBroken"/>
+    public bool IsBroken => _chunks.IsBroken;
+
     /// <summary>The number of pieces that no checkpoint covers.</summary>
     public long UnsavedPieces { get; set; }
 
@@ -38,12 +45,12 @@ internal sealed class VaultTips
     public SubscriberTip Of(LedgerId subscriber)
     {
         if (!_subscribers.TryGetValue(subscriber.Value, out var tip))
-            _subscribers.Add(subscriber.Value, tip = new SubscriberTip(subscriber));
+            _subscribers.Add(subscriber.Value, tip = new SubscriberTip(subscriber, _chunks));
         return tip;
     }
 
     /// <summary>Adds a subscriber from a checkpoint.</summary>
-    public void Load(SavedTip saved) => _subscribers[saved.Subscriber] = SubscriberTip.Load(saved);
+    public void Load(SavedTip saved) => _subscribers[saved.Subscriber] = SubscriberTip.Load(saved, _chunks);
 
     /// <summary>Adds a pack that was written after all others.</summary>
     public void Add(PackFooter footer)
@@ -52,4 +59,10 @@ internal sealed class VaultTips
             Of(new LedgerId(piece.Subscriber)).Add(piece, footer.WrittenAt, _cuts);
         UnsavedPieces += footer.Pieces.Count;
     }
+
+    /// <inheritdoc cref="ScratchList{T}.Flush"/>
+    public void Flush() => _chunks.Flush();
+
+    /// <summary>Deletes the scratch file.</summary>
+    public void Dispose() => _chunks.Dispose();
 }

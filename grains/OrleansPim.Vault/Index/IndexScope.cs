@@ -1,5 +1,6 @@
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Vault.Index;
 
@@ -9,7 +10,10 @@ internal sealed record IndexScope
     /// <summary>Only classifies the packs, so it reads no footer of a day that has a run.</summary>
     public static IndexScope Names { get; } = new() { CoveredThrough = $"{PackName.Folder}/~" };
 
-    /// <summary>Receives the pieces of all subscribers, if set.</summary>
+    /// <summary>Takes the names of the packs. By default they stay in memory.</summary>
+    public ScratchSpace Scratch { get; init; } = ScratchSpace.None();
+
+    /// <summary>Receives the pieces of all subscribers, if set. The index disposes them, even if it cannot be read.</summary>
     public VaultTips? Tips { get; init; }
 
     /// <summary>Receives each usable pack with its footer, if set.</summary>

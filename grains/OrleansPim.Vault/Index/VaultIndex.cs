@@ -8,14 +8,13 @@ namespace OrleansPim.Vault.Index;
 
 /// <summary>What the vault process counts on: the names of the usable packs, and the tips that their pieces add up to.</summary>
 /// <remarks>It is read one day at a time, and keeps no footer. <see cref="PackFindings"/> says which packs are usable. Not thread-safe.</remarks>
-internal sealed class VaultIndex
+internal sealed class VaultIndex : IDisposable
 {
-    private readonly List<Pack> _packs = [];
     private readonly PackFindings _findings;
     private readonly IndexScope _scope;
 
     private VaultIndex(VaultIdentity identity, VaultSeals seals, IndexScope scope) =>
-        (Identity, Seals, _scope, _findings) = (identity, seals, scope, new PackFindings(seals));
+        (Identity, Seals, _scope, _findings, Packs) = (identity, seals, scope, new PackFindings(seals), new PackTable(scope.Scratch));
 
     /// <summary>The deployment to which the vault belongs.</summary>
     public VaultIdentity Identity { get; }
@@ -36,13 +35,16 @@ internal sealed class VaultIndex
     public DateTimeOffset? ReplacedAt { get; private set; }
 
     /// <summary>The usable packs without their footers, in the order of writing.</summary>
-    public IReadOnlyList<Pack> Packs => _packs;
+    public PackTable Packs { get; }
 
     /// <summary>The newest usable pack; <see langword="null"/> if there is none.</summary>
-    public Pack? Newest => _packs is [.., var newest] ? newest : null;
+    public Pack? Newest => Packs.Newest;
 
     /// <summary>The total length of the usable packs, in bytes.</summary>
-    public long Length { get; private set; }
+    public long Length => Packs.Length;
+
+    /// <summary>Whether the scratch space has lost a part of the index, which must then be read again.</summary>
+    public bool IsBroken => Packs.IsBroken || _scope.Tips?.IsBroken == true;
 
     /// <summary>The tips of all subscribers.</summary>
     public VaultTips Tips => _scope.Tips ?? throw new InvalidOperationException("The index was read without tips.");
@@ -57,11 +59,20 @@ internal sealed class VaultIndex
     public static async Task<VaultIndex> ReadAsync(
         IVaultStore store, IReadOnlyCollection<DamagedPackException> known, IndexScope scope, CancellationToken cancellationToken)
     {
-        var index = new VaultIndex(await VaultIdentity.RequireAsync(store, cancellationToken), await VaultSeals.ReadAsync(store, cancellationToken), scope);
-        foreach (var damage in known)
-            index._findings.Add(damage);
-        await index.ReadAsync(store, [.. known.Select(damage => ParseOrDefault(damage.Pack))], cancellationToken);
-        return index;
+        VaultIndex? index = null;
+        try
+        {
+            index = new VaultIndex(await VaultIdentity.RequireAsync(store, cancellationToken), await VaultSeals.ReadAsync(store, cancellationToken), scope);
+            foreach (var damage in known)
+                index._findings.Add(damage);
+            await index.ReadAsync(store, [.. known.Select(damage => ParseOrDefault(damage.Pack))], cancellationToken);
+            return index;
+        }
+        catch
+        {
+            ((IDisposable?)index ?? scope.Tips)?.Dispose();
+            throw;
+        }
     }
 
     /// <inheritdoc cref="PackFindings.Names"/>
@@ -74,8 +85,21 @@ internal sealed class VaultIndex
             _scope.Tips?.Add(pack.Footer);
         _scope.OnPack?.Invoke(pack);
         ReplacedAt = pack.Footer.Replaces is null ? ReplacedAt : pack.Name.Time;
-        _packs.Add(pack with { Footer = PackFooter.Omitted });
-        Length += pack.Length;
+        Packs.Add(pack);
+    }
+
+    /// <inheritdoc cref="ScratchList{T}.Flush"/>
+    public void Flush()
+    {
+        Packs.Flush();
+        _scope.Tips?.Flush();
+    }
+
+    /// <summary>Deletes the scratch files.</summary>
+    public void Dispose()
+    {
+        Packs.Dispose();
+        _scope.Tips?.Dispose();
     }
 
     private static PackName ParseOrDefault(string text) => PackName.TryParse(text, out var name) ? name : default;
@@ -84,29 +108,26 @@ internal sealed class VaultIndex
     {
         var (reader, runs) = (new PackReader(store), await RunCatalog.ReadAsync(store, Seals, cancellationToken));
         var lists = await PackLists.OpenAsync(new CheckedReads(store), Seals, only: null, cancellationToken);
-        var (tables, unusable) = (lists.For(new HashSet<string>()), new List<PackName>());
+        var (tables, unusable) = (lists.For(new HashSet<string>()), new HashSet<PackName>());
         await foreach (var day in PackFiles.ListDaysAsync(store, DateOnly.MinValue, cancellationToken))
         {
-            var (packs, first) = (day.Where(pack => !excluded.Contains(pack.Name)).ToList(), _packs.Count);
+            var (packs, first) = (day.Where(pack => !excluded.Contains(pack.Name)).ToList(), Packs.Count);
             if (IsCovered(day[^1]) && packs.Count == day.Count
                 && await runs.FindAsync([PackDay.Of(day)], cancellationToken) is [{ Manifest: { Skipped.Count: 0 } manifest }])
             {
                 manifest.AddTo(_findings);
                 packs.ForEach(Add);
-                ReplacedAt = manifest.Replaced.Count == 0 ? ReplacedAt : day[^1].Name.Time;
+                ReplacedAt = manifest is { Replaced.Count: 0, Replacing: null or [] } ? ReplacedAt : day[^1].Name.Time;
             }
             else
             {
                 await NewScan(reader, IsCovered(day[^1]) ? tables : lists).RunAsync(packs, day, static _ => Task.CompletedTask, cancellationToken);
-                unusable.AddRange(day.Select(pack => pack.Name).Except(_packs.Skip(first).Select(pack => pack.Name)));
+                unusable.UnionWith(day.Select(pack => pack.Name).Except(Packs.From(first).Select(pack => pack.Name)));
             }
-
-            _findings.Compact();
         }
 
-        var absent = _findings.Needed.Select(ParseOrDefault).ToHashSet();
-        absent.ExceptWith(_packs.Select(pack => pack.Name).Concat(unusable));
-        Missing = [.. _findings.Needed.Where(name => absent.Contains(ParseOrDefault(name)))];
+        await _findings.ResolveAsync(reader, toleratesDeletion: true, cancellationToken);
+        Missing = [.. _findings.Needed.Where(text => ParseOrDefault(text) is var name && !unusable.Contains(name) && Packs.Find(name) is null)];
     }
 
     // Backups must go on beside a pruning. Its mark has the index read again.

@@ -23,6 +23,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
 
     private readonly LedgerBlobs _blobs = settings.NewBlobs(known.Subscriber);
     private readonly HashSet<BlobHash> _taken = [];
+    private HashSet<BlobHash>? _stored;
     private bool _needsNewKey;
 
     /// <summary>Whether content is taken although the vault has it: an unreadable pack may end the account, and with it those copies.</summary>
@@ -179,7 +180,7 @@ internal sealed class LedgerIntake(LedgerSettings settings, SubscriberTip known,
     // What older entries name may have been collected since; that nothing which is needed is lost, the regions see to.
     private async Task TakeContentAsync(IEnumerable<BlobHash> chunks, CancellationToken cancellationToken)
     {
-        foreach (var chunk in chunks.Where(chunk => RetakesContent || !known.Has(chunk)))
+        foreach (var chunk in chunks.Where(chunk => RetakesContent || !(_stored ??= known.ReadChunks()).Contains(chunk)))
         {
             if (_taken.Add(chunk) && await TryReadAsync(chunk, cancellationToken) is { } content)
                 await AddAsync(pack => pack.Add(known.Subscriber, content), cancellationToken);

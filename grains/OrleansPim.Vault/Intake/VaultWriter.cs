@@ -55,7 +55,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     private VaultWriter(LedgerSettings settings, IVaultStore store, KeyRing keys, TipsCache cache, VaultIndex index, PackRound round, PruningMarks prunings)
     {
         (_settings, _store, _keys, _cache, Index, _round, _excluded) = (settings, store, keys, cache, index, round, NamesOf(round));
-        (_rehearsals, _prunings) = (new RehearsalRound(store, keys, settings.Time), prunings);
+        (_rehearsals, _prunings) = (new RehearsalRound(store, keys, cache.Scratch, settings.Time), prunings);
         _isThorough = _excluded.Count > 0 || index.Missing.Count > 0 || index.Damaged.Any(damage => index.Names(damage.Pack));
     }
 
@@ -83,7 +83,13 @@ internal sealed class VaultWriter : IAsyncDisposable
     /// <summary>Opens the vault of a deployment, or makes one where there is nothing.</summary>
     /// <exception cref="VaultRefusedException">It belongs to another deployment, or cannot be read by this release.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public static async Task<VaultWriter> OpenAsync(LedgerSettings settings, IVaultStore store, Guid deployment, CancellationToken cancellationToken)
+    public static Task<VaultWriter> OpenAsync(LedgerSettings settings, IVaultStore store, Guid deployment, CancellationToken cancellationToken) =>
+        OpenAsync(settings, store, deployment, ScratchSpace.In(), cancellationToken);
+
+    /// <summary>The same with a scratch space, which takes the names of packs and chunks, and what the restore tests sort.</summary>
+    /// <inheritdoc cref="OpenAsync(LedgerSettings, IVaultStore, Guid, CancellationToken)"/>
+    public static async Task<VaultWriter> OpenAsync(
+        LedgerSettings settings, IVaultStore store, Guid deployment, ScratchSpace scratch, CancellationToken cancellationToken)
     {
         var identity = await VaultIdentity.ReadAsync(store, cancellationToken)
             ?? await VaultIdentity.CreateAsync(store, deployment, settings.Time.GetUtcNow(), cancellationToken);
@@ -97,14 +103,22 @@ internal sealed class VaultWriter : IAsyncDisposable
         var keys = new KeyRing(store);
         await keys.SealAsync(settings.Time.GetUtcNow(), cancellationToken);
         var round = await PackRound.OpenAsync(store, keys.Seals, settings.Time, cancellationToken);
-        var (cache, prunings) = (new TipsCache(store, keys, settings.Time), new PruningMarks(store));
+        var (cache, prunings) = (new TipsCache(store, keys, scratch, settings.Time), new PruningMarks(store));
         await prunings.HasNewAsync(keys.Seals, cancellationToken);
         var index = await cache.OpenAsync(round.Damaged, cancellationToken);
         keys.Forget(index.Tips.EndedKeys);
         var writer = new VaultWriter(settings, store, keys, cache, index, round, prunings);
-        writer._isThorough |= await prunings.IsUncheckedAsync(index.ReplacedAt, keys.Seals, settings.Time.GetUtcNow(), cancellationToken);
-        writer._isThorough |= PendingContent.MayBeMissing(identity, settings.Regions, settings.Time.GetUtcNow());
-        return writer;
+        try
+        {
+            writer._isThorough |= await prunings.IsUncheckedAsync(index.ReplacedAt, keys.Seals, settings.Time.GetUtcNow(), cancellationToken);
+            writer._isThorough |= PendingContent.MayBeMissing(identity, settings.Regions, settings.Time.GetUtcNow());
+            return writer;
+        }
+        catch
+        {
+            await writer.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>Whether the vault still lies where it was opened: a disk may be gone, or somebody may have deleted the folder.</summary>
@@ -126,7 +140,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         await _keys.RefreshAsync(cancellationToken);
 
         // Tips become inexact when new packs close a gap. A pruning that was interrupted, or ran in an older version, leaves no mark.
-        if (await _prunings.HasNewAsync(_keys.Seals, cancellationToken) || !Index.Tips.IsExact || await IsOldestGoneAsync(cancellationToken)
+        if (await _prunings.HasNewAsync(_keys.Seals, cancellationToken) || !Index.Tips.IsExact || Index.IsBroken || await IsOldestGoneAsync(cancellationToken)
             || (_isWriteUncertain && await HasUnseenPackAsync(cancellationToken)))
         {
             await RecheckAndRenewAsync(cancellationToken);
@@ -191,6 +205,8 @@ internal sealed class VaultWriter : IAsyncDisposable
     /// <remarks>The next run, or the one that follows the next <see cref="VerifyAsync"/>, backs up again what a test finds missing.</remarks>
     public async Task<RehearsalNote> RehearseAsync(TimeSpan interval, CancellationToken cancellationToken)
     {
+        // A full scratch disk stops no backup, so it is reported here.
+        Index.Flush();
         var (note, step) = await _rehearsals.GoOnAsync(ReadOnlyRegions.Of(_settings), Index, _postponed, interval, RestoreTestReadsPerDay, cancellationToken);
         foreach (var pack in step?.Suspects ?? [])
             await _round.VerifyAsync(pack, cancellationToken);
@@ -201,16 +217,16 @@ internal sealed class VaultWriter : IAsyncDisposable
         List<LedgerId> found = [.. (step?.Missing ?? []).Where(ledger => note.Differing.ContainsKey(ledger.Value) && _missing.TryAdd(ledger, true))];
         found.ForEach(_heads.Forget);
         if (found.Count > 0)
-        {
-            var listed = PackFiles.ListAsync(_store, DateOnly.MinValue, cancellationToken).Select(pack => pack.Name);
-            _lacksPacks |= await Index.Packs.Select(pack => pack.Name).ToAsyncEnumerable().Except(listed).AnyAsync(cancellationToken);
-        }
-
+            _lacksPacks |= !await Index.Packs.IsWithinAsync(PackFiles.ListAsync(_store, DateOnly.MinValue, cancellationToken), cancellationToken);
         return note;
     }
 
-    /// <summary>Deletes the scratch files of the restore tests.</summary>
-    public ValueTask DisposeAsync() => _rehearsals.DisposeAsync();
+    /// <summary>Deletes the scratch files.</summary>
+    public ValueTask DisposeAsync()
+    {
+        Index.Dispose();
+        return _rehearsals.DisposeAsync();
+    }
 
     /// <summary>Finds where the regions and the vault part.</summary>
     /// <returns><see langword="null"/> if the subscriber has no fork, neither in the regions nor in the vault.</returns>
@@ -266,13 +282,15 @@ internal sealed class VaultWriter : IAsyncDisposable
 
     private async Task LookAroundAsync(LedgerSettings regions, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var index = await VaultIndex.ReadAsync(_store, Index.Damaged, IndexScope.Names, cancellationToken);
-        var proven = await new PackAdoption(regions, _store, Index.Identity.Deployment, _keys).FindAsync(index.Unsealed, cancellationToken);
-        if (await _keys.AdoptAsync(proven, now, cancellationToken))
-            index = await VaultIndex.ReadAsync(_store, Index.Damaged, IndexScope.Names, cancellationToken);
+        var scope = IndexScope.Names with { Scratch = _cache.Scratch };
+        using var before = await VaultIndex.ReadAsync(_store, Index.Damaged, scope, cancellationToken);
+        var proven = await new PackAdoption(regions, _store, Index.Identity.Deployment, _keys).FindAsync(before.Unsealed, cancellationToken);
+        using var index = await _keys.AdoptAsync(proven, now, cancellationToken)
+            ? await VaultIndex.ReadAsync(_store, Index.Damaged, scope, cancellationToken)
+            : before;
 
         // A round may take a month, but a listing shows a deleted pack at once.
-        _lacksPacks = Index.Packs.ExceptBy(index.Packs.Select(pack => pack.Name.Sha256), pack => pack.Name.Sha256).Any();
+        _lacksPacks = !await Index.Packs.IsWithinAsync(index.Packs.ToAsyncEnumerable(), cancellationToken);
         Unsealed = await VaultInventory.FindUnsealedAsync(_store, index.Seals, index.Unsealed, cancellationToken);
         await AdoptAsync(await ServiceSecrets.FindKnownAsync(_store, _keys.Seals, Unsealed, cancellationToken), cancellationToken);
         _lookedAt = now;
@@ -291,7 +309,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     }
 
     private async Task<bool> IsOldestGoneAsync(CancellationToken cancellationToken) =>
-        Index.Packs is [var oldest, ..] && !await ExistsAsync(oldest, cancellationToken);
+        Index.Packs.Oldest is { } oldest && !await ExistsAsync(oldest, cancellationToken);
 
     // An unreadable pack exists, and must not stop the backups.
     private async Task<bool> ExistsAsync(Pack pack, CancellationToken cancellationToken)
@@ -321,7 +339,9 @@ internal sealed class VaultWriter : IAsyncDisposable
     {
         var known = Index.Damaged.Where(damage => !_readable.Contains(damage.Pack))
             .UnionBy(_round.Damaged.Where(damage => !_excluded.Contains(damage.Pack)), damage => damage.Pack, StringComparer.Ordinal);
-        Index = await _cache.ReadAsync([.. known], cancellationToken);
+        var renewed = await _cache.ReadAsync([.. known], cancellationToken);
+        Index.Dispose();
+        Index = renewed;
         _readable.Clear();
         _keys.Forget(Index.Tips.EndedKeys);
         _rehearsals.Forget();

@@ -30,7 +30,7 @@ internal static class CacheExpiry
         if (!hasPruned && await Checkpoint.FindAsync(vault, seals, now, cancellationToken) is { } checkpoint
             && await checkpoint.MatchesAsync(PackFiles.ListAsync(vault, DateOnly.MinValue, cancellationToken).Where(isUsable), cancellationToken))
         {
-            hints.Remove(checkpoint.Name);
+            hints.RemoveAll(checkpoint.Volumes.Append(checkpoint.Name).Contains);
         }
 
         // Manifests go first, so that none names a deleted file.

@@ -79,8 +79,9 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
                 Newest = pack;
             }
 
-            // A pack and its successor precede the pack that replaces it, so the other names are of no use.
-            _replaced.UnionWith(Parse(findings.Replaced).Where(name => _oldNames.Contains(name) || _unusable.Contains(name) || _named.Contains(name)));
+            AddReplaced(findings.Replaced.Names);
+            foreach (var source in findings.Replaced.Unread)
+                AddReplaced(await ReadReplacedAsync(source, cancellationToken));
         }
 
         try
@@ -145,6 +146,22 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
 
     private static IEnumerable<PackName> Parse(IEnumerable<string> names) =>
         names.Select(text => PackName.TryParse(text, out var name) ? name : (PackName?)null).OfType<PackName>();
+
+    // A pack and its successor precede the pack that replaces it, so the other names are of no use.
+    private void AddReplaced(IEnumerable<string> names) =>
+        _replaced.UnionWith(Parse(names).Where(name => _oldNames.Contains(name) || _unusable.Contains(name) || _named.Contains(name)));
+
+    private async Task<IReadOnlyList<string>> ReadReplacedAsync(ReplacingPack source, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReplacedPacks.ReadAsync(reader.Packs, _view.Seals, source, cancellationToken);
+        }
+        catch (DamagedPackException exception)
+        {
+            throw exception.IsGone ? Changed() : Refuse(exception);
+        }
+    }
 
     private async Task<PackFindings> ReadDayAsync(DayRun run, IReadOnlyList<Pack> packs, CancellationToken cancellationToken)
     {

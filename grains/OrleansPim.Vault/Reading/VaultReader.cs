@@ -287,8 +287,8 @@ internal sealed class VaultReader : IAsyncDisposable
         if (_failure is not null)
             throw new VaultUnavailableException(_failure);
 
-        // The sort cannot forget a day whose packs have changed, and compacted findings cannot take an older day.
-        if ((_listing != View.Listing && _days.Keys.Except(View.Listing.Days).Any()) || (Findings.IsCompacted && !days.All(_days.ContainsKey)))
+        // The sort cannot forget a day whose packs have changed.
+        if (_listing != View.Listing && _days.Keys.Except(View.Listing.Days).Any())
         {
             await _sort.DisposeAsync();
             Begin();
@@ -303,6 +303,9 @@ internal sealed class VaultReader : IAsyncDisposable
             await OpenRunsAsync(await View.Runs.FindAsync(some, cancellationToken), cancellationToken);
         await SortAsync(added, [], cancellationToken);
         _addedSorted += added.Count;
+        _failure = "The reader of the vault was interrupted while it read the names of replaced packs.";
+        await Findings.ResolveAsync(Packs, toleratesDeletion: false, cancellationToken);
+        _failure = null;
 
         // Only after the scan, because a later pack may replace a damaged one. A pack that a second sort could read stays named.
         _skipped = [.. _skipped.Union(Findings.Damaged.Select(damage => damage.Pack), StringComparer.Ordinal)];
@@ -329,7 +332,6 @@ internal sealed class VaultReader : IAsyncDisposable
         }
 
         _failure = null;
-        Findings.Compact();
     }
 
     private async Task SortAsync(List<Pack> packs, List<Pack> days, CancellationToken cancellationToken)

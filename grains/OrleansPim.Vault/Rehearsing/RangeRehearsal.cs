@@ -91,7 +91,7 @@ internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, 
                 Tested.Add((id, result.Difference));
             if (result.IsMissing)
                 Missing.Add(backup.Subscriber);
-            Suspects.UnionWith(result.Suspects.Where(suspect => index.Packs.Any(pack => pack.Name == suspect.Name)));
+            Suspects.UnionWith(result.Suspects.Where(suspect => index.Packs.Find(suspect.Name) is not null));
             if (result.Verified is { } replay)
                 estimate.AddSubscriber(result.Elapsed, isFromBase: replay.Start is not null);
             return result;
@@ -113,12 +113,8 @@ internal sealed class RangeRehearsal(LedgerSettings regions, VaultReader vault, 
         _ => BaseImage.Unverified,
     };
 
-    private void FindSuspects()
-    {
-        var unusable = vault.Findings.Unusable.Select(text => PackName.TryParse(text, out var name) ? name : default).ToHashSet();
-        if (unusable.Count > 0)
-            Suspects.UnionWith(index.Packs.Where(pack => unusable.Contains(pack.Name)));
-    }
+    private void FindSuspects() =>
+        Suspects.UnionWith(vault.Findings.Unusable.Select(text => PackName.TryParse(text, out var name) ? index.Packs.Find(name) : null).OfType<Pack>());
 
     private async Task WriteBaseAsync(IdRange range, List<SortedPart> records, CancellationToken cancellationToken)
     {

@@ -14,7 +14,7 @@ namespace OrleansPim.Vault.Rehearsing;
 
 /// <summary>Tests the restore of all subscribers in turn, in the order of their positions, and keeps their bases recent.</summary>
 /// <remarks>A read budget bounds the cost by making the round longer, never a test shorter. Not thread-safe.</remarks>
-internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvider time) : IAsyncDisposable
+internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, ScratchSpace scratch, TimeProvider time) : IAsyncDisposable
 {
     /// <summary>A range gets a new base once this many days with packs follow its base: in every second round.</summary>
     public const int BaseDays = 20;
@@ -49,9 +49,6 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
     private int _added;
     private RehearsalNote? _note;
     private DateTimeOffset _writtenAt;
-
-    /// <summary>Takes the packs that have no run yet.</summary>
-    public ScratchSpace Scratch { get; set; } = ScratchSpace.In();
 
     /// <summary>Receives the manifest of each run whose files a test found unusable.</summary>
     public Action<string>? OnUnusableRun { get; set; }
@@ -133,8 +130,8 @@ internal sealed class RehearsalRound(IVaultStore store, KeyRing keys, TimeProvid
         {
             await DisposeAsync();
             await keys.RefreshAsync(cancellationToken);
-            var listed = await VaultView.ReadAsync(store, _budget, Scratch, based: null, cancellationToken);
-            (_reader, _listedAt, _added) = (VaultReader.Of(listed, keys, Scratch), time.GetUtcNow(), 0);
+            var listed = await VaultView.ReadAsync(store, _budget, scratch, based: null, cancellationToken);
+            (_reader, _listedAt, _added) = (VaultReader.Of(listed, keys, scratch), time.GetUtcNow(), 0);
         }
 
         var (view, isDone) = (_reader.View, false);

@@ -14,11 +14,9 @@ internal sealed class PackFindings(VaultSeals seals)
     /// <summary>This many pieces of an unauthenticated pack are kept, to compare its claims with what is restored.</summary>
     private const int MaximumClaims = 64;
 
-    private const int MaximumReplaced = 50_000;
-
     private readonly SortedDictionary<string, DamagedPackException> _unusable = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _named = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _replaced = new(StringComparer.Ordinal);
+    private readonly HashSet<(ReplacingPack, string)> _resolved = [];
     private string? _previous;
 
     /// <summary>The newest usable pack; <see langword="null"/> if there is none.</summary>
@@ -28,28 +26,43 @@ internal sealed class PackFindings(VaultSeals seals)
     public IReadOnlyCollection<string> Named => _named;
 
     /// <summary>The packs that a pruning has replaced. They may be gone.</summary>
-    public IReadOnlySet<string> Replaced => _replaced;
+    public ReplacedPacks Replaced { get; } = new();
 
     /// <summary>The names of all packs that cannot be used, for whatever reason.</summary>
     public IReadOnlyCollection<string> Unusable => _unusable.Keys;
 
     /// <summary>The packs that are damaged or unreadable, and that no pruning has replaced.</summary>
-    public IReadOnlyList<DamagedPackException> Damaged => [.. _unusable.Values.Where(damage => damage.Claims is null && !_replaced.Contains(damage.Pack))];
+    public IReadOnlyList<DamagedPackException> Damaged => [.. _unusable.Values.Where(damage => damage.Claims is null && !Replaced.Names.Contains(damage.Pack))];
 
     /// <summary>The intact packs that the vault process did not write.</summary>
     public IReadOnlyList<DamagedPackException> Unsealed => [.. _unusable.Values.Where(damage => damage.Claims is not null)];
 
-    /// <summary>Whether <see cref="Compact"/> has dropped names. Packs that are older than the newest so far must then not be added.</summary>
-    public bool IsCompacted { get; private set; }
-
     /// <summary>The packs that are missing unless they exist.</summary>
-    public IEnumerable<string> Needed => _named.Where(name => !_replaced.Contains(name));
+    public IEnumerable<string> Needed => _named.Where(name => !Replaced.Names.Contains(name));
 
-    /// <summary>Drops the replaced names that excuse nothing, if they are many. A pack and its successor both precede the pack that replaces it.</summary>
-    public void Compact()
+    /// <summary>Looks up the named and the unusable packs in the footers whose names are not in memory. Call it after adding packs or runs.</summary>
+    /// <param name="reader">Reads the footers.</param>
+    /// <param name="toleratesDeletion">Whether a footer that was deleted since the listing counts as damaged. A damaged one excuses no pack.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="Storage.VaultUnavailableException">The storage failed, or the listing is out of date.</exception>
+    public async Task ResolveAsync(PackReader reader, bool toleratesDeletion, CancellationToken cancellationToken)
     {
-        if (_replaced.Count > MaximumReplaced)
-            IsCompacted |= _replaced.RemoveWhere(name => !_named.Contains(name) && !_unusable.ContainsKey(name)) > 0;
+        foreach (var source in Replaced.Unread)
+        {
+            var wanted = _named.Concat(_unusable.Keys)
+                .Where(name => source.MayName(name) && !Replaced.Names.Contains(name) && !_resolved.Contains((source, name))).ToList();
+            try
+            {
+                if (wanted.Count > 0)
+                    Replaced.Add([.. (await ReplacedPacks.ReadAsync(reader, seals, source, cancellationToken)).Intersect(wanted)], sources: null);
+                _resolved.UnionWith(wanted.Select(name => (source, name)));
+            }
+            catch (DamagedPackException exception)
+            {
+                if (exception.IsGone && !toleratesDeletion)
+                    throw reader.Gone(exception.Pack);
+            }
+        }
     }
 
     /// <summary>Finds the packs that a footer names, and that are gone without a pruning.</summary>
@@ -68,17 +81,17 @@ internal sealed class PackFindings(VaultSeals seals)
 
     public void Add(Pack pack)
     {
-        Add(pack.Name, pack.Footer.Previous is { } previous && previous != _previous ? [previous] : [], pack.Footer.Replaces ?? []);
+        Add(pack.Name, pack.Footer.Previous is { } previous && previous != _previous ? [previous] : []);
+        Replaced.Add(pack);
         _previous = pack.Name.ToString();
     }
 
     /// <summary>Adds what the footers of several packs said.</summary>
-    public void Add(PackName? newest, IEnumerable<string> named, IEnumerable<string> replaced)
+    public void Add(PackName? newest, IEnumerable<string> named)
     {
         if (newest is { } name && (Newest is not { } known || name.CompareTo(known) > 0))
             Newest = name;
         _named.UnionWith(named);
-        _replaced.UnionWith(replaced);
     }
 
     public void Add(DamagedPackException damage)

@@ -14,7 +14,7 @@ namespace OrleansPim.Vault.Runs;
 /// <param name="Milestones">The files with only the <see cref="PackScan.IsMilestone">milestones</see>; none if the day has none.</param>
 /// <param name="Skipped">The packs that were unusable. A reader tries them itself.</param>
 /// <param name="Named">See <see cref="PackFindings.Named"/>.</param>
-/// <param name="Replaced">See <see cref="PackFindings.Replaced"/>.</param>
+/// <param name="Replaced">The packs that <see cref="Replacing"/> replace; none if they are too many.</param>
 internal sealed record RunManifest(
     int Format,
     IReadOnlyList<SortedFile> Pieces,
@@ -35,6 +35,9 @@ internal sealed record RunManifest(
 
     /// <summary>The name of the day's newest usable pack; <see langword="null"/> if it has none.</summary>
     public string? Newest { get; init; }
+
+    /// <summary>The packs that replace others; <see langword="null"/> if there are none, and in a run of version 0.4.0.</summary>
+    public IReadOnlyList<ReplacingPack>? Replacing { get; init; }
 
     /// <summary>The <see cref="PackDay.Key"/> in the name of a manifest or of a run's file.</summary>
     public static string KeyOf(string name) => string.Join('-', name[(name.IndexOf('/') + 1)..].Split('-').Take(2));
@@ -66,5 +69,9 @@ internal sealed record RunManifest(
     }
 
     /// <summary>Adds what the day's footers said.</summary>
-    public void AddTo(PackFindings findings) => findings.Add(PackName.TryParse(Newest, out var name) ? name : null, Named, Replaced);
+    public void AddTo(PackFindings findings)
+    {
+        findings.Add(PackName.TryParse(Newest, out var name) ? name : null, Named);
+        findings.Replaced.Add(Replaced, Replacing);
+    }
 }

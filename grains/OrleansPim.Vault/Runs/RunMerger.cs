@@ -76,9 +76,10 @@ internal sealed class RunMerger(IVaultStore store, ScratchSpace scratch, TimePro
         var stem = $"{day.Key}-{PackName.TextOf(time.GetUtcNow())}";
         var manifest = new RunManifest(
             RunManifest.CurrentFormat, await WriteAsync(pieces, ".pieces"), hasMilestones ? await WriteAsync(milestones, ".milestones") : [],
-            [.. findings.Unusable], [.. findings.Named], [.. findings.Replaced])
+            [.. findings.Unusable], [.. findings.Named], findings.Replaced.Unread.Count > 0 ? [] : [.. findings.Replaced.Names])
         {
             Newest = findings.Newest?.ToString(),
+            Replacing = findings.Replaced.Sources.Count > 0 ? [.. findings.Replaced.Sources] : null,
         };
         return await manifest.WriteAsync(store, seals, stem, cancellationToken);
 

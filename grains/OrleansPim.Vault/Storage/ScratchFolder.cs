@@ -15,6 +15,11 @@ internal sealed class ScratchFolder(string parent) : IPrunableVault, IDisposable
 
     public string Place => _folder.Place;
 
+    /// <summary>Describes a failure of the scratch space to the operator.</summary>
+    public static VaultUnavailableException Explain(string place, Exception cause) => new(
+        $"The scratch folder {place} cannot be used: {cause.Message.TrimEnd('.')}. "
+        + "Free space on its disk, or set Pim:Vault:ScratchPath to a writable folder on a larger one.", cause);
+
     public Task<IReadOnlyList<VaultFile>> ListAsync(string folder, CancellationToken cancellationToken) =>
         ExplainAsync(() => _folder.ListAsync(folder, cancellationToken));
 
@@ -79,9 +84,7 @@ internal sealed class ScratchFolder(string parent) : IPrunableVault, IDisposable
         }
         catch (VaultUnavailableException exception)
         {
-            throw new VaultUnavailableException(
-                $"The scratch folder {Place} cannot be used: {(exception.InnerException ?? exception).Message.TrimEnd('.')}. "
-                + "Free space on its disk, or set Pim:Vault:ScratchPath to a writable folder on a larger one.", exception);
+            throw Explain(Place, exception.InnerException ?? exception);
         }
     }
 }

@@ -60,8 +60,8 @@ internal sealed class PackRound
 
     /// <summary>Finds the time since which every pack has been verified or written.</summary>
     /// <param name="packs">All usable packs, in the order of writing.</param>
-    public DateTimeOffset FindVerifiedSince(IReadOnlyList<Pack> packs) =>
-        packs.Take(1).Concat(packs.Where(pack => pack.Name.Time > _note.Reached).Take(1)).Select(_note.VerifiedAt).Append(_time.GetUtcNow()).Min();
+    public DateTimeOffset FindVerifiedSince(PackTable packs) =>
+        packs.Take(1).Concat(packs.After(_note.Reached).Take(1)).Select(_note.VerifiedAt).Append(_time.GetUtcNow()).Min();
 
     /// <summary>Reads the packs that are due, and adds the damaged ones to <see cref="Damaged"/>.</summary>
     /// <param name="index">The usable packs.</param>
@@ -108,22 +108,22 @@ internal sealed class PackRound
     private async Task<bool> StepAsync(VaultIndex index, VerificationPace pace, long startedAt, CancellationToken cancellationToken)
     {
         var (now, reached, read) = (_time.GetUtcNow(), _note.Reached, 0L);
-        var lacking = (index.Length * ShareDue(pace, now)) - index.Packs.Where(pack => pack.Name.Time <= reached).Sum(pack => pack.Length);
+        var lacking = (index.Length * ShareDue(pace, now)) - index.Packs.LengthThrough(reached);
 
         // The position is a time, so packs with the same time are read together.
-        foreach (var packs in index.Packs.Where(pack => pack.Name.Time > reached).GroupBy(pack => pack.Name.Time))
+        while (index.Packs.After(_note.Reached).FirstOrDefault() is { } first)
         {
-            var isDue = read < lacking || _note.VerifiedAt(packs.First()) + pace.Interval <= now + (2 * pace.RunInterval);
+            var isDue = read < lacking || _note.VerifiedAt(first) + pace.Interval <= now + (2 * pace.RunInterval);
             var hasTime = _time.GetElapsedTime(startedAt) < pace.RunInterval * StepShare;
             if (pace.Pause.IsCancellationRequested || (read >= pace.MinimumStep && !(isDue && hasTime)))
                 return false;
-            foreach (var pack in packs)
+            foreach (var pack in index.Packs.After(_note.Reached).TakeWhile(pack => pack.Name.Time == first.Name.Time))
             {
                 await VerifyAsync(pack, cancellationToken);
                 read += pack.Length;
             }
 
-            _note = _note.Reach(packs.Key, now, pace.Interval / SpansPerRound);
+            _note = _note.Reach(first.Name.Time, now, pace.Interval / SpansPerRound);
         }
 
         return true;

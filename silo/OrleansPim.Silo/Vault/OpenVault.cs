@@ -20,17 +20,18 @@ internal sealed class OpenVault : IAsyncDisposable
     /// <summary>Opens it, or makes one.</summary>
     /// <exception cref="VaultRefusedException">Another process writes into its folder, or it belongs to another deployment.</exception>
     /// <exception cref="VaultUnavailableException">It cannot be written.</exception>
-    public static async Task<OpenVault> OpenAsync(LedgerSettings settings, IVaultStore store, Guid deployment, CancellationToken cancellationToken)
+    public static async Task<OpenVault> OpenAsync(
+        LedgerSettings settings, IVaultStore store, Guid deployment, ScratchSpace scratch, CancellationToken cancellationToken)
     {
         if ((store is LockedVault locked ? locked.Storage : store) is not VaultFolder folder)
-            return new OpenVault(null, null, await VaultWriter.OpenAsync(settings, store, deployment, cancellationToken));
+            return new OpenVault(null, null, await VaultWriter.OpenAsync(settings, store, deployment, scratch, cancellationToken));
         var @lock = folder.TryLock()
             ?? throw new VaultRefusedException($"Another process is writing to the vault {folder.Place}. Each node needs its own vault: "
                 + "set another folder in Pim:Vault:Path.");
         try
         {
             folder.RemoveDrafts();
-            return new OpenVault(folder, @lock, await VaultWriter.OpenAsync(settings, store, deployment, cancellationToken));
+            return new OpenVault(folder, @lock, await VaultWriter.OpenAsync(settings, store, deployment, scratch, cancellationToken));
         }
         catch
         {

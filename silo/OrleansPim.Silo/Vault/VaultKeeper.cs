@@ -308,10 +308,10 @@ internal sealed partial class VaultKeeper(
     {
         if (!mayBegin && _seen.Had(Place) && await VaultIdentity.ReadAsync(store, cancellationToken) is null)
             throw new VaultGoneException(Place);
-        var vault = await OpenVault.OpenAsync(settings, store, deployment, cancellationToken);
+        var vault = await OpenVault.OpenAsync(settings, store, deployment, merging.Scratch, cancellationToken);
         vault.Writer.Pace = new VerificationPace(VerificationInterval, Interval) { Pause = _stopping.Token };
         vault.Writer.RestoreTestReadsPerDay = node.Vault.RestoreTestReadsPerDayOrDefault;
-        (vault.Writer.Rehearsals.Scratch, vault.Writer.Rehearsals.OnUnusableRun) = (merging.Scratch, merging.Reject);
+        vault.Writer.Rehearsals.OnUnusableRun = merging.Reject;
         try
         {
             _seen.Remember(Place);

@@ -67,7 +67,7 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
         return new VaultState(run.IsComplete ? run.StartedAt : CompleteAt)
         {
             Packs = index.Packs.Count,
-            OldestPack = index.Packs.Min(pack => (DateTimeOffset?)pack.Name.Time),
+            OldestPack = index.Packs.Oldest?.Name.Time,
             Bytes = index.Length,
             Subscribers = index.Tips.Subscribers.Values.Count(history => history.Tip.Sequence > 0),
             Failures = Failures,

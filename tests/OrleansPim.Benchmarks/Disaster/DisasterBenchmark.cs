@@ -109,8 +109,7 @@ internal sealed class DisasterBenchmark(int subscribers, string kept, string wor
         await regions.FormAsync(deployment, stop);
         regions.Settings.Regions.Learn(null);
         var ageing = new VaultAgeing(vault, regions, history, subscribers);
-        await using var writer = await ageing.OpenAsync(deployment, stop);
-        writer.Rehearsals.Scratch = scratch;
+        await using var writer = await ageing.OpenAsync(deployment, scratch, stop);
         if (!isAged)
         {
             await ageing.RunAsync(writer, scratch, stop);

@@ -38,8 +38,8 @@ internal sealed class VaultAgeing
     private LedgerSettings Settings => _regions.Settings with { Time = _clock };
 
     /// <summary>Starts the vault process on an empty or an aged vault.</summary>
-    public Task<VaultWriter> OpenAsync(Guid deployment, CancellationToken cancellationToken) =>
-        VaultWriter.OpenAsync(Settings, _vault, deployment, cancellationToken);
+    public Task<VaultWriter> OpenAsync(Guid deployment, ScratchSpace scratch, CancellationToken cancellationToken) =>
+        VaultWriter.OpenAsync(Settings, _vault, deployment, scratch, cancellationToken);
 
     /// <summary>Plays the year. It ends an hour before midnight, so the last day has no run.</summary>
     public async Task RunAsync(VaultWriter writer, ScratchSpace scratch, CancellationToken cancellationToken)

@@ -69,8 +69,8 @@ internal sealed class BackupProcess(BackupWorld world, int slot)
             return Writer;
         Writer = null;
         await Process.JoinAsync();
-        Writer = await VaultWriter.OpenAsync(Process.Settings, Process.Vault, BackupWorld.Deployment, CancellationToken.None);
-        (Writer.Rehearsals.Scratch, Writer.Rehearsals.OnUnusableRun) = (Process.Scratch, Merger.Reject);
+        Writer = await VaultWriter.OpenAsync(Process.Settings, Process.Vault, BackupWorld.Deployment, Process.Scratch, CancellationToken.None);
+        Writer.Rehearsals.OnUnusableRun = Merger.Reject;
         return Writer;
     }
 }

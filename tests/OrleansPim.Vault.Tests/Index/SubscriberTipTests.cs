@@ -59,9 +59,9 @@ public sealed class SubscriberTipTests
         var tips = new VaultTips();
         tips.Add(PackFooter.Omitted with { Pieces = [NewPiece(PieceKind.Entries, 1, 2, 0), NewPiece(PieceKind.Entries, 5, 6, 0)] });
 
-        var loaded = SubscriberTip.Load(tips.Of(Ann).Save() with { Farthest = null });
+        tips.Load(tips.Of(Ann).Save() with { Farthest = null });
 
-        Assert.Equal(new EntryChain(6, HashOf(6, 0)), loaded.Farthest);
+        Assert.Equal(new EntryChain(6, HashOf(6, 0)), tips.Of(Ann).Farthest);
     }
 
     private static VaultTips Fold(List<PackPiece> pieces, ref int repeated)
@@ -79,9 +79,9 @@ public sealed class SubscriberTipTests
         var chunks = history.Content.Where(chunk => !history.EndedKeys.Contains(chunk.Value.Piece.Key)).Select(chunk => chunk.Key).ToList();
         Assert.Equal(
             (seed, history.Tip, history.ForkTip, history.Acceptance, history.IsEnded, history.DeletedAt, chunks.Count),
-            (seed, tip.Tip, tip.ForkTip, tip.Acceptance, tip.IsEnded, tip.DeletedAt, tip.Chunks));
+            (seed, tip.Tip, tip.ForkTip, tip.Acceptance, tip.IsEnded, tip.DeletedAt, tip.ReadChunks().Count));
         Assert.Equal(history.EndedKeys.Distinct(), tip.EndedKeys);
-        Assert.All(chunks, chunk => Assert.True(tip.Has(chunk)));
+        Assert.Subset(tip.ReadChunks(), chunks.ToHashSet());
         Assert.All(history.Pieces.Concat(history.Others).Concat(chunks.Select(chunk => history.Content[chunk])),
             stored => Assert.Contains(stored.Piece.Key, tip.Keys));
     }

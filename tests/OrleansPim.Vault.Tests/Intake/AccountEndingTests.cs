@@ -171,12 +171,12 @@ public sealed class AccountEndingTests : IDisposable
     [Fact]
     public void Content_that_is_encrypted_with_an_ended_key_does_not_count_as_backed_up()
     {
-        var (tip, chunk) = (new SubscriberTip(new LedgerId("ann")), BlobHash.Of("photo"u8));
+        var (tip, chunk) = (new VaultTips().Of(new LedgerId("ann")), BlobHash.Of("photo"u8));
         tip.Add(new PackPiece("ann", PieceKind.Ended, BlobHash.Of([]), 0, 0) { Key = "old" }, VaultSample.Noon, []);
 
         tip.Add(new PackPiece("ann", PieceKind.Content, chunk, 0, 5) { Key = "old" }, VaultSample.Noon, []);
 
-        Assert.False(tip.Has(chunk));
+        Assert.Empty(tip.ReadChunks());
     }
 
     /// <summary>The second key stands for one that another process has ended, in a pack that this process has not seen.</summary>

@@ -1,5 +1,10 @@
+using OrleansPim.Replication.Blobs;
 using OrleansPim.TestKit;
 using OrleansPim.Tests.Vault.Restoring;
+using OrleansPim.Vault.Checkpoints;
+using OrleansPim.Vault.History;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Rehearsing;
 using OrleansPim.Vault.Storage;
@@ -7,7 +12,7 @@ using TestOrder;
 
 namespace OrleansPim.Tests.Vault.Reading;
 
-/// <summary>Goal: a restore's listings and memory do not grow with the photo packs. Method: a real vault beside the names of 20 TB of photos.</summary>
+/// <summary>Goal: listings and memory do not grow with the photo packs. Method: a real vault beside the names of 20 TB of photos.</summary>
 [Collection(LoneMeasurementCollection.Name)]
 public sealed class ManyPacksTests : IDisposable
 {
@@ -52,4 +57,43 @@ public sealed class ManyPacksTests : IDisposable
         Assert.InRange(store.Listings - listings, Days * PerDay / 1_000, (Days * PerDay / 1_000) + 30);
         Assert.Equal(2, retained.Count(bytes => bytes < 16 * 1024 * 1024));
     });
+
+    /// <summary>In memory, these names would take 70 MiB. Ann's photo is the first chunk, so the backup finds it only in scratch space.</summary>
+    [Fact]
+    public Task The_vault_process_keeps_the_names_of_packs_and_chunks_out_of_memory() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        _aged.Cluster.Time.Advance(TimeSpan.FromDays(2));
+        await _aged.MergeAsync();
+        var store = new PhotoPacks(_aged.Vault.Store, PackFiles.DayOf(_aged.Cluster.Time.GetUtcNow()).AddDays(-Days), Days, perDay: 1_000);
+        await WriteCheckpointAsync(store, subscribers: 700, chunks: 1_000);
+        using var scratch = ScratchSpace.In();
+        var before = GC.GetTotalMemory(forceFullCollection: true);
+
+        await using var writer = await VaultWriter.OpenAsync(_aged.Ann.World.Ledger.Settings, store, VaultSample.Deployment, scratch, Stop);
+        var run = await _aged.Cluster.DriveAsync(writer.RunAsync(new Dictionary<string, byte[]>(), Stop));
+
+        Assert.InRange(GC.GetTotalMemory(forceFullCollection: true) - before, long.MinValue, 16 * 1024 * 1024);
+        Assert.Equal((true, 0), (run.IsComplete, run.Packs));
+        Assert.InRange(writer.Index.Packs.Count, Days * 1_000, (Days * 1_000) + 10);
+        Assert.Equal(700_001, writer.Index.Tips.Subscribers.Values.Sum(tip => tip.ReadChunks().Count));
+        Assert.Equal(3, _aged.FilesIn(Checkpoint.Folder).Length);
+    });
+
+    // The real packs have three subscribers. The others exist only in the checkpoint.
+    private async Task WriteCheckpointAsync(PhotoPacks store, int subscribers, int chunks)
+    {
+        var (real, tips) = (await _aged.Vault.ReadIndexAsync(), new VaultTips());
+        await store.WriteRunsAsync(real.Seals, Stop);
+        foreach (var pack in real.Packs)
+            tips.Add(pack.Footer);
+        for (var subscriber = 0; subscriber < subscribers; subscriber++)
+        {
+            var hashes = Enumerable.Range(0, chunks).Select(chunk => new BlobHash((ulong)subscriber, (ulong)chunk, 0, 0));
+            tips.Add(PackFooter.Omitted with { Pieces = [.. hashes.Select(hash => new PackPiece($"other{subscriber}", PieceKind.Content, hash, 0, 1))] });
+        }
+
+        using var index = await VaultIndex.ReadAsync(store, [], IndexScope.Names with { Tips = tips }, Stop);
+        await Checkpoint.WriteAsync(store, index.Seals, index, _aged.Cluster.Time.GetUtcNow(), Stop);
+    }
 }

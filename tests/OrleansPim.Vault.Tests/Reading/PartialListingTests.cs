@@ -183,7 +183,7 @@ public sealed class PartialListingTests : IDisposable
         await reader.FindAsync(Ann, ReadDepth.Current, Stop);
         await reader.OpenAllAsync(Stop);
 
-        Assert.Equal([$"{all.Packs[0].Name}"], reader.Findings.Replaced);
+        Assert.Equal([$"{all.Packs[0].Name}"], reader.Findings.Replaced.Names);
         Assert.Empty(await reader.Findings.FindMissingAsync(reader.View.Listing, Stop));
         Assert.Empty((await _aged.Vault.ReadIndexAsync()).Missing);
     });
