@@ -77,10 +77,10 @@ spec:
           resources:
             requests:
               cpu: 100m
-              memory: 2560Mi
+              memory: 1Gi
               ephemeral-storage: 16Gi
             limits:
-              memory: 4Gi
+              memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -14,7 +14,7 @@ phones() { python3 "$HERE/phones.py" "$1" "$(service gateway)" passwords.csv ack
 # Seven pods and four storage accounts may have to share two cores with other work. So the pods request less, poll less often, and wait longer.
 fit_one_machine() {
     local index
-    sed -i 's/ephemeral-storage: .*/ephemeral-storage: 100Mi/; s/memory: 2560Mi/memory: 1Gi/' k8s/base/tasks.yaml k8s/vault/vault.yaml
+    sed -i 's/ephemeral-storage: .*/ephemeral-storage: 100Mi/' k8s/base/tasks.yaml k8s/vault/vault.yaml
     cat >>k8s/overlays/region-east/kustomization.yaml <<END
   - target: {kind: Deployment}
     patch: '[{"op": "replace", "path": "/spec/template/spec/containers/0/resources/requests/cpu", "value": "150m"}]'

@@ -158,7 +158,11 @@ internal sealed class StorePace(string name, TimeProvider time, IIdSource ids, F
         {
             // A store that has not worked yet may be about to be created.
             lock (_gate)
-                _misconfiguration = failure.Answer == StoreAnswer.Misconfigured && _hasWorked ? failure.Message : _misconfiguration;
+            {
+                if (failure.Answer == StoreAnswer.Misconfigured && _hasWorked)
+                    (_misconfiguration, _troubledAt) = (failure.Message, time.GetTimestamp());
+            }
+
             return false;
         }
 

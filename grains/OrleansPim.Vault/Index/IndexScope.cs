@@ -19,6 +19,9 @@ internal sealed record IndexScope
     /// <summary>Receives each usable pack with its footer, if set.</summary>
     public Action<Pack>? OnPack { get; init; }
 
+    /// <summary>Receives all packs of each day, usable or not, after <see cref="OnPack"/> has had the usable ones.</summary>
+    public Func<IReadOnlyList<Pack>, Task> OnDay { get; init; } = static _ => Task.CompletedTask;
+
     /// <summary>The path of the last pack whose pieces are not needed, or <see langword="null"/> if all are.</summary>
     public string? CoveredThrough { get; init; }
 

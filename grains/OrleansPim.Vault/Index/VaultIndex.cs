@@ -78,6 +78,9 @@ internal sealed class VaultIndex : IDisposable
     /// <inheritdoc cref="PackFindings.Names"/>
     public bool Names(string pack) => _findings.Names(pack);
 
+    /// <inheritdoc cref="PackFindings.IsPredecessor"/>
+    public bool IsPredecessor(string pack) => _findings.IsPredecessor(pack);
+
     /// <summary>Adds a pack that was written after all others.</summary>
     public void Add(Pack pack)
     {
@@ -124,6 +127,8 @@ internal sealed class VaultIndex : IDisposable
                 await NewScan(reader, IsCovered(day[^1]) ? tables : lists).RunAsync(packs, day, static _ => Task.CompletedTask, cancellationToken);
                 unusable.UnionWith(day.Select(pack => pack.Name).Except(Packs.From(first).Select(pack => pack.Name)));
             }
+
+            await _scope.OnDay(day);
         }
 
         await _findings.ResolveAsync(reader, toleratesDeletion: true, cancellationToken);

@@ -59,14 +59,15 @@ internal sealed record PackFooter(
     /// <param name="name">The pack's name.</param>
     /// <param name="bytes">The end of the pack.</param>
     /// <param name="seals">Tell whether the vault's own process wrote it.</param>
+    /// <param name="listed">What their inventory has for the pack.</param>
     /// <returns>What it says, and whether that counts.</returns>
     /// <exception cref="InvalidDataException">It is damaged; the message says how.</exception>
     /// <exception cref="VaultRefusedException">A newer release wrote it.</exception>
-    public static (PackFooter Footer, bool IsSealed) Read(PackName name, byte[] bytes, VaultSeals seals)
+    public static (PackFooter Footer, bool IsSealed) Read(PackName name, byte[] bytes, VaultSeals seals, string? listed = null)
     {
         if (FindCheck(bytes) is not var (check, proven))
             throw new InvalidDataException("its footer is damaged");
-        var isSealed = seals.Prove(name.Path, proven, check);
+        var isSealed = seals.Prove(name.Path, proven, check, listed);
         if (isSealed)
             NewerFormat.Refuse(name.Path, bytes, VaultJson.Format);
         try

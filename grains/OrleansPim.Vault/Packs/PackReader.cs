@@ -56,7 +56,7 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         try
         {
             var (bytes, end) = await ReadFooterAsync(file, Math.Max(endLength, FirstReadLength), cancellationToken);
-            var (footer, isSealed) = PackFooter.Read(name, bytes, seals);
+            var (footer, isSealed) = PackFooter.Read(name, bytes, seals, await seals.FindAsync(name.Path, cancellationToken));
             if (!isSealed)
                 throw new DamagedPackException(text, "it has no valid MAC (seal) of this vault", []) { Claims = footer };
             return footer.Pieces.All(piece => piece.Offset >= Magic.Length && piece.Length >= 0 && piece.Offset + piece.Length <= file.Length)

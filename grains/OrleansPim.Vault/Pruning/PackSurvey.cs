@@ -97,14 +97,23 @@ internal sealed class PackSurvey(VaultReader reader) : IAsyncDisposable
     /// <summary>Keeps P1. Garbage that no pack names is no reason to stop, since anyone who may add files can add it.</summary>
     /// <remarks>An unreadable pack may be intact. Even if it was replaced, it may hold history that counts again once an acceptance is deleted.</remarks>
     /// <exception cref="VaultRefusedException">A pack is damaged or unreadable.</exception>
-    public void RefuseDamage()
+    public async Task RefuseDamageAsync(CancellationToken cancellationToken)
     {
         foreach (var damage in _damaged)
         {
             var name = Parse([damage.Pack]).Single();
-            if (damage.IsUnreadable || (!_replaced.Contains(name) && (!_view.Seals.AreThere || _view.Seals.Lists(name.Path) || _named.Contains(name))))
+            var isOwn = !_view.Seals.AreThere || _named.Contains(name) || await _view.Seals.FindAsync(name.Path, cancellationToken) is not null;
+            if (damage.IsUnreadable || (isOwn && !_replaced.Contains(name)))
                 throw Refuse(damage);
         }
+    }
+
+    /// <summary>Finds the packs that another pack names as its predecessor, and that are gone without a pruning.</summary>
+    /// <exception cref="VaultUnavailableException">The scratch space failed.</exception>
+    public async Task<IReadOnlyList<PackName>> FindMissingAsync(CancellationToken cancellationToken)
+    {
+        var needed = _named.Except(_replaced).ToList();
+        return [.. needed.Except((await _view.Listing.FindAtAsync(needed.Select(name => name.Time), cancellationToken)).Select(pack => pack.Name)).Order()];
     }
 
     /// <summary>Lists the old packs again. A listing beside a second pruner may have an overruled pack, and lack the pack that overrules it.</summary>

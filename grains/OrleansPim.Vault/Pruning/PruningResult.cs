@@ -1,3 +1,5 @@
+using OrleansPim.Vault.Packs;
+
 namespace OrleansPim.Vault.Pruning;
 
 /// <summary>What a pruning did, or would do.</summary>
@@ -30,6 +32,9 @@ internal sealed record PruningResult(DateTimeOffset Horizon)
 
     /// <summary>The number of deleted copies of the service's secrets.</summary>
     public int Secrets { get; init; }
+
+    /// <summary>The number of packs that were missing before the pruning, and the first of them; <see langword="null"/> if none was.</summary>
+    public (int Count, PackName First)? Missing { get; init; }
 
     /// <summary>The files whose deletion failed, and may have taken effect.</summary>
     public IReadOnlyList<string> Unconfirmed { get; init; } = [];

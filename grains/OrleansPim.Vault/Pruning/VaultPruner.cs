@@ -96,7 +96,9 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
             await survey.ReadAsync(Progress.Horizon, from, stepPacks, cancellationToken);
             if (survey.Newest is { } newest)
                 await PruningClock.CheckAsync(vault, keys.Seals, newest, now, cancellationToken);
-            survey.RefuseDamage();
+            await survey.RefuseDamageAsync(cancellationToken);
+            if (Progress.Missing is null && await survey.FindMissingAsync(cancellationToken) is [var first, ..] missing)
+                Progress = Progress with { Missing = (missing.Count, first) };
 
             // New packs must be authenticated, even if no version that seals has written this vault yet.
             if (!isDryRun)

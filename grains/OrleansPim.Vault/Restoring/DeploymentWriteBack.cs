@@ -18,7 +18,7 @@ namespace OrleansPim.Vault.Restoring;
 /// <para>4. It has neither data nor such a key, because the account was deleted: nothing is restored.</para>
 /// <para>5. Its ledger in the new regions is damaged: it is reported, and stays on hold.</para>
 /// <para>The later passes run <see cref="SubscriberRepair"/> for every subscriber of the regions, whether or not the vault knows it.</para>
-/// <para>Any other failure fails the whole range, which must then be run again.</para>
+/// <para>They leave a subscriber for whom the regions fail pending, and continue. Any other failure fails the range, which must then be run again.</para>
 /// </remarks>
 /// <param name="settings">The new regions.</param>
 /// <param name="vault">The vault.</param>
@@ -36,11 +36,15 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
 
     private const int MaximumParallelism = 64;
     private const int MaximumAttempts = 4;
+
+    /// <summary>If the repair fails for more subscribers than this, the cause is taken to be an outage of the regions.</summary>
+    private const int MaximumFailures = 64;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly SubscriberWriteBack _current = new(settings, vault.Packs, attempt) { Report = report.Closes };
     private readonly LeftOutChanges _leftOut = new(settings, vault, attempt);
     private readonly Lock _reportLock = new();
+    private readonly ConcurrentDictionary<string, ReplicationException> _failures = new(StringComparer.Ordinal);
 
     /// <summary>Whether no full restore is being finished. Every chunk in the regions is then read, and left-out changes are not reported.</summary>
     public bool IsOnlyRepair { get; init; }
@@ -90,6 +94,17 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
         };
     }
 
+    /// <summary>Ends a repair. It is interrupted, and not finished, if the regions failed for a subscriber.</summary>
+    /// <exception cref="QuorumUnavailableException">They did; run it again.</exception>
+    public void ThrowIfAnyFailed()
+    {
+        if (_failures.OrderBy(failure => failure.Key, StringComparer.Ordinal).ToList() is [var first, ..] all)
+        {
+            throw new QuorumUnavailableException(
+                $"The regions failed for {string.Join(", ", all.Select(failure => failure.Key))}; all other subscribers were examined. {first.Value.Message}");
+        }
+    }
+
     private static ParallelOptions ParallelOptionsFor(int parallelism, CancellationToken cancellationToken) =>
         new() { MaxDegreeOfParallelism = parallelism, CancellationToken = cancellationToken, TaskScheduler = TaskScheduler.Current };
 
@@ -98,6 +113,7 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
     // A silo, or another task that restores the same subscriber, may fence this one by acquiring a register.
     private async Task<Outcome?> RetryAsync(RestorePhase phase, SubscriberBackup backup, bool isLight, CancellationToken cancellationToken)
     {
+        _failures.TryRemove(backup.Subscriber.Value, out _);
         for (var attemptNumber = 1; ; attemptNumber++)
         {
             try
@@ -117,6 +133,11 @@ internal sealed class DeploymentWriteBack(LedgerSettings settings, VaultReader v
                     $"{backup.Subscriber.Value} is missing data, because its ledger in the new regions is damaged: {exception.Message.TrimEnd('.')}. "
                     + "Restore it with pim vault restore and its id.");
                 return new Outcome(IsRestored: false, Lacks: true) { IsPending = phase == RestorePhase.History };
+            }
+            catch (ReplicationException exception) when (phase != RestorePhase.Current && _failures.Count < MaximumFailures)
+            {
+                _failures[backup.Subscriber.Value] = exception;
+                return new Outcome(IsRestored: false, Lacks: false) { IsPending = true };
             }
         }
     }

@@ -28,6 +28,9 @@ internal sealed record RestoreState(PhaseState Current, PhaseState History, long
     /// <summary>When the vault was created with which the first phase began.</summary>
     public DateTimeOffset? VaultCreatedAt { get; init; }
 
+    /// <summary>The earliest and the latest time at which the vaults end that the first phase has used. They differ if one is an older copy.</summary>
+    public VaultEnds? VaultEnds { get; init; }
+
     /// <summary>The ranges on whose first phase shards are working.</summary>
     public IReadOnlyList<RangeClaim> Claims { get; init; } = [];
 
@@ -74,6 +77,11 @@ internal sealed record RestoreState(PhaseState Current, PhaseState History, long
         };
         return this with { Recovery = latest.Id, Current = current, Photos = PhaseState.Empty, History = PhaseState.Empty, Gaps = [] };
     }
+
+    /// <summary>Records the time of the newest pack with which a process joins the first phase, unless that phase is done.</summary>
+    public RestoreState UseVaultThrough(DateTimeOffset? newest) => newest is not { } end || Current.Covers(IdRange.All)
+        ? this
+        : this with { VaultEnds = new VaultEnds(VaultEnds?.Earliest < end ? VaultEnds.Earliest : end, VaultEnds?.Latest > end ? VaultEnds.Latest : end) };
 
     /// <summary>Records that a process begins a pass. The rate is measured from now on, so that a pause before a resume does not count.</summary>
     public RestoreState Begin(RestorePhase phase, DateTimeOffset now) =>
@@ -163,6 +171,9 @@ internal readonly record struct RestoredRange(IdRange Range, long Subscribers, l
     /// <summary>The number of its subscribers whose ledgers still name something that the regions lack.</summary>
     public long Pending { get; init; }
 }
+
+/// <summary>The times of the newest packs in the copies of a vault.</summary>
+internal sealed record VaultEnds(DateTimeOffset Earliest, DateTimeOffset Latest);
 
 /// <summary>Says that a shard works on the first phase of a range.</summary>
 /// <param name="Range">The range.</param>

@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
@@ -60,8 +61,9 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
     {
         Phase = RestorePhase.Current;
         var (keyed, created) = (await vault.Keys.ListAsync(cancellationToken), vault.View.Identity.CreatedAt);
+        var newest = await FindNewestPackAsync(cancellationToken);
         await _progress.ChangeAsync(
-            state => state with
+            state => state.UseVaultThrough(newest) with
             {
                 Expected = Math.Max(state.Expected, keyed.Count),
                 VaultCreatedAt = state.Expected == 0 ? created : state.VaultCreatedAt,
@@ -85,6 +87,19 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
                 await pass.TryRunAsync(range, keyed, cancellationToken);
             }
         }
+    }
+
+    // Later packs are backups of the restored regions. All processes that use the same vault find the same pack.
+    private async Task<DateTimeOffset?> FindNewestPackAsync(CancellationToken cancellationToken)
+    {
+        var (listing, until) = (vault.View.Listing, settings.Regions.Restore?.Since ?? DateTimeOffset.MaxValue);
+        foreach (var day in listing.Days.Reverse().Where(day => day.Date <= PackFiles.DayOf(until)))
+        {
+            if ((await listing.ReadAsync(day, cancellationToken)).LastOrDefault(pack => pack.Name.Time <= until) is { } newest)
+                return newest.Name.Time;
+        }
+
+        return null;
     }
 
     // Such a vault has only the subscribers that were restored so far. Ending the phase with it would turn all others into unknown ids.
@@ -121,6 +136,7 @@ internal sealed class ShardRestore(VaultReader vault, DeploymentWriteBack writeB
             pending = pass.Pending;
         }
 
+        writeBack.ThrowIfAnyFailed();
         await _progress.ChangeAsync(state => state.Recovery == recovery ? state.Leave(shard, pending) : state, cancellationToken);
         return State.Recovery == recovery;
     }

@@ -55,7 +55,14 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
     public VaultAudit With(RestoreState state)
     {
         var unnamed = (state.SkippedPacks ?? []).Where(pack => !Gaps.Any(gap => gap.Contains(pack, StringComparison.Ordinal)));
-        return this with { Gaps = [.. Gaps, .. unnamed.Select(pack => $"Pack {pack} could not be used by an earlier process of this restore.")] };
+        List<string> gaps = [.. Gaps, .. unnamed.Select(pack => $"Pack {pack} could not be used by an earlier process of this restore.")];
+        if (state.VaultEnds is var (earliest, latest) && earliest < latest)
+        {
+            gaps.Add(FormattableString.Invariant($"The first phase used a vault that ends at {latest:u}, and a copy that ends at {earliest:u}. ")
+                + "Subscribers and changes from between these times may be missing. Run pim vault repair --all with the newer vault, which names them.");
+        }
+
+        return this with { Gaps = gaps };
     }
 
     // The usable packs up to a time, newest first.

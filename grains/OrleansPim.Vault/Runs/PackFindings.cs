@@ -76,8 +76,11 @@ internal sealed class PackFindings(VaultSeals seals)
         return [.. needed.Except(listed.Select(pack => pack.Name.ToString()), StringComparer.Ordinal)];
     }
 
-    /// <summary>Whether the vault process has named a pack, which proves that it existed: an attacker can add garbage under any other name.</summary>
-    public bool Names(string pack) => !seals.AreThere || seals.Lists($"{PackName.Folder}/{pack}") || _named.Contains(pack);
+    /// <summary>Whether the vault process may have named a pack, which shows that it existed: an attacker can add garbage under any other name.</summary>
+    public bool Names(string pack) => !seals.AreThere || seals.MayList($"{PackName.Folder}/{pack}") || IsPredecessor(pack);
+
+    /// <summary>Whether a usable pack names an unusable or absent one as its predecessor.</summary>
+    public bool IsPredecessor(string pack) => _named.Contains(pack);
 
     public void Add(Pack pack)
     {

@@ -28,13 +28,19 @@ internal sealed class SealFiles(IVaultStore store)
 
     /// <summary>Writes any other.</summary>
     /// <exception cref="VaultUnavailableException">It may be there or not.</exception>
-    public static async Task WriteAsync(IVaultStore store, SealSheet sheet, SealKey key, CancellationToken cancellationToken)
+    public static Task WriteAsync(IVaultStore store, SealSheet sheet, SealKey key, CancellationToken cancellationToken) =>
+        WriteAsync(store, $"{SealSheet.Folder}/{TextOf(sheet.WrittenAt)}", sheet, key, cancellationToken);
+
+    /// <summary>Writes a sheet that has only packs as an <see cref="InventoryVolume"/>. To older versions it is an ordinary sheet.</summary>
+    /// <exception cref="VaultUnavailableException">It may be there or not.</exception>
+    public static Task WriteVolumeAsync(IVaultStore store, SealSheet sheet, SealKey key, CancellationToken cancellationToken)
     {
-        var place = $"{SealSheet.Folder}/{sheet.WrittenAt.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}";
-        var bytes = key.Seal(place, JsonSerializer.SerializeToUtf8Bytes(sheet, VaultJson.Options));
-        await store.TryCreateAsync($"{place}-{BlobHash.Of(bytes)}.json", [bytes], cancellationToken);
-        await store.TryCreateAsync($"{place}-{BlobHash.Of(bytes)}.copy.json", [bytes], cancellationToken);
+        var times = sheet.Files.Keys.Select(InventoryVolume.TimeOf).Order(StringComparer.Ordinal).ToList();
+        return WriteAsync(store, $"{SealSheet.Folder}/{TextOf(sheet.WrittenAt)}-{times[0]}-{times[^1]}", sheet, key, cancellationToken);
     }
+
+    /// <summary>Formats a time as in a sheet's name.</summary>
+    public static string TextOf(DateTimeOffset time) => time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
 
     /// <summary>Reads the one of which there is only one.</summary>
     /// <returns><see langword="null"/> if there is none.</returns>
@@ -61,30 +67,51 @@ internal sealed class SealFiles(IVaultStore store)
             + "If there is none, copy the vault without these two files, and use that copy: all files in it are then trusted.");
     }
 
-    /// <summary>Reads those that were sealed with one of these secrets.</summary>
+    /// <summary>Reads the sheets that one of some secrets has sealed, and lists the volumes of any secret without reading them.</summary>
     /// <exception cref="VaultRefusedException">A newer release wrote one.</exception>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task<IReadOnlyList<SealSheet>> ReadMoreAsync(IReadOnlyList<string> secrets, CancellationToken cancellationToken)
+    public async Task<(List<SealSheet> Sheets, List<InventoryVolume> Volumes)> ReadMoreAsync(IReadOnlyList<string> secrets, CancellationToken cancellationToken)
     {
-        var found = new Dictionary<string, SealSheet>(StringComparer.Ordinal);
-        var failures = new Dictionary<string, VaultUnavailableException>(StringComparer.Ordinal);
-        var files = (await store.ListAsync(SealSheet.Folder, cancellationToken)).Where(file => VaultFileNames.IsOwn(file.Name));
-        foreach (var file in files.Where(file => file.Name is not (First or FirstCopy) && file.Name.EndsWith(".json", StringComparison.Ordinal)))
+        var (sheets, volumes) = (new List<SealSheet>(), new List<InventoryVolume>());
+        var files = (await store.ListAsync(SealSheet.Folder, cancellationToken))
+            .Where(file => VaultFileNames.IsOwn(file.Name) && file.Name is not (First or FirstCopy) && file.Name.EndsWith(".json", StringComparison.Ordinal));
+        foreach (var copies in files.GroupBy(StemOf))
         {
-            // A copy says the same.
-            var stem = StemOf(file);
-            if (!found.ContainsKey(stem) && await TryReadAsync(file, failures, cancellationToken) is { } bytes
+            if (InventoryVolume.TryParse([.. copies]) is { } volume)
+                volumes.Add(volume);
+            else if (await ReadAsync(copies, secrets, cancellationToken) is { } sheet)
+                sheets.Add(sheet);
+        }
+
+        return (sheets, volumes);
+    }
+
+    /// <summary>Reads a sheet from the first of its copies that one of some secrets has sealed; <see langword="null"/> if there is none.</summary>
+    /// <inheritdoc cref="ReadMoreAsync"/>
+    public async Task<SealSheet?> ReadAsync(IEnumerable<VaultFile> copies, IReadOnlyList<string> secrets, CancellationToken cancellationToken)
+    {
+        var failures = new Dictionary<string, VaultUnavailableException>(StringComparer.Ordinal);
+        foreach (var file in copies)
+        {
+            if (await TryReadAsync(file, failures, cancellationToken) is { } bytes
                 && secrets.Any(secret => new SealKey(secret).HasSealed(PlaceOf(file.Name), bytes))
                 && SealSheet.TryRead(file.Name, bytes) is { Secret: null } sheet)
             {
-                found.Add(stem, sheet);
+                return sheet;
             }
         }
 
-        return failures.Keys.FirstOrDefault(stem => !found.ContainsKey(stem)) is { } unread ? throw failures[unread] : [.. found.Values];
+        return failures.Values.FirstOrDefault() is { } failure ? throw failure : null;
     }
 
     private static string StemOf(VaultFile file) => file.Name.Split('.')[0];
+
+    private static async Task WriteAsync(IVaultStore store, string place, SealSheet sheet, SealKey key, CancellationToken cancellationToken)
+    {
+        var bytes = key.Seal(place, JsonSerializer.SerializeToUtf8Bytes(sheet, VaultJson.Options));
+        await store.TryCreateAsync($"{place}-{BlobHash.Of(bytes)}.json", [bytes], cancellationToken);
+        await store.TryCreateAsync($"{place}-{BlobHash.Of(bytes)}.copy.json", [bytes], cancellationToken);
+    }
 
     // A failure counts only if the other copy does not give the sheet either.
     private async Task<byte[]?> TryReadAsync(VaultFile file, Dictionary<string, VaultUnavailableException> failures, CancellationToken cancellationToken)

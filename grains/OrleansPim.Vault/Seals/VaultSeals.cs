@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using OrleansPim.Vault.Files;
 using OrleansPim.Vault.Recovery;
 using OrleansPim.Vault.Storage;
@@ -88,16 +86,18 @@ internal sealed class VaultSeals
         var isSealed = seals.AreThere && !seals.AreOutdated(store);
         if (isSealed && !seals._includesUnsealed)
             return seals;
-        var trusted = await listTrustedAsync(store, cancellationToken);
+        // Times tell which recovery key came last, whatever the clock says.
+        if (!isSealed && seals._era?.BeganAt is { } before && now <= before)
+            now = before.AddMilliseconds(1);
+
+        // The volumes come first, and count only once a sheet has their time. No recovery key locks them, since a reader opens all locked sheets.
+        var (key, storage) = (isSealed ? seals._keys[0] : SealKey.New(), (store as LockedVault)?.Storage ?? store);
+        var trusted = await listTrustedAsync(
+            store, packs => SealFiles.WriteVolumeAsync(storage, new SealSheet(SealSheet.CurrentFormat, now, packs), key, cancellationToken), cancellationToken);
         if (isSealed)
             return await seals.ListAsync(store, trusted, now, cancellationToken);
-
-        // Times tell which recovery key came last, whatever the clock says.
-        if (seals._era?.BeganAt is { } before && now <= before)
-            now = before.AddMilliseconds(1);
         if (store is LockedVault { Key: { } recoveryKey } vault && seals.AreThere)
             await SealFiles.WriteAsync(vault.Storage, new SealSheet(SealSheet.CurrentFormat, now, new Dictionary<string, string>()) { Next = recoveryKey.Id }, seals._keys[0], cancellationToken);
-        var key = SealKey.New();
         var sheet = new SealSheet(SealSheet.CurrentFormat, now, trusted) { Secret = key.Secret };
         await (store is LockedVault { Key: not null } ? SealFiles.WriteAsync(store, sheet, key, cancellationToken) : SealFiles.WriteFirstAsync(store, sheet, key, cancellationToken));
 
@@ -117,11 +117,18 @@ internal sealed class VaultSeals
     /// <param name="name">Its name, with its folder.</param>
     /// <param name="json">The object in it that says everything of it.</param>
     /// <param name="check">Of the end of a pack, what the inventory has of it.</param>
-    public bool Prove(string name, byte[] json, string check = "") =>
-        !AreThere || _includesUnsealed || (_files.TryGetValue(name, out var known) && (known.Length == 0 || known == check)) || HasSealed(name, json);
+    /// <param name="listed">For a pack, the result of <see cref="FindAsync"/>.</param>
+    public bool Prove(string name, byte[] json, string check = "", string? listed = null) =>
+        !AreThere || _includesUnsealed || ((listed ?? _files.GetValueOrDefault(name)) is { } known && (known.Length == 0 || known == check))
+        || HasSealed(name, json);
 
-    /// <summary>Whether a file is in the inventory.</summary>
-    public bool Lists(string name) => _files.ContainsKey(name);
+    /// <summary>The checksum that the inventory has for a pack's path, which may be empty; <see langword="null"/> if it does not have the pack.</summary>
+    /// <exception cref="VaultUnavailableException">The storage failed.</exception>
+    public async ValueTask<string?> FindAsync(string pack, CancellationToken cancellationToken) =>
+        _files.GetValueOrDefault(pack) ?? (_era is null ? null : await _era.Volumes.FindAsync(pack, cancellationToken));
+
+    /// <summary>Whether <see cref="FindAsync"/> may find a pack.</summary>
+    public bool MayList(string pack) => _files.ContainsKey(pack) || _era?.Volumes.MayList(pack) == true;
 
     /// <summary>Whether a file has a seal, and does not only count because it was there before.</summary>
     public bool HasSealed(string name, byte[] json) => _keys.Any(key => key.HasSealed(SealFiles.PlaceOf(name), json));
@@ -135,14 +142,21 @@ internal sealed class VaultSeals
         return await ReadAsync(store, cancellationToken);
     }
 
-    private static async Task<SealEra> ReadEraAsync(SealFiles files, string? keyId, IReadOnlyList<SealSheet> sheets, CancellationToken cancellationToken) =>
-        new(keyId, [.. sheets, .. await files.ReadMoreAsync([.. sheets.Select(sheet => sheet.Secret).OfType<string>()], cancellationToken)]);
+    private static async Task<SealEra> ReadEraAsync(SealFiles files, string? keyId, IReadOnlyList<SealSheet> sheets, CancellationToken cancellationToken)
+    {
+        List<string> secrets = [.. sheets.Select(sheet => sheet.Secret).OfType<string>()];
+        var (all, volumes) = await files.ReadMoreAsync(secrets, cancellationToken);
+        all.InsertRange(0, sheets);
+        var times = all.Select(sheet => SealFiles.TextOf(sheet.WrittenAt)).ToHashSet(StringComparer.Ordinal);
+        return new SealEra(keyId, all, new InventoryVolumes(files, volumes.FindAll(volume => times.Contains(volume.WrittenAt)), secrets));
+    }
 }
 
 /// <summary>What counts in a vault as long as one recovery key locks it.</summary>
 /// <param name="KeyId">The id of that key; <see langword="null"/> for the time before the first one.</param>
 /// <param name="Sheets">Those that the key locks, one with a secret at least, and those that were sealed with such a secret.</param>
-internal sealed record SealEra(string? KeyId, IReadOnlyList<SealSheet> Sheets)
+/// <param name="Volumes">The rest of the inventory.</param>
+internal sealed record SealEra(string? KeyId, IReadOnlyList<SealSheet> Sheets, InventoryVolumes Volumes)
 {
     /// <summary>When the newest secret was made: a former key that is taken again gets another one.</summary>
     public DateTimeOffset BeganAt { get; } = Sheets.Where(sheet => sheet.Secret is not null).Max(sheet => sheet.WrittenAt);
@@ -155,43 +169,9 @@ internal sealed record SealEra(string? KeyId, IReadOnlyList<SealSheet> Sheets)
     public SealEra? FindNext(IEnumerable<SealEra> all) => all.FirstOrDefault(era => Ends.Any(end => end.Next == era.KeyId && end.WrittenAt <= era.BeganAt));
 }
 
-/// <summary>What a vault's own process seals its files with: whoever may add files, and does not know it, can make up nothing that counts.</summary>
-/// <param name="Secret">44 characters that stand for 256 random bits.</param>
-internal readonly record struct SealKey(string Secret)
-{
-    private const int SecretLength = 32;
-
-    private static ReadOnlySpan<byte> Before => ",\"seal\":\""u8;
-
-    private static ReadOnlySpan<byte> After => "\"}"u8;
-
-    private static int Length => Before.Length + (2 * HMACSHA256.HashSizeInBytes) + After.Length;
-
-    /// <summary>Makes one.</summary>
-    public static SealKey New() => new(Convert.ToBase64String(RandomNumberGenerator.GetBytes(SecretLength)));
-
-    /// <summary>Gives a JSON object one more member, the last one: <c>seal</c>, which releases that do not know it pass over.</summary>
-    /// <param name="place">Where the file is to lie, up to the hash in its name: a copy elsewhere says nothing.</param>
-    /// <param name="json">An object with at least one member.</param>
-    public byte[] Seal(string place, ReadOnlySpan<byte> json)
-    {
-        var text = json[..^1];
-        return [.. text, .. Before, .. Encoding.ASCII.GetBytes(Sign(place, text)), .. After];
-    }
-
-    /// <summary>Whether this key has sealed an object for that place.</summary>
-    public bool HasSealed(string place, ReadOnlySpan<byte> json) =>
-        json.Length > Length && json[^Length..].StartsWith(Before)
-        && CryptographicOperations.FixedTimeEquals(json[^(Length - Before.Length)..^After.Length], Encoding.ASCII.GetBytes(Sign(place, json[..^Length])));
-
-    private string Sign(string place, ReadOnlySpan<byte> text)
-    {
-        using var mac = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Encoding.ASCII.GetBytes(Secret));
-        mac.AppendData(Encoding.UTF8.GetBytes($"{place}\n"));
-        mac.AppendData(text);
-        return Convert.ToHexStringLower(mac.GetHashAndReset());
-    }
-}
-
 /// <summary>Lists the trusted files of a vault by name, each pack with the checksum of its footer.</summary>
-internal delegate Task<IReadOnlyDictionary<string, string>> TrustedFiles(IVaultStore store, CancellationToken cancellationToken);
+/// <param name="store">The vault.</param>
+/// <param name="writeVolumeAsync">Takes consecutive packs if there are many. The result has only the other files.</param>
+/// <param name="cancellationToken">Stops the wait.</param>
+internal delegate Task<IReadOnlyDictionary<string, string>> TrustedFiles(
+    IVaultStore store, Func<IReadOnlyDictionary<string, string>, Task> writeVolumeAsync, CancellationToken cancellationToken);

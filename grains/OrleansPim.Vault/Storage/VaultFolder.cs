@@ -15,7 +15,8 @@ namespace OrleansPim.Vault.Storage;
 /// </remarks>
 internal sealed class VaultFolder(string path) : IPrunableVault
 {
-    private const string DraftSuffix = ".new";
+    public const string DraftSuffix = ".new";
+
     private const string LockName = "writer.lock";
     private const UnixFileMode FolderMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private const UnixFileMode FileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -222,31 +223,9 @@ internal sealed class VaultFolder(string path) : IPrunableVault
         {
             try
             {
-                // The greatest name leaves the queue first, so the smallest ones stay.
-                var first = new PriorityQueue<FileInfo, string>(Comparer<string>.Create((one, other) => string.CompareOrdinal(other, one)));
-                var hasMore = false;
-                foreach (var file in new DirectoryInfo(Path.Combine(_root, folder)).EnumerateFiles())
-                {
-                    var name = $"{folder}/{file.Name}";
-                    if (name.EndsWith(DraftSuffix, StringComparison.Ordinal) || string.CompareOrdinal(name, after) <= 0)
-                        continue;
-                    hasMore |= first.Count == limit;
-                    if (hasMore)
-                        first.EnqueueDequeue(file, name);
-                    else
-                        first.Enqueue(file, name);
-                }
-
+                var page = FolderListing.Read(_root, folder, after, limit);
                 MarkUnsynced(folder);
-                List<VaultFile> files = [];
-                foreach (var (file, name) in first.UnorderedItems.OrderBy(item => item.Priority, StringComparer.Ordinal))
-                {
-                    // A pruning or another program may have deleted it meanwhile.
-                    if (SymbolicLinks.LengthOf(file) is { } length)
-                        files.Add(new VaultFile(name, length));
-                }
-
-                return files.Count == 0 && hasMore ? List(folder, after, limit, cancellationToken) : new VaultPage(files, hasMore);
+                return page;
             }
             catch (DirectoryNotFoundException)
             {

@@ -57,15 +57,16 @@ internal sealed class AuditLogCopy(IVaultStore store)
 
     /// <summary>Reads the entries that form an unbroken chain from the first one, oldest first.</summary>
     /// <exception cref="VaultUnavailableException">The vault cannot be read.</exception>
-    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(CancellationToken cancellationToken) => (await ReadAllAsync(cancellationToken)).Chain;
+    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(CancellationToken cancellationToken) =>
+        (await ReadAllAsync(skipsUnreadable: false, cancellationToken)).Chain;
 
-    /// <summary>Reads the log for a full restore: the chain, and then the entries behind a damaged or missing file.</summary>
+    /// <summary>Reads the log for a full restore: the chain, and then the entries behind a damaged, unreadable or missing file.</summary>
     /// <remarks>Their files are authenticated like all others. They get new numbers and hashes, because the log in the regions allows no gap.</remarks>
     /// <returns>The entries, and a message if entries are lost.</returns>
     /// <exception cref="VaultUnavailableException">The vault cannot be read.</exception>
     public async Task<(IReadOnlyList<AuditEntry> Entries, string? Gap)> SalvageAsync(CancellationToken cancellationToken)
     {
-        var (entries, detached, damaged) = await ReadAllAsync(cancellationToken);
+        var (entries, detached, damaged) = await ReadAllAsync(skipsUnreadable: true, cancellationToken);
 
         // An earlier restore may have renumbered them already. A damaged file is harmless if a later backup has copied its entries again.
         var (last, texts) = (entries.Count, entries.Select(entry => entry.Text).ToHashSet(StringComparer.Ordinal));
@@ -74,7 +75,7 @@ internal sealed class AuditLogCopy(IVaultStore store)
         var lost = damaged.Where(name => FirstNumberOf(name) > last).ToList();
         if (lost.Count == 0 && entries.Count == last)
             return (entries, null);
-        var cause = lost.Count == 0 ? $"a file of {LockedVault.Orders} is missing" : $"damaged: {DamagedFiles.Name(lost)}";
+        var cause = lost.Count == 0 ? $"a file of {LockedVault.Orders} is missing" : $"unreadable or damaged: {DamagedFiles.Name(lost)}";
         return (entries, $"The audit log lacks entries after number {last} ({cause})."
             + (entries.Count == last ? string.Empty : $" The {entries.Count - last} intact later entries were restored with new numbers and hashes."));
     }
@@ -121,13 +122,14 @@ internal sealed class AuditLogCopy(IVaultStore store)
         throw new VaultUnavailableException($"The audit log cannot be copied to the vault {store.Place}: damaged files have every name that was tried.");
     }
 
-    private async Task<(List<AuditEntry> Chain, List<AuditEntry> Detached, List<string> Damaged)> ReadAllAsync(CancellationToken cancellationToken)
+    private async Task<(List<AuditEntry> Chain, List<AuditEntry> Detached, List<string> Damaged)> ReadAllAsync(
+        bool skipsUnreadable, CancellationToken cancellationToken)
     {
         var (chain, detached, damaged) = (new List<AuditEntry>(), new List<AuditEntry>(), new List<string>());
         var seals = await VaultSeals.ReadAsync(store, cancellationToken);
         foreach (var file in await store.ListAsync(LockedVault.Orders, cancellationToken))
         {
-            if (await store.ReadAsync(file.Name, 0, (int)file.Length, cancellationToken) is not { } bytes
+            if (await TryReadAsync(file, skipsUnreadable, cancellationToken) is not { } bytes
                 || !file.Name.EndsWith($"-{BlobHash.Of(bytes)}.json", StringComparison.Ordinal))
             {
                 damaged.Add(file.Name);
@@ -148,6 +150,19 @@ internal sealed class AuditLogCopy(IVaultStore store)
         }
 
         return (chain, detached, damaged);
+    }
+
+    // Only a restore's paced vault proves that a file is unreadable, which takes minutes.
+    private async Task<byte[]?> TryReadAsync(VaultFile file, bool skipsUnreadable, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await store.ReadAsync(file.Name, 0, (int)file.Length, cancellationToken);
+        }
+        catch (VaultUnavailableException exception) when (skipsUnreadable && exception.IsUnreadable == true)
+        {
+            return null;
+        }
     }
 
     private sealed record OrderPart(int Format, IReadOnlyList<AuditEntry> Entries)

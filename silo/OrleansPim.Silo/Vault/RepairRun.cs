@@ -20,6 +20,7 @@ internal sealed class RepairRun(
     NodeSettings settings, PersonOptions options, IVaultStore vault, RegionSupervisor supervisor, RegionRecoverer recoverer, DocumentPool documents,
     LedgerSettings regions)
 {
+    private readonly SortedSet<string> _unknown = new(StringComparer.Ordinal);
     private long _chunks;
     private long _histories;
     private long _lacking;
@@ -35,6 +36,13 @@ internal sealed class RepairRun(
             CultureInfo.InvariantCulture, $"Copied from the vault: parts of photos or large items: {_chunks:N0}; histories: {_histories:N0}."));
         if (_chunks > 0)
             await console.WriteLineAsync("If pim status still reports missing data, run pim scrub, which checks again.");
+        if (_unknown.Count > 0)
+        {
+            throw new StartRefusedException(
+                NodeExitCode.DataMissing,
+                $"The regions have no subscriber {DamagedFiles.Name([.. _unknown])}. Check the id. pim vault restore brings back a lost subscriber.");
+        }
+
         if (_lacking + _leftOut > 0)
         {
             throw new StartRefusedException(NodeExitCode.Incomplete, _lacking > 0
@@ -91,7 +99,7 @@ internal sealed class RepairRun(
         {
             if (await repair.RunAsync(await reader.ReadWholeAsync(id, cancellationToken), includesPast: true, cancellationToken) is not { } result)
             {
-                TellLeftOut(report, $"The regions have no subscriber {id.Value}. Check the id. pim vault restore brings back a lost subscriber.");
+                _unknown.Add(id.Value);
                 continue;
             }
 

@@ -72,8 +72,7 @@ public sealed class SizingTests
         var dayListing = Packs / 365 * Stated("one day's listing: # for each pack");
         var planned = pod switch
         {
-            Vault => Stated("Plan for # plus") + (Count * Stated("plus # for each subscriber, which"))
-                + (Photos / ChunkLength * Stated("needs # for each content chunk")) + (Packs * Stated("content chunk, and # for each pack")),
+            Vault => Stated("Plan for # plus") + (Count * Stated("plus # for each subscriber, which")) + dayListing,
             Restore => Stated("heap of # for each process") + (Count * Stated("plus # for each subscriber's key")) + dayListing,
             _ => Stated("heap of # plus") + (Count * Stated("plus # for each subscriber, and scratch")) + dayListing,
         };
@@ -91,7 +90,8 @@ public sealed class SizingTests
         var shards = Manifests.Named<V1CronJob>(Restore).Spec.JobTemplate.Spec.Completions!.Value;
         var planned = pod switch
         {
-            Vault => MergeFactor * Count * Stated("no run yet | # |"),
+            Vault => (MergeFactor * Count * Stated("no run yet | # |"))
+                + (Photos / ChunkLength * Stated("scratch space: # for each content chunk")) + (Packs * Stated("content chunk, and # for each pack")),
             Restore => (MergeFactor * Count / shards * Stated("# for a year without runs")) + (Packs * Stated("scratch space of # for each pack")),
             _ => Stated("scratch space of # plus") + (Count * Stated("plus # for each subscriber (both computed, merges included)")),
         };

@@ -193,8 +193,8 @@ public sealed class UnpackTests : IDisposable
         }
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task What_the_vault_s_own_process_did_not_write_is_left_out_and_named(bool isLocked)
+    [Theory, InlineData(false, false), InlineData(true, false), InlineData(false, true)]
+    public async Task What_the_vault_s_own_process_did_not_write_is_left_out_and_named(bool isLocked, bool hasVolumes)
     {
         var world = new StateWorld(seed: 87);
         world.Change(StateWorld.NewContact("bob"));
@@ -206,6 +206,8 @@ public sealed class UnpackTests : IDisposable
         var writer = new PackWriter(_vault.Store, VaultSample.Deployment, previous: null, keys);
         writer.Add(Ann, PieceKind.Entries, world.Entries);
         var forger = new PackWriter(_vault.Store, VaultSample.Deployment, await writer.WriteAsync(VaultSample.Noon, Stop));
+        if (hasVolumes)
+            await new KeyRing(new LockedVault(_vault.Store, [recoveryKey])).SealAsync(VaultSample.Noon, VaultSealing.ListTrusted(volumeSize: 1), Stop);
         forger.End(Ann, world.Entries[^1].Chain, key: null);
         var forged = await forger.WriteAsync(VaultSample.Noon, Stop);
 

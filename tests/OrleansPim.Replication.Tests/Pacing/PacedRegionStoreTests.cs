@@ -55,6 +55,20 @@ public sealed class PacedRegionStoreTests
         Assert.Null(await _paced.TryWriteAsync(Key, new byte[] { 1 }, expected: null, Stop));
     });
 
+    /// <summary>Otherwise a restore would give up a second, busy region, and be left without a quorum.</summary>
+    [Fact]
+    public void Store_that_refuses_its_credential_is_not_reliable() => _run.Run(async () =>
+    {
+        var pace = new StorePace("Region r0", _run.Time, new SeededIdSource(70), static message => new IOException(message));
+        await pace.SendAsync(isWrite: true, static () => Task.FromResult(0), static _ => null, Stop);
+        Assert.True(pace.IsReliable);
+
+        await Assert.ThrowsAsync<IOException>(() => pace.SendAsync<int>(
+            isWrite: true, static () => throw new IOException(), static _ => new StoreFailure(StoreAnswer.Misconfigured, "403", null), Stop));
+
+        Assert.False(pace.IsReliable);
+    });
+
     [Fact]
     public void Window_halves_under_overload_and_grows_slowly_although_a_fifth_is_still_refused() => _run.Run(async () =>
     {

@@ -25,7 +25,7 @@ internal sealed class VaultProcess
         Source = busy is null ? Vault : new PacedVault(Vault, Host.Clock, world.Regions.Ids);
         var options = busy is null ? SubscriberBook.Options : RegionPacing.Paced(SubscriberBook.Options);
         Settings = Host.NewLedgerSettings(options) with { Time = new SlotClock(Host.Clock, slot) };
-        Scratch = new ScratchSpace(new MemoryVault()) { SortLength = world.SortLength, RangeLength = world.RangeLength };
+        Scratch = new ScratchSpace(new MemoryVault()) { SortLength = world.SortLength, RangeLength = world.RangeLength, ListLength = 0 };
         world.Say($"{Host.Gate.Name} starts as {role}");
     }
 

@@ -33,6 +33,9 @@ public sealed class FaultyRegionStore(IRegionStore store, TimeProvider time) : I
     /// <summary>Whether writes and deletions are done and then time out.</summary>
     public bool LosesAnswers { get => Get(s => s.LosesAnswers); set => Set(s => s with { LosesAnswers = value }); }
 
+    /// <summary>Selects the blobs whose reads time out; none by default.</summary>
+    public Predicate<BlobKey>? FailsRead { get; set; }
+
     /// <summary>Does what was held, in the order of the calls; nobody hears of the results.</summary>
     public async ValueTask ReleaseHeldAsync()
     {
@@ -47,6 +50,8 @@ public sealed class FaultyRegionStore(IRegionStore store, TimeProvider time) : I
     public async ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
     {
         var switches = await ArriveAsync(cancellationToken);
+        if (FailsRead?.Invoke(key) == true)
+            throw TimedOut();
         return switches.AnswersAbsent ? null : await store.ReadAsync(key, cancellationToken);
     }
 

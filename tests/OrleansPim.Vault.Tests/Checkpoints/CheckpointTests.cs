@@ -79,7 +79,7 @@ public sealed class CheckpointTests : IDisposable
         using var other = new VaultSample();
         await other.CreateAsync();
 
-        await Checkpoint.WriteAsync(_vault.Store, hasOtherKey ? await VaultSeals.OpenAsync(other.Store, Now, VaultSealing.ListTrustedAsync, Stop)
+        await Checkpoint.WriteAsync(_vault.Store, hasOtherKey ? await VaultSeals.OpenAsync(other.Store, Now, VaultSealing.ListTrusted(), Stop)
             : VaultSeals.None, index, Now, Stop);
 
         await AssertCompleteAsync();

@@ -8,7 +8,7 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Vault.Pruning;
 
-/// <summary>Goal: the names that a pruning replaces fill no manifest and no heap. Method: a real vault, with the footers of a pruning of 200,000 packs.</summary>
+/// <summary>Goal: the names that a pruning replaces fill no manifest and no heap. Method: a real vault, and footers with 200,000 names.</summary>
 public sealed class LargePruningTests : IDisposable
 {
     private readonly AgedVault _aged = new();

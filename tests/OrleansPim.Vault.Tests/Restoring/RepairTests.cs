@@ -265,6 +265,47 @@ public sealed class RepairTests : IDisposable
         }
     });
 
+    [Theory, InlineData("ann"), InlineData("bob"), InlineData("eve")]
+    public Task A_subscriber_for_whom_the_regions_fail_keeps_no_other_waiting(string id) => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var regions = await RunFirstPhaseAsync();
+        var stores = regions.Cluster.Faults.ToList();
+        stores.ForEach(store => store.FailsRead = key => key.Value == $"{LedgerKeys.HeadPrefix}{id}");
+
+        var failure = await Assert.ThrowsAsync<QuorumUnavailableException>(regions.RunAsync);
+
+        Assert.StartsWith($"The regions failed for {id}; all other", failure.Message, StringComparison.Ordinal);
+        Assert.False(regions.Board.State.IsComplete());
+        stores.ForEach(store => store.FailsRead = null);
+        foreach (var other in AgedVault.Ids.Except([id]))
+            Assert.False((await new MissingDataSearch(regions.NewSilo().World.Ledger.Settings).FindAsync(new LedgerId(other), true, Stop))!.IsAny);
+        await regions.RunAsync();
+        await _aged.AssertRestoredAsync(regions);
+    });
+
+    [Fact]
+    public Task A_first_phase_that_resumes_from_an_older_copy_of_the_vault_says_so() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        foreach (var path in Directory.GetFiles(_aged.Vault.Root, "*", SearchOption.AllDirectories))
+        {
+            var copy = new FileInfo(Path.Combine(_newVault.Root, Path.GetRelativePath(_aged.Vault.Root, path)));
+            copy.Directory!.Create();
+            File.Copy(path, copy.FullName);
+        }
+
+        await _aged.PassAsync(days: 1);
+        var regions = new RestoredRegions(_aged.Vault.Store);
+        await regions.RunAsync(IdRange.Shard(0, 2));
+        Assert.Empty(regions.Audit!.Gaps);
+
+        regions.Source = _newVault.Store;
+        await regions.RunAsync(IdRange.Shard(1, 2));
+
+        Assert.StartsWith("The first phase used a vault that ends at ", Assert.Single(regions.Audit!.Gaps), StringComparison.Ordinal);
+    });
+
     /// <summary>Version 0.4.0 recorded a range as done although it had left photos out.</summary>
     [Fact]
     public Task The_second_phase_that_an_earlier_version_recorded_is_checked_again() => GrainScheduler.RunAsync(async () =>

@@ -174,7 +174,7 @@ public sealed class VaultSealsTests : IDisposable
         await _vault.CreateAsync();
         var mine = new LockedVault(_vault.Store, isLocked ? [RecoveryKey.New()] : []);
         await WriteSecretsAsync(VaultSeals.None, "theirs, before", DateTimeOffset.MaxValue);
-        var seals = await VaultSeals.OpenAsync(mine, VaultSample.Noon, VaultSealing.ListTrustedAsync, Stop);
+        var seals = await VaultSeals.OpenAsync(mine, VaultSample.Noon, VaultSealing.ListTrusted(), Stop);
         await ServiceSecrets.KeepAsync(mine, seals, new Dictionary<string, byte[]> { ["admin.token"] = "ours"u8.ToArray() }, VaultSample.Noon, Stop);
 
         await WriteSecretsAsync(VaultSeals.None, "theirs, after", DateTimeOffset.MaxValue);
@@ -188,7 +188,7 @@ public sealed class VaultSealsTests : IDisposable
     public async Task Secrets_that_a_former_release_repeats_are_told_from_those_of_somebody_else()
     {
         await _vault.CreateAsync();
-        var seals = await VaultSeals.OpenAsync(_vault.Store, VaultSample.Noon, VaultSealing.ListTrustedAsync, Stop);
+        var seals = await VaultSeals.OpenAsync(_vault.Store, VaultSample.Noon, VaultSealing.ListTrusted(), Stop);
         await ServiceSecrets.KeepAsync(_vault.Store, seals, new Dictionary<string, byte[]> { ["admin.token"] = "ours"u8.ToArray(), ["more"] = [1] }, VaultSample.Noon, Stop);
         await WriteSecretsAsync(VaultSeals.None, "ours", VaultSample.Noon.AddHours(1));
         var former = (await _vault.AuditAsync()).Unsealed;

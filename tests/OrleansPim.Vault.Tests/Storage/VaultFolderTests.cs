@@ -104,4 +104,24 @@ public sealed class VaultFolderTests : VaultStoreContract, IDisposable
                 throw new IOException("Input/output error");
         },
     };
+
+    /// <summary>The rounds move the pack at different moments of the listing.</summary>
+    [Fact]
+    public async Task A_listing_beside_a_pruning_has_the_pack_or_its_replacement()
+    {
+        using var vault = new VaultSample();
+        var folder = Directory.CreateDirectory(Path.Combine(vault.Root, "packs")).FullName;
+        for (var index = 0; index < 1_500; index++)
+            await File.WriteAllBytesAsync(Path.Combine(folder, $"other{index}"), [], TestContext.Current.CancellationToken);
+        await File.WriteAllBytesAsync(Path.Combine(folder, "moving0"), [], TestContext.Current.CancellationToken);
+        for (var round = 0; round < 60; round++)
+        {
+            var listing = Task.Run(() => vault.Store.ListPageAsync("packs", new PageStart("packs/"), CancellationToken.None));
+            Thread.SpinWait(round * 2_000);
+            File.Create(Path.Combine(folder, $"moving{round + 1}")).Dispose();
+            File.Delete(Path.Combine(folder, $"moving{round}"));
+
+            Assert.Contains((await listing).Files, file => file.Name.StartsWith("packs/moving", StringComparison.Ordinal));
+        }
+    }
 }

@@ -13,6 +13,7 @@ using OrleansPim.Tests.Vault.Seals;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Recovery;
 using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Tests.Silo.Vault;
 
@@ -83,7 +84,7 @@ public sealed class AuditLogCopyTests : IDisposable
     public async Task Orders_that_a_former_release_took_are_taken_again_and_its_files_are_known()
     {
         await _vault.CreateAsync();
-        await VaultSeals.OpenAsync(_vault.Store, VaultSample.Noon, VaultSealing.ListTrustedAsync, Stop);
+        await VaultSeals.OpenAsync(_vault.Store, VaultSample.Noon, VaultSealing.ListTrusted(), Stop);
         await AddAsync(_cluster, [NewOrder("one")]);
         Assert.Null(await CopyAsync(_cluster, new AuditLogCopy(new FormerRelease(_vault.Store))));
         var former = Assert.Single(await _vault.Store.ListAsync(LockedVault.Orders, Stop)).Name;
@@ -119,6 +120,21 @@ public sealed class AuditLogCopyTests : IDisposable
         Assert.Null(await CopyAsync(anew, new AuditLogCopy(_vault.Store)));
         (entries, gap) = await new AuditLogCopy(_vault.Store).SalvageAsync(Stop);
         Assert.Equal((4, null), (entries.Count, gap));
+    }
+
+    /// <summary>The lock makes every read fail. A restore's vault then tries for two minutes, and a backup must not pass over the file.</summary>
+    [Fact]
+    public async Task An_unreadable_file_is_named_and_stops_no_restore()
+    {
+        var lost = (await CopyOneByOneAsync(count: 3))[1];
+        await using var locked = new FileStream(lost, FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+        using var paced = new PacedVault(_vault.Store, _cluster.Time, _cluster.Ids);
+
+        var (entries, gap) = await _cluster.DriveAsync(new AuditLogCopy(paced).SalvageAsync(Stop));
+
+        Assert.Equal(["0", "2"], entries.Select(entry => entry.Read()!.What));
+        Assert.Contains(Path.GetFileName(lost), gap, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<VaultUnavailableException>(() => new AuditLogCopy(_vault.Store).ReadAsync(Stop));
     }
 
     [Fact]

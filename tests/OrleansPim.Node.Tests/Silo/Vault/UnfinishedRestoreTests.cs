@@ -111,6 +111,8 @@ public sealed class UnfinishedRestoreTests : IAsyncLifetime
         Assert.DoesNotContain("RESTORING", (await CommandLine.RunAsync(_node, "status")).Output, StringComparison.Ordinal);
         Assert.Contains("large items: 1;", await RestoreAsync(0, "--Pim:Restore:Repair=true", $"--Pim:Vault:Path={Vault}.away"), StringComparison.Ordinal);
         await AssertFinishedAsync();
+        var unknown = await RestoreAsync(3, "--Pim:Restore:Repair=true", "--Pim:Restore:Subscriber=nobody");
+        Assert.Contains("The regions have no subscriber nobody.", unknown, StringComparison.Ordinal);
     }
 
     /// <summary>The node's first backup supersedes the damaged file, so the resumed restore no longer finds it.</summary>

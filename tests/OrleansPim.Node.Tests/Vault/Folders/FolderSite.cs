@@ -111,7 +111,7 @@ internal sealed class FolderSite : IDisposable
             {
                 Assert.Equal(0, SetLimit(OpenFiles, LacksHandles ? limit with { Soft = 0 } : limit));
                 var store = new LockedVault(new VaultFolder(Vault), _keys);
-                await using var vault = await OpenVault.OpenAsync(world.Ledger.Settings, store, VaultSample.Deployment, Stop);
+                await using var vault = await OpenVault.OpenAsync(world.Ledger.Settings, store, VaultSample.Deployment, ScratchSpace.In(), Stop);
                 var run = await vault.Writer.RunAsync(new Dictionary<string, byte[]> { ["admin.token"] = Token }, Stop);
                 await vault.Writer.VerifyAsync(Stop);
                 vault.Sync();
