@@ -20,6 +20,14 @@ internal static class OneScheduler
     public static Task<T> WaitAsync<T>(Task<T> task, CancellationToken cancellationToken) =>
         cancellationToken.CanBeCanceled ? ComeBackAsync(task).WaitAsync(cancellationToken) : task;
 
+    /// <summary>Waits for a signal that another scheduler may give, at most for a time, without passing through the thread pool.</summary>
+    public static async Task WaitForSignalAsync(Task<bool> signal, TimeSpan longest, TimeProvider time)
+    {
+        using var stop = new CancellationTokenSource();
+        await Task.WhenAny(ComeBackAsync(signal), Task.Delay(longest, time, stop.Token));
+        stop.CancelHere();
+    }
+
     // A wait that a token may end would be continued on the thread pool; this comes back to the caller's scheduler first.
     private static async Task<T> ComeBackAsync<T>(Task<T> task) => await task;
 }

@@ -139,10 +139,10 @@ internal sealed class EventStreams
             {
                 return await subscriber.Push.WaitAsync(device, known, cancellationToken);
             }
-            catch (UnavailableException)
+            catch (UnavailableException exception)
             {
-                // A silo has ended, or too few regions answer: the next answer has what is missed meanwhile.
-                await Task.Delay(RetryInterval, streams._time, cancellationToken);
+                // A silo has ended or is overloaded, or too few regions answer: the next answer has what is missed meanwhile.
+                await Task.Delay(exception.RetryAfter ?? RetryInterval, streams._time, cancellationToken);
                 return known;
             }
         }

@@ -14,6 +14,7 @@ internal sealed class JsonApiFilter(BasicAuthenticator authenticator, RequestCre
         using var trace = RequestTrace.Start(http.Request.Method);
         if (http.Request.Path.Value!.EndsWith("/import", StringComparison.Ordinal) || IsPhotoUpload(http.Request))
             BodyReader.LiftServerLimit(http);
+        RequestPurpose.Announce(http.Request);
         try
         {
             OtherSites.Refuse(http.Request);

@@ -23,7 +23,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
             return Results.Empty;
         }
 
-        if (exception is HttpRefusal { Limit: not null })
+        if (FailureAnswer.LimitOf(exception) is not null)
             failures.Postpone(http.Response, exception);
         return exception switch
         {

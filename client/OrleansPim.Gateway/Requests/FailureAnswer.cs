@@ -30,9 +30,14 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
         InvalidReason.CollectionId or InvalidReason.ItemName => HttpRefusal.Forbidden(invalid.Message),
         InvalidReason.Property => new HttpRefusal(StatusCodes.Status409Conflict, invalid.Message),
         InvalidReason.RateLimited => new HttpRefusal(StatusCodes.Status429TooManyRequests, invalid.Message),
+        InvalidReason.UploadLimit => new HttpRefusal(StatusCodes.Status429TooManyRequests, invalid.Message) { Limit = "uncommitted_uploads" },
+        InvalidReason.MemoryLimit => new HttpRefusal(StatusCodes.Status507InsufficientStorage, invalid.Message),
         InvalidReason.ContentMissing => new HttpRefusal(StatusCodes.Status503ServiceUnavailable, invalid.Message),
         _ => HttpRefusal.BadRequest(invalid.Message),
     };
+
+    /// <summary>Returns the name of the limit that refused a request which can succeed later; <see langword="null"/> for any other failure.</summary>
+    public static string? LimitOf(Exception exception) => (exception is InvalidException invalid ? Translate(invalid) : exception as HttpRefusal)?.Limit;
 
     /// <summary>Logs a failure of the service, and counts it against the error budget.</summary>
     public void Report(HttpContext http, Exception exception)
@@ -59,7 +64,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
             http.Abort();
             return Task.CompletedTask;
         }
-        if (exception is HttpRefusal { Limit: not null })
+        if (LimitOf(exception) is not null)
             Postpone(http.Response, exception);
         return exception switch
         {
@@ -86,7 +91,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
         response.ContentLength = null;
         foreach (var name in (ReadOnlySpan<string>)[HeaderNames.ETag, HeaderNames.LastModified, HeaderNames.AcceptRanges, HeaderNames.ContentRange])
             response.Headers.Remove(name);
-        if (exception is HttpRefusal { Limit: { } limit })
+        if (LimitOf(exception) is { } limit)
             response.Headers[LimitHeader] = limit;
         var wait = (exception as HttpRefusal)?.RetryAfter ?? CallPolicy.RetryAfterOf(exception) ?? WaitForRestore(exception, options.Value.RetryAfter);
         response.Headers.RetryAfter = ((long)wait.TotalSeconds).ToString(CultureInfo.InvariantCulture);

@@ -40,6 +40,7 @@ internal static class Refusals
         LimitKind.PropertyBytes => $"Client-defined properties of collections and items use {limit.Present:N0} bytes; the limit is {limit.Maximum:N0}.",
         LimitKind.Properties => $"This resource has {limit.Present:N0} client-defined properties; the limit is {limit.Maximum:N0}.",
         LimitKind.DeviceBytes => $"This device recently stored more than twice the quota of {limit.Maximum:N0} bytes. Try again in a few hours.",
+        LimitKind.Memory => $"The account's contacts, events and file list take {limit.Present:N0} bytes; the limit is {limit.Maximum:N0}. Delete some first.",
         _ => $"This would exceed the storage quota.",
     });
 }

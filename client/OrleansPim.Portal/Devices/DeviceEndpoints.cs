@@ -18,9 +18,9 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         routes.Get("/devices/add", visit => Task.FromResult(visit.Show<NameDevicePage>(new DeviceNameForm(visit.Words["add.usual-name"], null))));
         routes.Post("/devices/add", Need.Password, AddAsync);
         routes.Get("/devices/add/{token}", ShowCodeAsync);
-        routes.Post(SignOut, Need.Password, SignOutAsync);
+        routes.PostRevocation(SignOut, SignOutAsync);
         routes.Post(LetIn, Need.Password, LetInAsync);
-        routes.Post("/devices/forget", Need.Password, ForgetBrowserAsync);
+        routes.PostRevocation("/devices/forget", ForgetBrowserAsync);
         routes.Post("/devices/checked", Need.Owner, DismissRollbackAsync);
     }
 

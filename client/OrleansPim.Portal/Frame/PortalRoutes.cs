@@ -34,6 +34,13 @@ internal sealed class PortalRoutes(
     /// <summary>A form that needs more: a password is asked for if it has to be, and the form then goes on.</summary>
     public void Post(string pattern, Need need, Func<Visit, Task<IResult>> answer) => MapPost(pattern, Form, SignedIn(need, answer));
 
+    /// <summary>A form that revokes a credential. It needs a password, and is served also by an overloaded silo.</summary>
+    public void PostRevocation(string pattern, Func<Visit, Task<IResult>> answer) => MapPost(pattern, Form, async guest =>
+    {
+        CallPurposes.Announce(CallPurpose.Revocation);
+        return await SignedIn(Need.Password, answer)(guest);
+    });
+
     /// <summary>A form of a signed-in subscriber that may have files, which its page reads with a <c>FileForm</c>.</summary>
     public void PostFiles(string pattern, Func<Visit, Task<IResult>> answer) => MapPost(pattern, FormOrFiles, SignedIn(Need.Session, answer));
 
@@ -66,6 +73,7 @@ internal sealed class PortalRoutes(
 
     private RequestDelegate Serve(Func<Guest, Task<IResult>> answer) => http => instruments.MeasureAsync(http, async _ =>
     {
+        RequestPurpose.Announce(http.Request);
         var guest = new Guest(http, supplies);
         var result = await AnswerAsync(guest, async () =>
         {

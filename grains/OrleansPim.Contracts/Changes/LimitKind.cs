@@ -21,4 +21,7 @@ public enum LimitKind
 
     /// <summary>The number of bytes that one device may write in a period, including overwrites. The device can continue later.</summary>
     DeviceBytes = 6,
+
+    /// <summary>The size of the data that a silo loads into memory, in bytes: names, properties and short bodies. It depends on the memory budget.</summary>
+    Memory = 7,
 }

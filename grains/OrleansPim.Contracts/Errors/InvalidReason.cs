@@ -78,6 +78,12 @@ public enum InvalidReason
     /// <summary>The caller has written to another subscriber's ledger too often. Unlike the other reasons, this one is transient: retry later.</summary>
     RateLimited = 55,
 
+    /// <summary>The caller's device or account has uploaded too much content that no change refers to. This reason is transient: retry later.</summary>
+    UploadLimit = 56,
+
+    /// <summary>The restore or undo would make the subscriber too large for the silo's memory budget.</summary>
+    MemoryLimit = 57,
+
     /// <summary>The sync position is truncated, altered, or was issued for another subscriber or collection. The client library reports this.</summary>
     Position = 70,
 

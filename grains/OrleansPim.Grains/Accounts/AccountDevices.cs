@@ -16,7 +16,7 @@ internal sealed class AccountDevices(
     /// <inheritdoc cref="ISubscriberGrain.AuthenticateAsync"/>
     public async Task<AuthenticationResult> AuthenticateAsync(string password, CancellationToken cancellationToken)
     {
-        if (await subscriber.TryReadSummaryAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
+        if (await subscriber.TryReadOutlineAsync(ReadConsistency.Bounded, cancellationToken) is not { State: var state })
             return AuthenticationResult.Denied;
         var device = state.Stored.Deletion is null ? AppPassword.Find(state.Devices.Values, password) : null;
         if (device is null)

@@ -17,6 +17,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
     /// <remarks>One that broke off is completed by another.</remarks>
     public async Task<AccountDeletion> DeleteAsync(CancellationToken cancellationToken)
     {
+        CallPurposes.Announce(CallPurpose.Deletion);
         var at = await changes.RunAsync(NewRequest(), DeviceId.Administration, AccountDecider.DecideDeletion, cancellationToken);
 
         // That entry has revoked the caller's own credential, and the service completes the deletion.

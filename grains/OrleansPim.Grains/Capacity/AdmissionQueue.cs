@@ -5,7 +5,8 @@ namespace OrleansPim.Grains.Capacity;
 /// <summary>Limits how much a silo loads from the regions at once, and refuses at once what would wait too long.</summary>
 /// <remarks>
 /// Work is counted in units: reading a head takes one, loading a ledger takes more as the ledger grows. Waiting work is admitted by priority, and
-/// in order of arrival within a priority. Thread-safe.
+/// in order of arrival within a priority. One load takes at most a quarter of the capacity. All <em>large</em> loads, those of several units, take
+/// at most three quarters, and other work passes those that wait for this share. One revocation at a time may exceed the capacity. Thread-safe.
 /// </remarks>
 /// <param name="capacity">How many units may be in progress at once.</param>
 /// <param name="time">The clock.</param>
@@ -24,9 +25,13 @@ internal sealed class AdmissionQueue(int capacity, TimeProvider time)
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
-    private readonly LinkedList<Ticket>[] _waiting = [[], [], []];
-    private readonly long[] _waitingUnits = new long[3];
+
+    // Both by priority.
+    private readonly Line[] _small = NewLines(), _large = NewLines();
     private int _running;
+    private int _runningLarge;
+    private long _arrivals;
+    private Ticket? _overdraft;
 
     // A moving average of how long a unit is held, over about the last `capacity` units.
     private double _holdSeconds;
@@ -37,20 +42,31 @@ internal sealed class AdmissionQueue(int capacity, TimeProvider time)
         get
         {
             lock (_gate)
-                return _waiting.Sum(list => list.Count);
+                return _small.Concat(_large).Sum(line => line.Tickets.Count);
         }
     }
+
+    /// <summary>How many units are in progress.</summary>
+    public int Running => Volatile.Read(ref _running);
+
+    /// <summary>The most units that one load takes.</summary>
+    public int MaximumUnits { get; } = Math.Max(1, capacity / 4);
 
     /// <summary>Takes a place in the queue. Await <see cref="WaitAsync"/> before the work, and call <see cref="Leave"/> in any case.</summary>
     /// <returns><see langword="null"/> if the silo is overloaded.</returns>
     public Ticket? TryEnter(OpenPriority priority, int units)
     {
-        var ticket = new Ticket(Math.Clamp(units, 1, capacity)) { Priority = priority };
+        var ticket = new Ticket(Math.Clamp(units, 1, MaximumUnits)) { Priority = priority };
         lock (_gate)
         {
             var (count, ahead) = (0, 0L);
-            for (var level = (int)priority; level < _waiting.Length; level++)
-                (count, ahead) = (count + _waiting[level].Count, ahead + _waitingUnits[level]);
+            for (var level = (int)priority; level < _small.Length; level++)
+            {
+                (count, ahead) = (count + _small[level].Tickets.Count, ahead + _small[level].Units);
+                if (ticket.IsLarge)
+                    (count, ahead) = (count + _large[level].Tickets.Count, ahead + _large[level].Units);
+            }
+
             var isBacklogged = ahead >= (long)GuaranteedBacklog * capacity && ahead * _holdSeconds / capacity > TargetWait.TotalSeconds;
             if (count >= MaximumLength || isBacklogged)
                 return null;
@@ -67,9 +83,7 @@ internal sealed class AdmissionQueue(int capacity, TimeProvider time)
     {
         if (ticket.Admitted.Task.IsCompleted)
             return true;
-        using var stop = new CancellationTokenSource();
-        await Task.WhenAny(ticket.Admitted.Task, Task.Delay(Timeout, time, stop.Token));
-        stop.CancelHere();
+        await OneScheduler.WaitForSignalAsync(ticket.Admitted.Task, Timeout, time);
         return ticket.Admitted.Task.IsCompleted;
     }
 
@@ -87,6 +101,18 @@ internal sealed class AdmissionQueue(int capacity, TimeProvider time)
         }
     }
 
+    /// <summary>Reduces admitted work to one unit.</summary>
+    public void Shrink(Ticket ticket)
+    {
+        lock (_gate)
+        {
+            CountRunning(ticket, -1);
+            ticket.Units = 1;
+            CountRunning(ticket, 1);
+            Admit();
+        }
+    }
+
     /// <summary>Gives up a place, or ends admitted work. Call it once for each ticket.</summary>
     public void Leave(Ticket ticket)
     {
@@ -98,7 +124,8 @@ internal sealed class AdmissionQueue(int capacity, TimeProvider time)
             }
             else
             {
-                _running -= ticket.Units;
+                CountRunning(ticket, -1);
+                _overdraft = _overdraft == ticket ? null : _overdraft;
                 _holdSeconds += (time.GetElapsedTime(ticket.AdmittedAt).TotalSeconds - _holdSeconds) * ticket.Units / capacity;
             }
 
@@ -106,33 +133,68 @@ internal sealed class AdmissionQueue(int capacity, TimeProvider time)
         }
     }
 
-    // Stops at the first that does not fit, so small work never starves large work.
+    private static Line[] NewLines() => [.. Enum.GetValues<OpenPriority>().Select(_ => new Line())];
+
+    // Stops at the first that does not fit the capacity, so small work never starves large work.
     private void Admit()
     {
-        for (var level = _waiting.Length - 1; level >= 0; level--)
+        while (FindNext() is { } ticket)
         {
-            while (_waiting[level].First?.Value is { } ticket)
+            if (_running + ticket.Units > capacity)
             {
-                if (_running + ticket.Units > capacity)
+                if (ticket.Priority != OpenPriority.Revocation || _overdraft is not null)
                     return;
-                Dequeue(ticket);
-                _running += ticket.Units;
-                ticket.AdmittedAt = time.GetTimestamp();
-                ticket.Admitted.SetResult();
+                _overdraft = ticket;
             }
+
+            Dequeue(ticket);
+            CountRunning(ticket, 1);
+            ticket.AdmittedAt = time.GetTimestamp();
+            ticket.Admitted.SetResult(true);
         }
     }
 
+    private Ticket? FindNext()
+    {
+        var isShareTaken = false;
+        for (var level = _small.Length - 1; level >= 0; level--)
+        {
+            var (small, large) = (_small[level].Tickets.First?.Value, _large[level].Tickets.First?.Value);
+            isShareTaken |= large is { Priority: not OpenPriority.Revocation } && _runningLarge + large.Units > capacity - MaximumUnits;
+            if ((large is null || isShareTaken || small?.Arrival < large.Arrival ? small : large) is { } next)
+                return next;
+        }
+
+        return null;
+    }
+
+    private void CountRunning(Ticket ticket, int sign)
+    {
+        _running += sign * ticket.Units;
+        _runningLarge += ticket.IsLarge ? sign * ticket.Units : 0;
+    }
+
+    private Line LineOf(Ticket ticket) => (ticket.IsLarge ? _large : _small)[(int)ticket.Priority];
+
     private void Enqueue(Ticket ticket)
     {
-        _waiting[(int)ticket.Priority].AddLast(ticket.Node);
-        _waitingUnits[(int)ticket.Priority] += ticket.Units;
+        ticket.Arrival = ++_arrivals;
+        LineOf(ticket).Tickets.AddLast(ticket.Node);
+        LineOf(ticket).Units += ticket.Units;
     }
 
     private void Dequeue(Ticket ticket)
     {
-        _waiting[(int)ticket.Priority].Remove(ticket.Node);
-        _waitingUnits[(int)ticket.Priority] -= ticket.Units;
+        LineOf(ticket).Tickets.Remove(ticket.Node);
+        LineOf(ticket).Units -= ticket.Units;
+    }
+
+    /// <summary>Waiting work in order of arrival, and the sum of its units.</summary>
+    private sealed class Line
+    {
+        public LinkedList<Ticket> Tickets { get; } = [];
+
+        public long Units { get; set; }
     }
 
     /// <summary>A place in the queue. Only the queue changes it.</summary>
@@ -140,7 +202,11 @@ internal sealed class AdmissionQueue(int capacity, TimeProvider time)
     {
         public Ticket(int units) => (Units, Node) = (units, new LinkedListNode<Ticket>(this));
 
-        public int Units { get; }
+        public int Units { get; set; }
+
+        public bool IsLarge => Units > 1;
+
+        public long Arrival { get; set; }
 
         public LinkedListNode<Ticket> Node { get; }
 
@@ -148,6 +214,6 @@ internal sealed class AdmissionQueue(int capacity, TimeProvider time)
 
         public long AdmittedAt { get; set; }
 
-        public TaskCompletionSource Admitted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<bool> Admitted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

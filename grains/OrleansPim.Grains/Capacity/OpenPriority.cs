@@ -11,4 +11,23 @@ internal enum OpenPriority
 
     /// <summary>A change.</summary>
     Write,
+
+    /// <summary>A deletion. It also loads a subscriber that is larger than the budget.</summary>
+    Deletion,
+
+    /// <summary>The revocation of a credential. Like a deletion, but one at a time is also admitted when the queue or the budget is full.</summary>
+    Revocation,
+}
+
+/// <summary>Derives priorities from the purpose of the current call.</summary>
+internal static class OpenPriorities
+{
+    /// <summary>Raises a priority to that of the request which the call is part of. Background work keeps its priority.</summary>
+    public static OpenPriority ForCaller(this OpenPriority priority) => priority == OpenPriority.Background ? priority : CallPurposes.Announced switch
+    {
+        CallPurpose.Revocation => OpenPriority.Revocation,
+        CallPurpose.Deletion when priority < OpenPriority.Deletion => OpenPriority.Deletion,
+        CallPurpose.Change when priority < OpenPriority.Write => OpenPriority.Write,
+        _ => priority,
+    };
 }

@@ -20,8 +20,11 @@ public sealed class PimGrainsOptions
     [Range(typeof(long), "1048576", "1099511627776")]
     public long? MemoryBudgetBytes { get; set; }
 
-    /// <summary>Gets or sets how much a silo loads concurrently, in units; 1 to 65,536. Default: 64 per core.</summary>
-    /// <remarks>A head counts as 1 unit. A ledger counts as 1 unit per 128 KiB, up to 32.</remarks>
+    /// <summary>Gets or sets how much a silo loads concurrently, in units; 1 to 65,536.</summary>
+    /// <remarks>
+    /// A head counts as 1 unit. A ledger counts as 1 unit per 128 KiB, up to 32 and a quarter of the capacity. The default is 1 per 512 KiB of the
+    /// memory budget, at least 16 and at most 64 per core.
+    /// </remarks>
     [Range(1, 65_536)]
     public int? OpenCapacity { get; set; }
 

@@ -7,21 +7,26 @@ internal sealed class Residency : IDisposable
     private readonly SiloCapacity _capacity;
     private readonly MemoryBudget.Account _account;
     private readonly Func<long> _measure;
-    private readonly Func<Task<bool>> _evictAsync;
+    private readonly Func<Pin> _getPin;
+    private readonly Func<Eviction, Task<bool>> _evictAsync;
 
-    // Completed by the budget, on any thread, with whether memory is short. Replaced only while the budget cannot ask.
-    private TaskCompletionSource<bool> _request = NewRequest();
+    // Completed by the budget, on any thread, with the cause. Replaced only while the budget cannot ask.
+    private TaskCompletionSource<Eviction> _request = NewRequest();
     private Task? _listening;
     private bool _isEnded;
 
     /// <param name="capacity">The silo's limits.</param>
     /// <param name="measure">The activation's memory beyond <see cref="MemoryBudget.ActivationBytes"/>.</param>
+    /// <param name="getPin">Returns what keeps the activation from ending.</param>
     /// <param name="evictAsync">Drops what it can; returns whether the whole activation ends.</param>
-    public Residency(SiloCapacity capacity, Func<long> measure, Func<Task<bool>> evictAsync)
+    public Residency(SiloCapacity capacity, Func<long> measure, Func<Pin> getPin, Func<Eviction, Task<bool>> evictAsync)
     {
-        (_capacity, _measure, _evictAsync) = (capacity, measure, evictAsync);
-        _account = new MemoryBudget.Account(isForRoom => _request.TrySetResult(isForRoom));
+        (_capacity, _measure, _getPin, _evictAsync) = (capacity, measure, getPin, evictAsync);
+        _account = new MemoryBudget.Account(cause => _request.TrySetResult(cause));
     }
+
+    /// <summary>The silo's limits.</summary>
+    public SiloCapacity Capacity => _capacity;
 
     private long Bytes => _isEnded ? 0 : MemoryBudget.ActivationBytes + _measure();
 
@@ -32,11 +37,23 @@ internal sealed class Residency : IDisposable
         return new Admission(_capacity, _account, priority);
     }
 
+    /// <summary>Reserves the memory that a change adds to the open ledger. The next <see cref="Touch"/> replaces the reservation.</summary>
+    /// <exception cref="UnavailableException">The silo is overloaded.</exception>
+    public async ValueTask ReserveAsync(long bytes)
+    {
+        Listen();
+        var isReserved = await _capacity.Memory.TryReserveAsync(_account, Bytes + bytes, static () => OpenPriority.Write);
+        if (_isEnded)
+            Touch();
+        if (!isReserved)
+            throw _capacity.Refuse(OpenPriority.Write, SiloCapacity.BudgetIsFull);
+    }
+
     /// <summary>Charges what the activation holds now, and makes it the most recently used.</summary>
     public void Touch()
     {
         Listen();
-        _capacity.Memory.Charge(_account, Bytes);
+        _capacity.Memory.Charge(_account, Bytes, _getPin());
     }
 
     /// <inheritdoc/>
@@ -46,7 +63,7 @@ internal sealed class Residency : IDisposable
         _capacity.Memory.EndEviction(_account, 0);
     }
 
-    private static TaskCompletionSource<bool> NewRequest() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource<Eviction> NewRequest() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Awaiting brings the request to the grain's scheduler. The wait must not keep the context of the call that happens to start it.
     private void Listen()
@@ -59,19 +76,19 @@ internal sealed class Residency : IDisposable
 
     private async Task ListenAsync()
     {
-        while (await _request.Task is var isForRoom && !_isEnded)
+        while (await _request.Task is var cause && !_isEnded)
         {
             var (before, ends) = (Bytes, false);
             try
             {
-                ends = await _evictAsync();
+                ends = await _evictAsync(cause);
             }
             finally
             {
-                if (isForRoom && (ends || Bytes < before))
+                if (cause != Eviction.Idle && (ends || Bytes < before))
                     _capacity.CountEviction();
                 _request = NewRequest();
-                _capacity.Memory.EndEviction(_account, ends ? 0 : Bytes);
+                _capacity.Memory.EndEviction(_account, ends ? 0 : Bytes, _getPin());
             }
         }
     }

@@ -16,6 +16,9 @@ internal sealed class SiloCapacity
     /// <summary>A refused client is told to wait at most so long, in seconds.</summary>
     public const int LongestRetry = 30;
 
+    /// <summary>The reason of a refusal for lack of memory.</summary>
+    public const string BudgetIsFull = "The silo is overloaded: active subscribers use its whole memory budget.";
+
     private readonly IIdSource _ids;
     private readonly Counter<long> _evictions;
     private readonly Counter<long> _refusals;
@@ -26,7 +29,8 @@ internal sealed class SiloCapacity
 
         // The rest of the heap is for the runtime, the gateway's caches, requests in progress and the garbage collector.
         Memory = new MemoryBudget(options.Value.MemoryBudgetBytes ?? (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4), time);
-        Queue = new AdmissionQueue(options.Value.OpenCapacity ?? (64 * Environment.ProcessorCount), time);
+        Queue = new AdmissionQueue(options.Value.OpenCapacity ?? DefaultOpenCapacity(Memory.Limit, Environment.ProcessorCount), time);
+        Uploads = new UploadAllowance(time);
         var meter = meters.Create("OrleansPim.Grains");
         meter.CreateObservableGauge("pim.memory.budget", () => Memory.Limit, "By", "The memory that the subscribers of this silo may use.");
         meter.CreateObservableGauge("pim.memory.charged", () => Memory.Charged, "By", "The estimated memory of the subscribers of this silo.");
@@ -42,6 +46,23 @@ internal sealed class SiloCapacity
 
     public AdmissionQueue Queue { get; }
 
+    /// <summary>The uploads that no commit has named yet.</summary>
+    public UploadAllowance Uploads { get; }
+
+    /// <summary>The longest <see cref="State.SubscriberState.StoredLength"/> that a change may lead to: half of the budget.</summary>
+    /// <remarks>
+    /// A snapshot is due once the entries after the last one are longer than it. <see cref="Admission"/> counts entries half, so it admits every state of
+    /// up to two thirds of the budget. The difference is for entries that are committed while a snapshot is written.
+    /// </remarks>
+    public long MaximumStateLength => Memory.Limit / 2;
+
+    /// <summary>The same for a restore or an undo. It is higher, so that a subscriber at the limit can undo a deletion.</summary>
+    public long MaximumRestoredLength => Memory.Limit * 5 / 8;
+
+    /// <summary>The most units that the processors can work on and the budget can carry.</summary>
+    /// <remarks>A unit stands for up to 256 KiB of memory, so the loads in progress need about half of the budget at most.</remarks>
+    public static int DefaultOpenCapacity(long budget, int processors) => (int)Math.Clamp(budget / (512 * 1024), 16, 64 * processors);
+
     public void CountEviction() => _evictions.Add(1);
 
     public void CountRefusal(OpenPriority priority) => _refusals.Add(1, TagOf(priority));
@@ -56,7 +77,7 @@ internal sealed class SiloCapacity
 
     private static KeyValuePair<string, object?> TagOf(OpenPriority priority) => new("priority", priority switch
     {
-        OpenPriority.Write => "write",
+        >= OpenPriority.Write => "write",
         OpenPriority.Read => "read",
         _ => "background",
     });

@@ -198,6 +198,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var missing = await FindMissingAsync(now, past, scope, cancellationToken);
         await EnsureContentAsync(now, missing, condemnationsSeen, cancellationToken);
         past = await Bodies.KeepLimitAsync(past, now, missing, condemnationsSeen, cancellationToken);
+        await RestoreLimit.CheckAsync(now, past, scope, subscriber.Residency?.Capacity, cancellationToken);
         var work = _work = new RestoreWork(past, scope);
         try
         {

@@ -1,5 +1,6 @@
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.Items;
 
@@ -12,9 +13,11 @@ internal static class ChangeDecider
     /// <param name="time">The time of the entry.</param>
     /// <param name="mayStore">Whether the device has write allowance left. Without it, only deletions are allowed.</param>
     /// <param name="denial">Why the author may change nothing; <see langword="null"/> if the author is authorized.</param>
+    /// <param name="maximumLength">The longest <see cref="SubscriberState.StoredLength"/> that a change may grow the state to.</param>
     /// <exception cref="InvalidException">The request id was used for something else, or the entry would be too long.</exception>
     public static Decision<ChangeResult> Decide(
-        SubscriberState state, ChangeRequest request, DateTimeOffset time, bool mayStore = true, RefusalReason? denial = null)
+        SubscriberState state, ChangeRequest request, DateTimeOffset time, bool mayStore = true, RefusalReason? denial = null,
+        long? maximumLength = null)
     {
         if (state.Requests.Find(request.RequestId) is { } done)
             return Decision<ChangeResult>.Nothing(Repeat(request, done.Sequence, done.Result));
@@ -28,6 +31,8 @@ internal static class ChangeDecider
             var step = Decide(state, request.Changes[index]);
             if (step.Refusal is null && FindLimit(state, request, request.Changes[index], step, stamp, mayStore) is { } limit)
                 step = Step.Refuse(limit);
+            if (step.Refusal is null && maximumLength is { } maximum && IsTooLong(state, request.Changes[index], step, stamp, maximum))
+                step = Step.Refuse(new ReachedLimit(LimitKind.Memory, state.StoredLength, maximum));
             if (step.Refusal is { } reason)
                 return Refuse(request, new StoredRefusal { Index = index, Reason = (int)reason, Existing = step.Existing ?? string.Empty, Limit = ToStored(step.Limit) });
             content.Mutations.AddRange(step.Mutations);
@@ -85,6 +90,15 @@ internal static class ChangeDecider
     /// <summary>Whether a change takes the properties above their limit. A change that shrinks them never does.</summary>
     private static bool IsOverfull(SubscriberState state, Step step, EntryStamp stamp) =>
         After(state, step, stamp).PropertyBytes is > SubscriberLimits.PropertyBytes and var bytes && bytes > state.PropertyBytes;
+
+    /// <summary>Whether a change grows the state, and takes it above the limit. A deletion never does.</summary>
+    private static bool IsTooLong(SubscriberState state, Change change, Step step, EntryStamp stamp, long maximum)
+    {
+        // A put adds at most its entry, so far from the limit it need not be applied twice.
+        if (change is DeleteItem or DeleteCollection || (change is PutItem && state.StoredLength + Entry.MaximumContentLength <= maximum))
+            return false;
+        return After(state, step, stamp).StoredLength > Math.Max(maximum, state.StoredLength);
+    }
 
     private static Step Decide(SubscriberState state, Change change)
     {

@@ -18,14 +18,24 @@ internal sealed class InlineBodies(ContentChunks chunks)
     /// <summary>In bytes.</summary>
     public long Limit { get; init; } = SubscriberLimits.InlineBytes;
 
+    /// <summary>How many bytes of a request's bodies have to become content, because they would not fit inline.</summary>
+    public long LengthToMoveOut(Ledger<SubscriberState> ledger, ChangeRequest request)
+    {
+        var (added, movable) = (0L, 0L);
+        foreach (var change in request.Changes)
+        {
+            var length = change is PutItem { Body: { } body } ? body.Length : 0;
+            (added, movable) = (added + length, movable + (length >= ShortBody.MinimumContentLength ? length : 0));
+        }
+
+        return ledger.Decided.Size.InlineBytes + added <= Limit ? 0 : movable;
+    }
+
     /// <summary>The request with its bodies as content, if they would not fit.</summary>
     /// <exception cref="ReplicationException">Nothing was done.</exception>
     public async ValueTask<ChangeRequest> KeepLimitAsync(Ledger<SubscriberState> ledger, ChangeRequest request, CancellationToken cancellationToken)
     {
-        long added = 0;
-        foreach (var change in request.Changes)
-            added += change is PutItem { Body: { } body } ? body.Length : 0;
-        if (added == 0 || ledger.Decided.Size.InlineBytes + added <= Limit)
+        if (LengthToMoveOut(ledger, request) == 0)
             return request;
         var condemnationsSeen = ledger.Head.Condemnations;
         return request with { Changes = await Task.WhenAll(request.Changes.Select(change => MoveOutAsync(change, condemnationsSeen, cancellationToken))) };

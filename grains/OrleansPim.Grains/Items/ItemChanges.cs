@@ -1,4 +1,5 @@
 using Orleans.Concurrency;
+using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 
@@ -8,7 +9,12 @@ namespace OrleansPim.Grains.Items;
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges changes, ContentChunks chunks, InlineBodies bodies)
 {
+    /// <summary>The memory that is reserved for a change beyond its body.</summary>
+    private const int BytesPerChange = 1024;
+
     private readonly HistoryAllowance _allowance = new(subscriber.Settings.Time);
+
+    private SiloCapacity? Capacity => subscriber.Residency?.Capacity;
 
     /// <inheritdoc cref="ISubscriberGrain.ChangeAsync"/>
     /// <param name="request">The request.</param>
@@ -18,7 +24,14 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
     {
         ChangeRules.Check(request);
         var arrivedAt = subscriber.Settings.Time.GetTimestamp();
+        var isDeletion = request.Changes.All(change => change is DeleteItem or DeleteCollection);
+        if (isDeletion)
+            CallPurposes.Announce(CallPurpose.Deletion);
         var ledger = await changes.OpenAsync(arrivedAt, cancellationToken);
+        if (!isDeletion && subscriber.Residency is { } residency)
+            await residency.ReserveAsync(request.Changes.Sum(change => BytesPerChange + ((change as PutItem)?.Body?.Length ?? 0)));
+        if (bodies.LengthToMoveOut(ledger, request) is > 0 and var length)
+            CountUpload(length, null);
         request = await bodies.KeepLimitAsync(ledger, request, cancellationToken);
         long? condemnationsSeen = null;
         if (ContentChunks.IsNamedBy(request))
@@ -33,23 +46,35 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         long stored = 0;
         var result = await changes.RunAsync(request.RequestId, request.Device, Decide, arrivedAt, condemnationsSeen, cancellationToken);
         _allowance.Spend(request.Device, request.Quota, stored);
+        if (stored > 0 && result.IsCommitted && condemnationsSeen is not null && CallerCredential.Announced is { } sender)
+            Capacity?.Uploads.Release(sender, [.. request.Changes.OfType<PutItem>().Select(put => put.Content).OfType<ContentReference>()]);
         return result;
 
         Decision<ChangeResult> Decide(SubscriberState state, DateTimeOffset time)
         {
-            var decision = ChangeDecider.Decide(state, request, time, MayStore(request), authorize?.Invoke(state));
+            var decision = DecideWithLimits(state, request, time, authorize?.Invoke(state));
             stored = decision.Content is { } entry ? entry.Length + ContentChunks.LengthIn(request) : 0;
             return request.Release is { Length: > 0 and <= ChangeRequest.MaximumReleaseLength } release ? decision with { SenderRelease = release } : decision;
         }
     }
 
-    /// <summary>Whether the request's device has write allowance left.</summary>
-    public bool MayStore(ChangeRequest request) => !_allowance.IsSpent(request.Device, request.Quota);
+    /// <summary>Decides a request under the device's write allowance and the silo's limit of a subscriber's size.</summary>
+    public Decision<ChangeResult> DecideWithLimits(SubscriberState state, ChangeRequest request, DateTimeOffset time, RefusalReason? denial) =>
+        ChangeDecider.Decide(state, request, time, !_allowance.IsSpent(request.Device, request.Quota), denial, Capacity?.MaximumStateLength);
 
     /// <inheritdoc cref="ISubscriberGrain.WriteChunkAsync"/>
     public async Task<ChunkId> WriteChunkAsync(Immutable<byte[]> chunk, CancellationToken cancellationToken)
     {
+        CallPurposes.Announce(CallPurpose.Change);
         var ledger = await subscriber.OpenAsync(cancellationToken);
-        return await chunks.WriteAsync(chunk.Value, ledger.Head.Condemnations, cancellationToken);
+        CountUpload(chunk.Value?.Length ?? 0, UploadPosition.Announced);
+        return await chunks.WriteAsync(chunk.Value!, ledger.Head.Condemnations, cancellationToken);
+    }
+
+    // A call without a credential is an operator's, and has no allowance.
+    private void CountUpload(long length, UploadPosition? position)
+    {
+        if (CallerCredential.Announced is { } sender && Capacity?.Uploads.TryTake(sender, length, position) is false)
+            throw UploadAllowance.Refuse();
     }
 }

@@ -14,6 +14,7 @@ namespace OrleansPim.Grains.Ledger;
 internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch silos)
 {
     private Task? _reading;
+    private Admission? _admission;
     private Summary? _newest;
 
     // Numbers the reads. A read keeps its result only if this number has not changed since the read started.
@@ -27,27 +28,38 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         subscriber.Loader.Current is null && subscriber.Hold is null && subscriber.Settings.Regions.Recovery is null or { IsFromVault: true };
 
     /// <summary>Returns the state that the summary describes.</summary>
+    /// <param name="consistency">How fresh the state must be.</param>
+    /// <param name="needsProperties">Whether the caller reads the properties of collections, which an outline lacks.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
     /// <returns><see langword="null"/> if the caller must open the ledger.</returns>
     /// <exception cref="QuorumUnavailableException">The head cannot be read.</exception>
     /// <exception cref="UnavailableException">The silo is overloaded.</exception>
-    public async ValueTask<SummaryRead?> TryReadAsync(ReadConsistency consistency, CancellationToken cancellationToken)
+    public async ValueTask<SummaryRead?> TryReadAsync(ReadConsistency consistency, bool needsProperties, CancellationToken cancellationToken)
     {
         var startedBefore = _lastNumber;
         while (MayAnswer)
         {
             // Rule L1 holds in two cases: (1) the read of the head started after this call; (2) the call is bounded, and that read is recent enough.
             if (_newest is { } newest && (newest.Number > startedBefore || IsFresh(newest, consistency)))
-                return newest.State is null ? null : new SummaryRead(newest.State, LastHead);
+            {
+                if (newest.State is { } state && !(state.IsOutline && needsProperties))
+                    return new SummaryRead(state, LastHead);
+                if (newest.HasHead)
+                    subscriber.Instruments.SummaryMissed();
+                break;
+            }
 
             // A new summary could be ahead of the ledger that is being loaded. A later read from that ledger would then go back in time.
             if (subscriber.Loader.IsOpening)
                 break;
+            var priority = OpenPriority.Read.ForCaller();
             if (_reading is not { IsCompleted: false })
             {
-                _reading = ReadAsync(++_lastNumber);
+                _reading = ReadAsync(++_lastNumber, priority);
                 subscriber.Blobs.Blobs.Background.Add(_reading);
             }
 
+            _admission?.Promote(priority);
             await _reading.WaitAsync(cancellationToken);
         }
 
@@ -68,9 +80,9 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         && consistency == ReadConsistency.Bounded && !silos.IsSettling
         && subscriber.Settings.Time.GetElapsedTime(summary.ReadAt) < SubscriberLedger.MaximumStaleness;
 
-    private async Task ReadAsync(long number)
+    private async Task ReadAsync(long number, OpenPriority priority)
     {
-        using var admission = subscriber.Residency?.Admit(OpenPriority.Read);
+        using var admission = _admission = subscriber.Residency?.Admit(priority);
         if (admission is not null)
             await admission.BeforeHeadAsync();
 
@@ -80,7 +92,7 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         if (number != _lastNumber)
             return;
         var state = head is null ? null : StateSummary.Read(head);
-        _newest = new Summary(state is not null && TryAccept(state, marks) ? state : null, number, readAt);
+        _newest = new Summary(state is not null && TryAccept(state, marks) ? state : null, number, readAt, head is not null);
         LastHead = head?.WithoutTail();
     }
 
@@ -111,7 +123,8 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
     /// <param name="State">A state without items; <see langword="null"/> if the head has no summary that may be served.</param>
     /// <param name="Number">The number of the read.</param>
     /// <param name="ReadAt">The timestamp at which the read began.</param>
-    private sealed record Summary(SubscriberState? State, long Number, long ReadAt);
+    /// <param name="HasHead">Whether the read found a head.</param>
+    private sealed record Summary(SubscriberState? State, long Number, long ReadAt, bool HasHead);
 }
 
 /// <summary>A state that may lack its items.</summary>

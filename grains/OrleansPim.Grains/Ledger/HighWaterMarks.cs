@@ -52,6 +52,14 @@ internal sealed class HighWaterMarks(SubscriberId id, ILedgerWitness witness, Ch
         signal.Raise();
     }
 
+    /// <summary>Records the mark of a hold in the witness, so that the next activation on this node places the hold again.</summary>
+    /// <remarks>A hold without a mark needs no record: every opening finds its cause.</remarks>
+    public void RecordHold(Hold hold)
+    {
+        if (hold is { Epoch: { } epoch, Witnessed: > 0 })
+            witness.Note(id, new LedgerSighting(epoch, hold.Witnessed));
+    }
+
     /// <summary>Records the position of a summary that passed its check. A repeated position does not raise the signal again.</summary>
     public void RecordSummary(SubscriberState summary)
     {

@@ -27,14 +27,14 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
 
     /// <summary>The memory of the open ledger plus the reservation of a running load, in bytes.</summary>
     public long EstimatedMemory =>
-        (_admission?.Reserved ?? 0) + (Current is { } ledger ? ledger.Committed.EstimatedMemory + (2L * ledger.Head.TailLength) : 0);
+        (_admission?.Reserved ?? 0) + (Current is { } ledger ? ledger.Decided.EstimatedMemory + (2L * ledger.Head.TailLength) : 0);
 
     private LedgerSettings Settings => subscriber.Settings;
 
     private LedgerId LedgerId => subscriber.Blobs.Keys.Id;
 
     // The background tasks include restores, openings, and commits that no call awaits.
-    private bool IsInUse => subscriber.Hold is { IsProven: true } || subscriber.Blobs.Blobs.Background.Count > 0 || Current is { IsIdle: false };
+    private bool IsInUse => subscriber.Blobs.Blobs.Background.Count > 0 || Current is { IsIdle: false };
 
     /// <summary>Returns the ledger, and opens it if necessary.</summary>
     /// <param name="priority">The priority in the admission queue.</param>
@@ -53,19 +53,21 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
         if (Current is { IsDropped: false } ledger && !subscriber.Holds.IsRecoveryNew)
             return ledger;
 
-        _admission?.Promote(priority);
+        var isChange = priority == OpenPriority.Write;
+        priority = priority.ForCaller();
 
         // An opening that began before this call may have missed a provisioning that was acknowledged since. So its null result does not count.
-        if (_opening is { IsCompleted: false } older && await older.WaitAsync(cancellationToken) is { } found)
+        if (IsOpening && await JoinAsync(priority, cancellationToken) is { } found)
             return found;
         if (_opening is not { IsCompleted: false })
         {
-            _opening = AdmitAndOpenAsync(priority, loadsBodies);
+            _opening = AdmitAndOpenAsync(priority, loadsBodies, isChange);
 
             // Observes the task even if all callers cancel.
             subscriber.Blobs.Blobs.Background.Add(_opening);
         }
 
+        _admission?.Promote(priority);
         return await _opening.WaitAsync(cancellationToken);
     }
 
@@ -79,8 +81,8 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
             if (ledger is not { Committed.IsPartial: true })
                 return ledger;
             if (!IsOpening)
-                subscriber.Blobs.Blobs.Background.Add(_opening = LoadBodiesAsync(ledger, priority));
-            await _opening!.WaitAsync(cancellationToken);
+                subscriber.Blobs.Blobs.Background.Add(_opening = LoadBodiesAsync(ledger, priority.ForCaller()));
+            await JoinAsync(priority.ForCaller(), cancellationToken);
         }
     }
 
@@ -104,7 +106,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
         await AdoptAsync(ledger);
     }
 
-    /// <summary>Drops the ledger but keeps its mark, unless a call, a commit, background work or a proven hold needs the activation.</summary>
+    /// <summary>Drops the ledger but keeps its mark, unless a call, a commit or background work needs it. A hold stays.</summary>
     /// <param name="hasActiveCall">Returns whether a call is using the ledger.</param>
     /// <param name="timeout">How long to wait for upkeep and lagging replicas.</param>
     /// <returns>Whether the ledger is no longer in memory.</returns>
@@ -113,7 +115,9 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
         if (IsInUse || hasActiveCall())
             return false;
         await subscriber.FinishAsync(timeout);
-        if (IsInUse || hasActiveCall())
+
+        // A running snapshot keeps the state in memory anyway. If it were abandoned, a subscriber that has deleted much would stay expensive to load.
+        if (IsInUse || hasActiveCall() || Current is { IsDropped: false, IsSnapshotting: true })
             return false;
         subscriber.Marks.RecordBeforeDrop();
         _opening = null;
@@ -130,6 +134,21 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
             await ledger.DisposeAsync();
     }
 
+    // Waits for _opening. The result is null if it was refused at a lower priority, which says nothing about this call.
+    private async Task<Ledger<SubscriberState>?> JoinAsync(OpenPriority priority, CancellationToken cancellationToken)
+    {
+        var admission = _admission;
+        admission?.Promote(priority);
+        try
+        {
+            return await _opening!.WaitAsync(cancellationToken);
+        }
+        catch (UnavailableException) when (admission?.RefusedAt < priority)
+        {
+            return null;
+        }
+    }
+
     // Runs as _opening. The null result makes a call that waits in TryGetAsync start an opening of its own.
     private async Task<Ledger<SubscriberState>?> LoadBodiesAsync(Ledger<SubscriberState> ledger, OpenPriority priority)
     {
@@ -137,7 +156,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
         try
         {
             if (admission is not null)
-                await admission.BeforeLoadAsync(ledger.Head.LoadLength);
+                await admission.BeforeLoadAsync(ledger.Head, isPartial: false);
             await ledger.CompleteAsync();
         }
         catch (FencedException)
@@ -158,13 +177,13 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
         return null;
     }
 
-    private async Task<Ledger<SubscriberState>?> AdmitAndOpenAsync(OpenPriority priority, bool loadsBodies)
+    private async Task<Ledger<SubscriberState>?> AdmitAndOpenAsync(OpenPriority priority, bool loadsBodies, bool isChange)
     {
         var admission = _admission = subscriber.Residency?.Admit(priority);
         try
         {
             // The damage behind a hold may be in the bodies, so only a complete load can lift the hold.
-            return await OpenAsync(priority, mayBePartial: !loadsBodies && subscriber.Hold is null, admission);
+            return await OpenAsync(isChange, mayBePartial: !loadsBodies && subscriber.Hold is null, admission);
         }
         finally
         {
@@ -178,7 +197,7 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
     // 2. A mark exists. Then a quorum once stored a head: hold.
     // 3. A full restore is in its first phase. Then the vault may still have the subscriber: hold.
     // 4. Otherwise no provisioning was acknowledged before this opening began, and the subscriber is unknown.
-    private async Task<Ledger<SubscriberState>?> OpenAsync(OpenPriority priority, bool mayBePartial, Admission? admission)
+    private async Task<Ledger<SubscriberState>?> OpenAsync(bool isChange, bool mayBePartial, Admission? admission)
     {
         var marks = subscriber.Marks.Read();
         var earlier = subscriber.Summaries.LastHead;
@@ -189,8 +208,8 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
             MayBePartial = mayBePartial,
 
             // A change that follows a poll acquires the leadership while the blobs load, which saves two round trips.
-            Leads = _leadsNextOpening || (earlier is not null && priority == OpenPriority.Write),
-            BeforeLoad = admission is null ? null : head => admission.BeforeLoadAsync(mayBePartial ? head.PartialLoadLength : head.LoadLength),
+            Leads = _leadsNextOpening || (earlier is not null && isChange),
+            BeforeLoad = admission is null ? null : head => admission.BeforeLoadAsync(head, mayBePartial),
         };
         _leadsNextOpening = false;
         subscriber.Summaries.IgnoreReadInProgress();

@@ -16,6 +16,7 @@ namespace OrleansPim.Grains.Ledger;
 /// </para>
 /// <code>
 /// method              returns                freshness   item bodies
+/// ReadOutlineAsync    a summary or a state   rule L1     may lack them, all items, and the properties of collections
 /// ReadSummaryAsync    a summary or a state   rule L1     may lack them, or all items
 /// ReadAsync           the state              rule L1     loaded
 /// OpenFreshAsync      the ledger             rule L1     loaded
@@ -121,13 +122,18 @@ internal sealed class SubscriberLedger : IAsyncDisposable
 
     /// <summary>Returns a state for a read that needs no items: the head's summary if possible, and otherwise the ledger's state.</summary>
     /// <inheritdoc cref="TryOpenAsync"/>
-    public async ValueTask<SummaryRead?> TryReadSummaryAsync(ReadConsistency consistency, CancellationToken cancellationToken)
-    {
-        if (await Summaries.TryReadAsync(consistency, cancellationToken) is { } summary)
-            return summary;
-        var ledger = await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken);
-        return ledger is null ? null : new SummaryRead(ledger.Committed, ledger.Head);
-    }
+    public ValueTask<SummaryRead?> TryReadSummaryAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        TryReadWithoutItemsAsync(consistency, needsProperties: true, cancellationToken);
+
+    /// <summary>Like <see cref="TryReadSummaryAsync"/>, for a read that does not need the properties of collections either.</summary>
+    /// <inheritdoc cref="TryOpenAsync"/>
+    public ValueTask<SummaryRead?> TryReadOutlineAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        TryReadWithoutItemsAsync(consistency, needsProperties: false, cancellationToken);
+
+    /// <summary>Like <see cref="TryReadOutlineAsync"/>, for a subscriber that must exist.</summary>
+    /// <inheritdoc cref="OpenAsync"/>
+    public async ValueTask<SubscriberState> ReadOutlineAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        (await TryReadOutlineAsync(consistency, cancellationToken))?.State ?? throw Unknown();
 
     /// <summary>Like <see cref="TryReadSummaryAsync"/>, for a subscriber that must exist.</summary>
     /// <inheritdoc cref="OpenAsync"/>
@@ -191,6 +197,14 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         await Loader.DropAsync();
     }
 
+    private async ValueTask<SummaryRead?> TryReadWithoutItemsAsync(ReadConsistency consistency, bool needsProperties, CancellationToken cancellationToken)
+    {
+        if (await Summaries.TryReadAsync(consistency, needsProperties, cancellationToken) is { } summary)
+            return summary;
+        var ledger = await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken);
+        return ledger is null ? null : new SummaryRead(ledger.Committed, ledger.Head);
+    }
+
     // Proof of rule L1. ledger.Age counts from the start of the last exchange in which a quorum confirmed the state. So the state includes every commit
     // that was acknowledged earlier than Age ago. The method returns a ledger in three cases:
     // 1. The read is bounded, and Age is below MaximumStaleness. This case is off while the membership settles.
@@ -202,7 +216,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         var arrivedAt = Settings.Time.GetTimestamp();
         while (true)
         {
-            var opening = needsBodies ? TryOpenAsync(cancellationToken) : Loader.TryGetAsync(OpenPriority.Read, loadsBodies: true, cancellationToken);
+            var opening = needsBodies ? TryOpenAsync(cancellationToken) : Loader.TryGetAsync(OpenPriority.Read, loadsBodies: false, cancellationToken);
             if (await opening is not { } ledger)
                 return null;
             if (consistency == ReadConsistency.Bounded && !_silos.IsSettling && ledger.Age < MaximumStaleness)

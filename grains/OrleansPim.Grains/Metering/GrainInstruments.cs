@@ -14,6 +14,7 @@ internal sealed class GrainInstruments
     private readonly Counter<long> _writerFenced;
     private readonly Counter<long> _amnesiaGuardTrips;
     private readonly Counter<long> _massDeletions;
+    private readonly Counter<long> _summaryMisses;
 
     /// <summary>Makes the instruments.</summary>
     /// <param name="meters">Owns the meter.</param>
@@ -28,11 +29,15 @@ internal sealed class GrainInstruments
         _massDeletions = meter.CreateCounter<long>("pim.mass_deletions", description: "Mass deletions: times one device deleted a large part of a collection.");
         _amnesiaGuardTrips = meter.CreateCounter<long>(
             "pim.amnesia_guard_trips", description: "Times a subscriber was put on hold because its state was lost, corrupt or rolled back.");
+        _summaryMisses = meter.CreateCounter<long>("pim.summary_misses", description: "Polls that loaded a ledger because its head had no usable summary.");
         BeginAtZero();
     }
 
     /// <summary>A device deleted much of a collection.</summary>
     public void MassDeletion() => _massDeletions.Add(1);
+
+    /// <summary>A read that needs no items has to open the ledger.</summary>
+    public void SummaryMissed() => _summaryMisses.Add(1);
 
     /// <summary>One change was to be committed.</summary>
     public void Committed(CommitOutcome outcome, TimeSpan duration)
@@ -70,6 +75,7 @@ internal sealed class GrainInstruments
         _heldSubscribers.Add(0);
         _writerFenced.Add(0);
         _massDeletions.Add(0);
+        _summaryMisses.Add(0);
     }
 
     private static string NameOf(CommitOutcome outcome) => outcome switch

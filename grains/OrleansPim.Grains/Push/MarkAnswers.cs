@@ -25,11 +25,11 @@ internal sealed class MarkAnswers(SubscriberLedger subscriber, ChangeWait wait)
     {
         // Taken first: what is committed while the state is read is in it, or ends the wait.
         var next = subscriber.Changed.Next;
-        var state = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
+        var state = await subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken);
         if (state.Sequence == sequence && _hints == hints)
         {
             await wait.ForAsync(next, SyncRequest.MaximumWait, cancellationToken);
-            state = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
+            state = await subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken);
         }
 
         var marks = state.Collections.ToDictionary(collection => collection.Key, collection => collection.Value.Stored.Sequence);

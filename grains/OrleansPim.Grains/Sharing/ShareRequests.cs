@@ -69,8 +69,7 @@ internal sealed class ShareRequests(SubscriberLedger subscriber, SubscriberChang
         var request = SharedChanges.Sign(read.Pass, trial);
         ChangeRules.Check(request);
         var state = await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);
-        var mayStore = items.MayStore(request);
-        var decision = ChangeDecider.Decide(state, request, subscriber.Settings.Time.GetUtcNow(), mayStore, SharedChanges.FindBar(state, read.Pass, trial));
+        var decision = items.DecideWithLimits(state, request, subscriber.Settings.Time.GetUtcNow(), SharedChanges.FindBar(state, read.Pass, trial));
 
         // The refusal of a repeated request has to be committed, so that is left to the request itself.
         return decision.Content is null ? answer with { TrialRefusal = decision.Answer(0).Refusal } : answer;

@@ -26,6 +26,9 @@ internal sealed class ItemIndex(PackedItems packed, ImmutableHashSet<int> hidden
     /// <summary>Names of deleted items, with the sequences that deleted them.</summary>
     public IReadOnlyDictionary<string, long> Tombstones => trees.Tombstones;
 
+    /// <summary>An upper bound of the bytes that the tombstones take in a snapshot.</summary>
+    public long TombstoneLength => trees.TombstoneLength;
+
     /// <summary>Bytes of heap, without packed bodies and without properties.</summary>
     public long EstimatedMemory => packed.EstimatedMemory + ((long)hidden.Count * BytesPerHidden) + trees.EstimatedMemory;
 

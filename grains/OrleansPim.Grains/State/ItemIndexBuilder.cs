@@ -46,7 +46,8 @@ internal sealed class ItemIndexBuilder
         if (_changes.Any(change => packed.IndexOf(change.Name) >= 0))
             throw StoredShape.Refuse("item");
         var trees = new ItemTrees(
-            _items.ToImmutable(), _uids.ToImmutable(), _changes.ToImmutable(), _tombstones.ToImmutable(), _items.Sum(ItemTrees.MemoryOf));
+            _items.ToImmutable(), _uids.ToImmutable(), _changes.ToImmutable(), _tombstones.ToImmutable(), _items.Sum(ItemTrees.MemoryOf),
+            _tombstones.Keys.Sum(ItemTrees.LengthOfTombstone));
         return new ItemIndex(packed, [], trees);
     }
 }

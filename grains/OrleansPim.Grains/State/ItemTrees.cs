@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.State;
@@ -9,12 +10,14 @@ namespace OrleansPim.Grains.State;
 /// <param name="Changes">Of items and tombstones.</param>
 /// <param name="Tombstones">Names of deleted items, with the sequences that deleted them.</param>
 /// <param name="ItemMemory">The sum of <see cref="MemoryOf"/> over the items.</param>
+/// <param name="TombstoneLength">The sum of <see cref="LengthOfTombstone"/> over the tombstones.</param>
 internal readonly record struct ItemTrees(
     ImmutableSortedSet<StoredItem> Items,
     ImmutableSortedDictionary<string, string> Uids,
     ImmutableSortedSet<SequencedName> Changes,
     ImmutableSortedDictionary<string, long> Tombstones,
-    long ItemMemory)
+    long ItemMemory,
+    long TombstoneLength)
 {
     private const int BytesPerItem = 400, BytesPerHash = 100, BytesPerTombstone = 220;
 
@@ -23,6 +26,7 @@ internal readonly record struct ItemTrees(
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal),
         [],
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal),
+        0,
         0);
 
     /// <summary>Bytes of heap, without the properties of items.</summary>
@@ -31,6 +35,9 @@ internal readonly record struct ItemTrees(
     /// <summary>The bytes of heap that one item takes here, without its properties.</summary>
     public static long MemoryOf(StoredItem item) => BytesPerItem + (sizeof(char) * (item.Name.Length + item.Uid.Length)) + item.Body.Length
         + (item.Content is { } content ? (content.Chunks.Count + 2) * BytesPerHash : 0);
+
+    /// <summary>An upper bound of the bytes that a tombstone takes in a snapshot.</summary>
+    public static long LengthOfTombstone(string name) => 20 + Encoding.UTF8.GetByteCount(name);
 
     public StoredItem? Find(string name) => Items.TryGetValue(Probe(name), out var item) ? item : null;
 
@@ -60,14 +67,20 @@ internal readonly record struct ItemTrees(
             item.Uid.Length == 0 ? without.Uids : without.Uids.SetItem(item.Uid, item.Name),
             without.Changes.Add(new SequencedName(item.Sequence, item.Name)),
             without.Tombstones,
-            without.ItemMemory + MemoryOf(item));
+            without.ItemMemory + MemoryOf(item),
+            without.TombstoneLength);
     }
 
     /// <summary>Without an item, but with its tombstone.</summary>
     public ItemTrees Bury(string name, long sequence)
     {
         var without = Remove(name);
-        return without with { Changes = without.Changes.Add(new SequencedName(sequence, name)), Tombstones = without.Tombstones.SetItem(name, sequence) };
+        return without with
+        {
+            Changes = without.Changes.Add(new SequencedName(sequence, name)),
+            Tombstones = without.Tombstones.SetItem(name, sequence),
+            TombstoneLength = without.TombstoneLength + LengthOfTombstone(name),
+        };
     }
 
     /// <summary>Without the tombstones up to a sequence (inclusive).</summary>
@@ -78,6 +91,7 @@ internal readonly record struct ItemTrees(
         {
             Changes = Changes.Except(old.Select(tombstone => new SequencedName(tombstone.Value, tombstone.Key))),
             Tombstones = Tombstones.RemoveRange(old.Select(tombstone => tombstone.Key)),
+            TombstoneLength = TombstoneLength - old.Sum(tombstone => LengthOfTombstone(tombstone.Key)),
         };
     }
 
@@ -99,12 +113,16 @@ internal readonly record struct ItemTrees(
                 item.Uid.Length > 0 && Uids.GetValueOrDefault(item.Uid) == name ? Uids.Remove(item.Uid) : Uids,
                 Changes.Remove(new SequencedName(item.Sequence, name)),
                 Tombstones,
-                ItemMemory - MemoryOf(item));
+                ItemMemory - MemoryOf(item),
+                TombstoneLength);
         }
 
-        return Tombstones.TryGetValue(name, out var sequence)
-            ? this with { Changes = Changes.Remove(new SequencedName(sequence, name)), Tombstones = Tombstones.Remove(name) }
-            : this;
+        return !Tombstones.TryGetValue(name, out var sequence) ? this : this with
+        {
+            Changes = Changes.Remove(new SequencedName(sequence, name)),
+            Tombstones = Tombstones.Remove(name),
+            TombstoneLength = TombstoneLength - LengthOfTombstone(name),
+        };
     }
 }
 

@@ -23,6 +23,9 @@ internal sealed record RequestMemory
     /// <summary>Bytes of heap.</summary>
     public long EstimatedMemory => Packed.EstimatedMemory + AnswerBytes + (Answers.Count * BytesPerAnswer);
 
+    /// <summary>An upper bound of the bytes that the requests take in a snapshot.</summary>
+    public long StoredLength => Packed.EstimatedMemory + AnswerBytes + (Answers.Count * 4);
+
     private PackedRequests Packed { get; init; } = PackedRequests.None;
 
     /// <summary>How many of the oldest packed requests are forgotten.</summary>

@@ -110,7 +110,7 @@ internal static class StateReads
     /// <summary>All collections, in the order of kind and name.</summary>
     public static IReadOnlyList<CollectionInfo> Collections(SubscriberState state)
     {
-        var sequences = FolderTree.Sequences(state);
+        var sequences = state.IsOutline ? throw SubscriberState.NotLoaded() : FolderTree.Sequences(state);
         return [.. state.Collections.Values.Select(collection => collection.ToInfo(sequences[collection.Id]))];
     }
 

@@ -1,14 +1,22 @@
 using Google.Protobuf;
 using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 
 namespace OrleansPim.Grains.State;
 
 /// <summary>Projects a state onto the summary that the head carries, and reads a summary back as a state without items. Pure.</summary>
+/// <remarks>
+/// The first form that fits is used: the plain summary, which version 0.4.0 reads too; the compressed summary, in which equal time zones take their
+/// space once; and the <em>outline</em>, a compressed summary without the properties of collections.
+/// </remarks>
 internal static class StateSummary
 {
-    private const int Version = 1;
+    private const int Plain = 1, Compressed = 2, Outline = 3;
+
+    // Bounds the time that a commit spends on compression, and the memory of a read.
+    private const int MaximumUncompressedLength = 64 * 1024;
 
     // A collection takes 24 bytes or more, so no longer list fits; the check keeps a commit from walking thousands of photo folders.
     private const int MaximumCollections = LedgerHead.MaximumSummaryLength / 24;
@@ -18,8 +26,10 @@ internal static class StateSummary
     {
         if (state.Collections.Count > MaximumCollections)
             return null;
-        var summary = Project(state);
-        return summary.CalculateSize() <= maximumLength ? summary.ToByteString() : null;
+        var summary = Project(state, Plain);
+        return summary.CalculateSize() <= maximumLength
+            ? summary.ToByteString()
+            : Compress(summary, maximumLength) ?? Compress(Project(state, Outline), maximumLength);
     }
 
     /// <summary>The state that a head's summary describes.</summary>
@@ -37,13 +47,23 @@ internal static class StateSummary
     }
 
     /// <summary>Whether a head has a valid summary that differs from the state which its entries add up to.</summary>
-    public static bool Contradicts(LedgerHead head, SubscriberState state) => Parse(head) is { } summary && !summary.Equals(Project(state));
+    public static bool Contradicts(LedgerHead head, SubscriberState state) => Parse(head) is { } summary && !summary.Equals(Project(state, summary.Version));
 
-    private static StoredSummary Project(SubscriberState state)
+    private static ByteString? Compress(StoredSummary summary, int maximumLength)
+    {
+        var length = summary.CalculateSize();
+        if (length > MaximumUncompressedLength)
+            return null;
+        var bytes = UnsafeByteOperations.UnsafeWrap(Brotli.Compress(summary.ToByteArray(), Brotli.Fast, headerLength: 0));
+        var compressed = new StoredSummary { Version = Compressed, Brotli = bytes, Length = length };
+        return compressed.CalculateSize() <= maximumLength ? compressed.ToByteString() : null;
+    }
+
+    private static StoredSummary Project(SubscriberState state, int version)
     {
         var summary = new StoredSummary
         {
-            Version = Version,
+            Version = version,
 
             // Only a state that came from a snapshot has a sequence in this record.
             Subscriber = state.Stored.Sequence == 0 ? state.Stored : new StoredSubscriber(state.Stored) { Sequence = 0 },
@@ -54,7 +74,11 @@ internal static class StateSummary
         foreach (var (_, device) in state.Devices)
             summary.Devices.Add(device);
         foreach (var (_, collection) in state.Collections)
-            summary.Collections.Add(new SummarizedCollection { Collection = collection.Stored, Items = collection.ItemCount });
+        {
+            var stored = version == Outline ? new StoredCollection(collection.Stored) { Properties = null } : collection.Stored;
+            summary.Collections.Add(new SummarizedCollection { Collection = stored, Items = collection.ItemCount });
+        }
+
         foreach (var window in state.Deletions.Reported)
             summary.MassDeletions.Add(new SummarizedDeletion { Window = window, IsSettled = DeletionWindows.IsSettled(state, window) });
         return summary;
@@ -64,9 +88,12 @@ internal static class StateSummary
     {
         try
         {
-            return head.Summary is { } content && StoredSummary.Parser.ParseFrom(content) is { Version: Version } summary ? summary : null;
+            var summary = head.Summary is { } content ? StoredSummary.Parser.ParseFrom(content) : null;
+            if (summary is { Version: Compressed })
+                summary = StoredSummary.Parser.ParseFrom(Brotli.Inflate(summary.Brotli.Span, summary.Length, MaximumUncompressedLength));
+            return summary is { Version: Plain or Outline } ? summary : null;
         }
-        catch (InvalidProtocolBufferException)
+        catch (Exception exception) when (exception is InvalidProtocolBufferException or CorruptReplicasException)
         {
             return null;
         }
@@ -89,6 +116,7 @@ internal static class StateSummary
         return SubscriberState.Empty with
         {
             Sequence = sequence,
+            IsOutline = summary.Version == Outline,
             Stored = StoredShape.Check(summary.Subscriber ?? throw Refuse()),
             Collections = collections.ToImmutable(),
             Devices = devices.ToImmutable(),

@@ -55,9 +55,16 @@ internal sealed record SubscriberState : ILedgerState<SubscriberState>
     /// <summary>Whether this state was read from a summary. Asking it for items, requests or deletion windows throws.</summary>
     public bool IsSummary => SummarizedDeletions is not null;
 
+    /// <summary>Whether this state was read from a summary that had no space for the properties of collections. Never list its collections.</summary>
+    public bool IsOutline { get; init; }
+
     /// <summary>The heap that a state with items keeps, in bytes, to within about 30 %.</summary>
     public long EstimatedMemory => Bodies.EstimatedMemory + Requests.EstimatedMemory + (sizeof(char) * PropertyBytes)
         + Collections.Values.Sum(collection => 700 + collection.Items.EstimatedMemory);
+
+    /// <inheritdoc/>
+    /// <remarks>Leaves out the account record, the devices and the deletion windows, which are short.</remarks>
+    public long StoredLength => Size.StoredLength + Requests.StoredLength + Collections.Values.Sum(collection => collection.Items.TombstoneLength);
 
     /// <summary>Snapshot records of a newer release, kept for its return.</summary>
     public ImmutableList<ReadOnlyMemory<byte>> UnknownRecords { get; init; } = [];

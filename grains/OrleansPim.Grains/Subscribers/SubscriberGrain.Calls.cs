@@ -84,7 +84,7 @@ internal sealed partial class SubscriberGrain
         _devices.AddAsync(requestId, device, cancellationToken);
 
     public Task<bool> RevokeDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken) =>
-        _devices.RevokeAsync(requestId, device, cancellationToken);
+        RunRevocationAsync(() => _devices.RevokeAsync(requestId, device, cancellationToken));
 
     public Task<RefusalReason?> ReturnDeviceAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken) =>
         _devices.ReturnAsync(requestId, device, cancellationToken);
@@ -104,7 +104,7 @@ internal sealed partial class SubscriberGrain
         _access.MakeRecoveryCodesAsync(by, attempt, cancellationToken);
 
     public Task<RefusalReason?> SignOutAsync(RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken) =>
-        _access.SignOutAsync(requestId, device, by, cancellationToken);
+        RunRevocationAsync(() => _access.SignOutAsync(requestId, device, by, cancellationToken));
 
     public Task<RefusalReason?> LetInAsync(RequestId requestId, DeviceId device, DeviceId by, CancellationToken cancellationToken) =>
         _access.LetInAsync(requestId, device, by, cancellationToken);
@@ -124,7 +124,7 @@ internal sealed partial class SubscriberGrain
         _access.RememberBrowserAsync(browser, device, stamp, name, cancellationToken);
 
     public Task<bool> ForgetBrowserAsync(RequestId browser, DeviceId by, CancellationToken cancellationToken) =>
-        _access.ForgetBrowserAsync(browser, by, cancellationToken);
+        RunRevocationAsync(() => _access.ForgetBrowserAsync(browser, by, cancellationToken));
 
     public Task<LinkSignIn?> SignInByLinkAsync(string secret, RequestId attempt, CancellationToken cancellationToken) =>
         _access.SignInByLinkAsync(secret, attempt, cancellationToken);

@@ -91,7 +91,8 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history);
         _syncs = new SyncAnswers(_ledger);
         _wait = new ChangeWait(_ledger, CancellationToken.None);
-        _ledger.Residency = capacity is null ? null : new Residency(capacity, () => _ledger.Loader.EstimatedMemory + _history.EstimatedMemory, EvictAsync);
+        if (capacity is not null)
+            _ledger.Residency = new Residency(capacity, () => _ledger.Loader.EstimatedMemory + _history.EstimatedMemory, () => Pin, EvictAsync);
     }
 
     /// <inheritdoc cref="SubscriberChanges.FindSubscriber"/>
@@ -100,6 +101,8 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         get => _changes.FindSubscriber;
         set => _changes.FindSubscriber = value;
     }
+
+    private Pin Pin => _ledger.Hold is { IsProven: true } ? Pin.Hold : _wait.Waiting > 0 ? Pin.LongPoll : Pin.None;
 
     private LinkReaders LinkReaders => field ??= new LinkReaders(_ledger, _changes);
 
@@ -135,15 +138,20 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         }
     }
 
-    /// <summary>Drops the ledger from memory, and also ends the activation unless a long poll is waiting.</summary>
+    /// <summary>Drops the ledger from memory, and also ends the activation unless it is pinned. A forced eviction removes the pin first.</summary>
     /// <returns>Whether the activation ends.</returns>
-    internal async Task<bool> EvictAsync()
+    internal async Task<bool> EvictAsync(Eviction cause = Eviction.Shortage)
     {
+        var endsHold = cause == Eviction.Forced && Pin == Pin.Hold;
+        if (cause == Eviction.Forced)
+            _wait.Close();
         if (!await _ledger.Loader.TryUnloadAsync(() => _calls > _wait.Waiting, FlushTimeout))
             return false;
         _history.Forget();
-        if (_calls > 0)
+        if (_calls > 0 || (Pin != Pin.None && !endsHold))
             return false;
+        if (_ledger.Hold is { IsProven: true } hold)
+            _ledger.Marks.RecordHold(hold);
         if (GrainContext is not null)
             DeactivateOnIdle();
         return true;
@@ -179,6 +187,12 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     {
         _restores.Dispose();
         return _ledger.DisposeAsync();
+    }
+
+    private static async Task<T> RunRevocationAsync<T>(Func<Task<T>> call)
+    {
+        CallPurposes.Announce(CallPurpose.Revocation);
+        return await call();
     }
 
     // For calls that an operator makes for every subscriber: ends the activation afterwards, unless it was already in use or now has a proven hold.

@@ -1,4 +1,6 @@
+using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Ledger;
+using OrleansPim.Replication;
 
 namespace OrleansPim.Grains.Sync;
 
@@ -10,8 +12,19 @@ namespace OrleansPim.Grains.Sync;
 /// <param name="stopping">Cancelled when the silo begins to stop.</param>
 internal sealed class ChangeWait(SubscriberLedger ledger, CancellationToken stopping)
 {
+    private readonly List<CancellationTokenSource> _waits = [];
+
     /// <summary>How many calls are only waiting for a change; they do not keep the ledger in memory.</summary>
-    public int Waiting { get; private set; }
+    public int Waiting => _waits.Count;
+
+    /// <summary>Ends all waits with an overload refusal, so that the activation can end.</summary>
+    public void Close()
+    {
+        var waits = _waits.ToArray();
+        _waits.Clear();
+        foreach (var wait in waits)
+            wait.CancelHere();
+    }
 
     /// <summary>Reads pages until one has news for the device, or the wait time is over.</summary>
     /// <param name="request">The request, with its wait time.</param>
@@ -38,10 +51,12 @@ internal sealed class ChangeWait(SubscriberLedger ledger, CancellationToken stop
 
     /// <summary>Waits for a task from <see cref="ChangeSignal.Next"/>.</summary>
     /// <returns>Whether it completed before the timeout, and before the silo began to stop.</returns>
+    /// <exception cref="UnavailableException">The wait was closed to free memory.</exception>
     public async Task<bool> ForAsync(Task next, TimeSpan longest, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopping);
-        Waiting++;
+        _waits.Add(end);
+        ledger.Residency?.Touch();
         try
         {
             await next.WaitAsync(longest, ledger.Settings.Time, end.Token);
@@ -49,11 +64,15 @@ internal sealed class ChangeWait(SubscriberLedger ledger, CancellationToken stop
         }
         catch (Exception exception) when (exception is TimeoutException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            return false;
+            // The refusal has a random wait. An empty response would bring the caller back at once.
+            return !_waits.Contains(end) && ledger.Residency is { } residency
+                ? throw residency.Capacity.Refuse(OpenPriority.Background, "The silo is overloaded: it has no memory for this long poll.")
+                : false;
         }
         finally
         {
-            Waiting--;
+            _waits.Remove(end);
+            ledger.Residency?.Touch();
         }
     }
 

@@ -56,7 +56,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber)
     {
         try
         {
-            var summary = await subscriber.ReadSummaryAsync(ReadConsistency.Bounded, cancellationToken);
+            var summary = await subscriber.ReadOutlineAsync(ReadConsistency.Bounded, cancellationToken);
             return !summary.IsSummary || StateReads.IsUnchanged(summary, request)
                 ? summary
                 : await subscriber.ReadAsync(ReadConsistency.Bounded, cancellationToken);

@@ -27,6 +27,9 @@ internal interface ILedgerState<TSelf>
     /// <summary>A small projection of the state for the head to carry; <see langword="null"/> if there is none of at most so many bytes.</summary>
     ByteString? Summarize(int maximumLength) => null;
 
+    /// <summary>About how long a snapshot of this state would be at most, uncompressed, in bytes; <see cref="long.MaxValue"/> if that is unknown.</summary>
+    long StoredLength => long.MaxValue;
+
     /// <summary>The records of a snapshot, made one by one as they are enumerated.</summary>
     IEnumerable<ReadOnlyMemory<byte>> ToRecords();
 

@@ -50,6 +50,9 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <summary>Whether no commit and no confirmation is in flight.</summary>
     public bool IsIdle => _pump.Idle.IsCompleted;
 
+    /// <inheritdoc cref="LedgerUpkeep{TState}.IsSnapshotting"/>
+    public bool IsSnapshotting => _upkeep.IsSnapshotting;
+
     /// <summary>
     /// The last committed state, if the instance was dropped after fencing or an unknown outcome: that state is still a valid prefix of the history.
     /// <see langword="null"/> if the instance is in use, or was dropped for another reason.

@@ -93,6 +93,7 @@ internal static class SubscriberEndpoints
         {
             var subscriber = SubscriberId.Parse(id);
             var label = Device(device);
+            CallPurposes.Announce(CallPurpose.Revocation);
             var info = await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
             if (!await client.Subscriber(subscriber).RevokeDeviceAsync(label, cancellationToken))
                 return TypedResults.Problem($"Subscriber {subscriber} has no device {label}.", statusCode: StatusCodes.Status404NotFound);

@@ -24,6 +24,7 @@ internal sealed class DavEndpoint(
         DavCall? call = null;
         if (http.Request.Path.StartsWithSegments("/dav/photos"))
             BodyReader.LiftServerLimit(http);
+        RequestPurpose.Announce(http.Request);
         try
         {
             // A client may ask what we speak before it has a password; one that shows a password learns whether it is right.

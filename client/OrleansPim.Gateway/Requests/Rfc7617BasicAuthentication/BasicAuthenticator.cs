@@ -79,7 +79,7 @@ internal sealed partial class BasicAuthenticator(
         }
 
         // Changes, and devices in the middle of a sync, are left to the silo.
-        var isNewPoll = http.Request.Method is "PROPFIND" or "REPORT" or "GET" or "HEAD" or "OPTIONS" && !cache.IsActive(fingerprint);
+        var isNewPoll = RequestPurpose.Of(http.Request) == CallPurpose.Read && !cache.IsActive(fingerprint);
         var result = await AskAsync(subscriber, credentials.Password, isNewPoll, http.RequestAborted);
         if (result.Device is not { } device)
         {

@@ -27,15 +27,16 @@ internal sealed class PackedItemsBuilder
         if (count > ItemPacker.BlockItems || block.Forms.Count > count || block.Tags.Count != 2 * count || Array.Exists(columns, column => column != count))
             throw StoredShape.Refuse("block of items");
         var forms = block.Forms.Select(AddForm).ToArray();
-        var (bodyEnd, bytes) = (0L, 0L);
+        var (bodyEnd, bytes, recordBytes) = (0L, 0L, 0L);
         for (var index = 0; index < count; index++)
         {
             var row = ReadRow(block, index, forms, bodyEnd);
             _rows.Add(row);
             (bodyEnd, bytes) = (row.BodyOffset + row.BodyLength, bytes + row.BodyLength);
+            recordBytes += StateSize.RecordOverhead + row.NameLength + row.UidLength + _forms[row.Form].ContentType.Length + _forms[row.Form].Component.Length;
         }
 
-        return new StateSize(count, bytes, 0, bytes);
+        return new StateSize(count, bytes, 0, bytes, recordBytes);
     }
 
     /// <exception cref="Replication.Errors.CorruptReplicasException">The body of an item is not among these.</exception>

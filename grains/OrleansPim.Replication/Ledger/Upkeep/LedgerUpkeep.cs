@@ -15,11 +15,17 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     private ReplicationException? _foldFailure;
     private WrittenSnapshot? _snapshot;
 
+    // The state's own estimate at the last snapshot that this instance wrote. An estimate that is too low so causes one snapshot, not one for each commit.
+    private long _lengthAtSnapshot = long.MaxValue;
+
     /// <summary>Whether a fold or a snapshot is written, and no head references it yet.</summary>
     public bool HasResults => _fold is not null || _snapshot is not null;
 
     /// <summary>Whether a fold or a snapshot is being written.</summary>
     public bool IsRunning => !_folding.IsCompleted || !_snapshotting.IsCompleted;
+
+    /// <summary>Whether a snapshot is being written.</summary>
+    public bool IsSnapshotting => !_snapshotting.IsCompleted;
 
     /// <summary>Adds the finished fold and snapshot to a head. Call <see cref="Settle"/> once that head is committed.</summary>
     public LedgerHead Complete(LedgerHead head)
@@ -44,7 +50,7 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     }
 
     /// <summary>Discards the finished results, because their blobs may have been deleted. The work is repeated when it is next due.</summary>
-    public void Forget() => (_fold, _snapshot) = (null, null);
+    public void Forget() => (_fold, _snapshot, _lengthAtSnapshot) = (null, null, long.MaxValue);
 
     /// <summary>Clears the results that a committed head references, and starts the work that is now due.</summary>
     public void Settle(LedgerHead head, TState state)
@@ -55,7 +61,7 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
             _snapshot = null;
         if (head.TailLength > settings.Options.TailSoftLimit)
             BeginFold(head);
-        if (SnapshotSchedule.IsDue(head, settings.Options))
+        if (SnapshotSchedule.IsDue(head, settings.Options) || HasShrunk(head, state))
             BeginSnapshot(head, state);
     }
 
@@ -99,6 +105,9 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
     /// <summary>Waits until no fold or snapshot is being written.</summary>
     public Task WhenIdleAsync() => Task.WhenAll(_folding, _snapshotting);
 
+    private bool HasShrunk(LedgerHead head, TState state) => head.Snapshots is [.., var newest] && newest.Sequence < head.Sequence
+        && SnapshotSchedule.HasShrunk(Math.Min(newest.Length, _lengthAtSnapshot), state.StoredLength);
+
     private void BeginFold(LedgerHead head)
     {
         if (_fold is null && _folding.IsCompleted)
@@ -126,6 +135,7 @@ internal sealed class LedgerUpkeep<TState>(LedgerBlobs blobs, LedgerSettings set
             if (state.IsPartial)
                 state = await new LedgerReplay<TState>(blobs, head, settings.Logger).RunAsync(CancellationToken.None);
             _snapshot = await SnapshotWriter.WriteAsync(blobs, state, head.Chain, settings.Time.GetUtcNow(), CancellationToken.None);
+            _lengthAtSnapshot = state.StoredLength;
         }
         catch (ReplicationException exception)
         {

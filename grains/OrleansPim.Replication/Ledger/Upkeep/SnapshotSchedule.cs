@@ -8,9 +8,17 @@ internal static class SnapshotSchedule
     /// <summary>A packed snapshot takes about a fifth of the bytes and keeps replay out of every opening, so it pays this much earlier.</summary>
     private const int MinimumDivisor = 8, LengthDivisor = 16;
 
+    /// <summary>A snapshot is not replaced to save fewer bytes than this.</summary>
+    private const int MinimumSaving = 64 * 1024;
+
     /// <summary>Whether one is due whatever the load.</summary>
     public static bool IsDue(LedgerHead head, LedgerOptions options) =>
         head.ReplayLength > Math.Max(options.MinimumReplayLength, head.Snapshots is [.., var newest] ? newest.Length : 0);
+
+    /// <summary>Whether a state has shrunk so much that a new snapshot makes opening it cheaper. Deletions are too short to make one due otherwise.</summary>
+    /// <param name="before">The length of the state at the last snapshot, in bytes.</param>
+    /// <param name="now">Its length now.</param>
+    public static bool HasShrunk(long before, long now) => before - (before / 5) - MinimumSaving > now;
 
     /// <summary>Whether a ledger that is idle writes a packed one.</summary>
     public static bool IsPackingDue(LedgerHead head, LedgerOptions options)

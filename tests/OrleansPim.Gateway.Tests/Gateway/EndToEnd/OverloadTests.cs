@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.TestKit;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.Tests.Gateway.EndToEnd;
 
@@ -65,6 +67,48 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public async Task Every_call_of_a_request_has_the_purpose_of_its_method_from_the_password_check_on()
+    {
+        var silo = new SeenPurposes();
+        await using var host = new GatewayHost { Configure = services => services.AddSingleton<IIncomingGrainCallFilter>(silo) };
+        await host.InitializeAsync();
+        var phone = await host.NewPhoneAsync();
+
+        await ExpectAsync(CallPurpose.Change, () => phone.PutCardAsync("a.vcf", Samples.Card("a")));
+        await ExpectAsync(CallPurpose.Read, () => phone.PropfindAsync(phone.Contacts, 1, "<getetag/>"));
+        await ExpectAsync(CallPurpose.Deletion, () => phone.SendAsync("DELETE", $"{phone.Contacts}a.vcf"));
+        await ExpectAsync(CallPurpose.Change, () => phone.SendAsync("PUT", ContentPathOf(phone), new ByteArrayContent([1])));
+
+        async Task ExpectAsync(CallPurpose purpose, Func<Task> send)
+        {
+            silo.Calls.Clear();
+            await send();
+            Assert.Equal(nameof(ISubscriberGrain.AuthenticateAsync), silo.Calls.First().Method);
+            Assert.All(silo.Calls, call => Assert.Equal(purpose, call.Purpose));
+        }
+    }
+
+    [Fact]
+    public async Task Refused_uploads_use_up_the_allowance_of_their_device_only()
+    {
+        await using var host = new GatewayHost();
+        await host.InitializeAsync();
+        var (phone, body) = (await host.NewPhoneAsync(), new byte[8 * 1024 * 1024]);
+        await phone.SendAsync("PUT", $"{phone.Photos}a.jpg", new ByteArrayContent([1]));
+
+        // One upload counts as in progress. The last request covers what the allowance of 96 MiB has regained meanwhile.
+        for (var upload = 0; upload < 13; upload++)
+            Assert.Equal(412, (await phone.SendAsync("PUT", ContentPathOf(phone), new ByteArrayContent(body), ("If-None-Match", "*"))).Code);
+        await phone.SendAsync("PUT", ContentPathOf(phone), new ByteArrayContent(body), ("If-None-Match", "*"));
+        var refused = await phone.SendAsync("PUT", $"{phone.Photos}b.jpg", new ByteArrayContent(body, 0, 20_000));
+
+        Assert.Equal((429, "uncommitted_uploads", "10"), (refused.Code, refused.Headers["Pim-Limit"], refused.Headers["Retry-After"]));
+        Assert.Equal(201, (await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code);
+        var tablet = await host.NewDeviceAsync(phone, "tablet");
+        Assert.Equal(201, (await tablet.SendAsync("PUT", $"{phone.Photos}b.jpg", new ByteArrayContent(body, 0, 20_000))).Code);
+    }
+
+    [Fact]
     public void Throttle_stays_open_while_one_silo_of_three_refuses_and_reopens_by_itself()
     {
         var throttle = new OverloadThrottle(_time, () => 0);
@@ -100,6 +144,21 @@ public sealed class OverloadTests
         throttle.Enter();
         backlog++;
         throttle.Enter();
+    }
+
+    private static string ContentPathOf(Phone phone) =>
+        $"/api/v1/subscribers/{phone.Segment}/content?kind=photos&collection=&name=a.jpg&requestId={Guid.NewGuid()}";
+
+    private sealed class SeenPurposes : IIncomingGrainCallFilter
+    {
+        public ConcurrentQueue<(string Method, CallPurpose Purpose)> Calls { get; } = [];
+
+        public Task Invoke(IIncomingGrainCallContext context)
+        {
+            if (context.InterfaceMethod.DeclaringType == typeof(ISubscriberGrain))
+                Calls.Enqueue((context.InterfaceMethod.Name, CallPurposes.Announced));
+            return context.Invoke();
+        }
     }
 
     private sealed class FailingCalls : IIncomingGrainCallFilter

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
@@ -93,6 +94,7 @@ public sealed class HeadSummaryTests
 
         Assert.NotNull((await grain.AuthenticateAsync(password, Never)).Device);
         Assert.Equal(100, (await grain.GetCollectionsAsync(Never)).Sum(one => one.ItemCount));
+        Assert.Equal(1, _silo.Meters.Read("pim.summary_misses"));
     });
 
     [Fact]
@@ -153,6 +155,46 @@ public sealed class HeadSummaryTests
         }
 
         Assert.Null(state.Summarize(maximumLength: 10));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Long_properties_do_not_cost_the_summary_and_are_never_read_as_absent(bool areDistinct) => GrainScheduler.RunAsync(async () =>
+    {
+        var (password, unchanged) = await _silo.FillAsync();
+        var (writer, values) = (_silo.Activate(), new List<string>());
+        for (var number = 0; number < 12; number++)
+        {
+            values.Add(Convert.ToBase64String(SiloWorld.NewContact(areDistinct ? number : 0).Body!));
+            var calendar = new CollectionId(CollectionKind.Calendar, $"zone-{number:00}");
+            var properties = new Dictionary<string, string> { ["{x}zone"] = values[^1] };
+            await _silo.ChangeAsync(writer, new CreateCollection { Collection = calendar, Properties = properties });
+        }
+
+        await writer.OnDeactivateAsync(default, Never);
+        var (grain, before) = (_silo.Activate(), _silo.Reads);
+
+        Assert.NotNull((await grain.AuthenticateAsync(password, Never)).Device);
+        Assert.Empty((await grain.SyncAsync(unchanged, Never))!.Changes);
+        Assert.Equal((3, 0), (_silo.Reads - before, _silo.Meters.Read("pim.summary_misses")));
+
+        // Equal values compress to one. Distinct ones are only in the ledger.
+        Assert.Equal(values, (await grain.GetCollectionsAsync(Never)).Select(one => one.Properties.GetValueOrDefault("{x}zone")).OfType<string>());
+        Assert.Equal((areDistinct, areDistinct ? 1 : 0), (_silo.Reads - before > 3, _silo.Meters.Read("pim.summary_misses")));
+    });
+
+    [Theory, InlineData(2_000, false), InlineData(1_000, true)]
+    public void Compressed_summary_and_outline_equal_their_projection(int maximumLength, bool isOutline)
+    {
+        var world = new StateWorld(seed: 3);
+        var properties = new Dictionary<string, string> { ["{x}zone"] = Convert.ToBase64String(SiloWorld.NewContact(0).Body!) };
+        foreach (var name in (string[])["a", "b", "c"])
+            world.Change(new CreateCollection { Collection = new CollectionId(CollectionKind.Calendar, name), Properties = properties });
+        var head = LedgerHead.Empty(Ann).With([.. world.Entries], "1.0", world.State.Summarize(maximumLength));
+
+        Assert.Equal(isOutline, StateSummary.Read(head)!.IsOutline);
+        Assert.False(StateSummary.Contradicts(head, world.State));
+        world.Change(StateWorld.NewContact("new"));
+        Assert.True(StateSummary.Contradicts(head, world.State));
     }
 
     private Task EditHeadAsync(Action<HeadRecord> edit) => WriteHeadAsync(head =>

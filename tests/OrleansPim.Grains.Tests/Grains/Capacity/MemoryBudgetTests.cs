@@ -1,6 +1,4 @@
 using OrleansPim.Contracts.Errors;
-using OrleansPim.Contracts.Identity;
-using OrleansPim.Contracts.Items;
 using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.TestKit;
@@ -103,7 +101,7 @@ public sealed class MemoryBudgetTests
         foreach (var number in (int[])[0, 1, 2, 0])
             budget.Charge(accounts[number], 300);
 
-        var reserving = budget.TryReserveAsync(accounts[3], 300).AsTask();
+        var reserving = budget.TryReserveAsync(accounts[3], 300, () => OpenPriority.Read).AsTask();
         Assert.Equal([1], asked);
         Assert.False(reserving.IsCompleted);
         budget.EndEviction(accounts[1], 0);
@@ -115,14 +113,14 @@ public sealed class MemoryBudgetTests
     [Fact]
     public void Activation_with_only_a_summary_leaves_after_two_minutes_and_a_loaded_one_stays()
     {
-        var (budget, asked) = (new MemoryBudget(Budget, _cluster.Time), new List<(string, bool)>());
-        budget.Charge(new MemoryBudget.Account(isForRoom => asked.Add(("polled", isForRoom))), MemoryBudget.ActivationBytes);
-        budget.Charge(new MemoryBudget.Account(isForRoom => asked.Add(("loaded", isForRoom))), 2 * MemoryBudget.ActivationBytes);
+        var (budget, asked) = (new MemoryBudget(Budget, _cluster.Time), new List<(string, Eviction)>());
+        budget.Charge(new MemoryBudget.Account(cause => asked.Add(("polled", cause))), MemoryBudget.ActivationBytes);
+        budget.Charge(new MemoryBudget.Account(cause => asked.Add(("loaded", cause))), 2 * MemoryBudget.ActivationBytes);
 
         _cluster.Time.Advance(MemoryBudget.SummaryIdleTime + TimeSpan.FromSeconds(1));
-        budget.Charge(new MemoryBudget.Account(isForRoom => asked.Add(("new", isForRoom))), MemoryBudget.ActivationBytes);
+        budget.Charge(new MemoryBudget.Account(cause => asked.Add(("new", cause))), MemoryBudget.ActivationBytes);
 
-        Assert.Equal([("polled", false)], asked);
+        Assert.Equal([("polled", Eviction.Idle)], asked);
     }
 
     [Fact]
@@ -131,10 +129,9 @@ public sealed class MemoryBudgetTests
         var budget = new MemoryBudget(1_000, _cluster.Time);
         budget.Charge(new MemoryBudget.Account(_ => { }), 800);
 
-        Assert.False(await _cluster.DriveAsync(budget.TryReserveAsync(new MemoryBudget.Account(_ => { }), 300).AsTask()));
+        Assert.False(await _cluster.DriveAsync(budget.TryReserveAsync(new MemoryBudget.Account(_ => { }), 300, () => OpenPriority.Read).AsTask()));
         Assert.Equal(800, budget.Charged);
     }
 
-    private static async Task<int> CountAsync(SubscriberGrain grain) =>
-        (await grain.ListAsync(new ListRequest { Collection = CollectionId.Contacts }, Never))!.Items.Count;
+    private static Task<int> CountAsync(SubscriberGrain grain) => SiloWorld.CountAsync(grain);
 }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Contracts.Sync;
 using OrleansPim.Grains.Capacity;
@@ -26,18 +27,21 @@ internal sealed class SiloWorld
     private readonly CountingRegionStore[] _stores;
     private readonly LedgerSettings _settings;
 
-    public SiloWorld(SimulatedCluster cluster, long budget = 1L << 30)
+    public SiloWorld(SimulatedCluster cluster, long budget = 1L << 30, int openCapacity = 4)
     {
         _cluster = cluster;
         _stores = [.. cluster.Faults.Select(store => new CountingRegionStore(store))];
         var regions = cluster.NewProcess(cluster.NewSeals(), index => _stores[index]);
         _settings = new LedgerSettings(regions, cluster.Ids, cluster.Time, cluster.Options, new LedgerOptions(), "1.0", NullLogger.Instance);
-        Capacity = new SiloCapacity(Options.Create(new PimGrainsOptions { MemoryBudgetBytes = budget, OpenCapacity = 4 }), Meters, cluster.Ids, cluster.Time);
+        var options = new PimGrainsOptions { MemoryBudgetBytes = budget, OpenCapacity = openCapacity };
+        Capacity = new SiloCapacity(Options.Create(options), Meters, cluster.Ids, cluster.Time);
     }
 
     public TestMeters Meters { get; } = new();
 
     public SiloCapacity Capacity { get; }
+
+    public ILedgerWitness Witness { get; init; } = new NoWitness();
 
     public int Reads => _stores.Sum(store => store.Reads);
 
@@ -46,8 +50,13 @@ internal sealed class SiloWorld
     public static Task<ChangeResult> PutAsync(SubscriberGrain grain, Guid request, params Change[] changes) =>
         grain.ChangeAsync(new ChangeRequest { RequestId = new RequestId(request), Device = Phone, Changes = changes }, CancellationToken.None);
 
+    public static async Task<int> CountAsync(SubscriberGrain grain) =>
+        (await grain.ListAsync(new ListRequest { Collection = CollectionId.Contacts }, CancellationToken.None))!.Items.Count;
+
+    public Task<ChangeResult> ChangeAsync(SubscriberGrain grain, params Change[] changes) => PutAsync(grain, _cluster.Ids.NextId(), changes);
+
     public SubscriberGrain Activate(string id = "ann") =>
-        new(SubscriberId.Parse(id), _settings, new GrainInstruments(Meters), new NoWitness(), new MembershipWatch(_cluster.Time), Capacity);
+        new(SubscriberId.Parse(id), _settings, new GrainInstruments(Meters), Witness, new MembershipWatch(_cluster.Time), Capacity);
 
     /// <summary>Makes a subscriber with contacts of 1 KB, in an activation that has ended when this returns.</summary>
     public async Task<(string Password, SyncRequest Unchanged)> FillAsync(string id = "ann", int contacts = 100)
@@ -61,8 +70,8 @@ internal sealed class SiloWorld
         return (made.Credential!.Password, new SyncRequest { Collection = CollectionId.Contacts, Epoch = page!.Epoch, Since = page.Sequence });
     }
 
-    // Random, so that it takes its 1 KB also when it is packed.
-    private static PutItem NewContact(int number)
+    /// <summary>A contact with a random body, so that it takes its 1 KB also when it is packed.</summary>
+    public static PutItem NewContact(int number)
     {
         var body = new byte[1_000];
         new Random(number).NextBytes(body);

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using OrleansPim.Contracts.Access;
+using OrleansPim.Contracts.Changes;
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Push;
@@ -81,11 +82,15 @@ public sealed class AccountRecordTests
         Assert.InRange(decision.Content!.Value.Length + unusedAccessBytes, 1, Entry.MaximumContentLength);
     }
 
-    [Fact]
-    public Task Largest_account_is_committed_then_polled_without_a_summary_and_revoked_by_other_activations() => GrainScheduler.RunAsync(async () =>
+    // This record compresses well, so only many collections leave the head without a summary.
+    [Theory, InlineData(0), InlineData(400)]
+    public Task Largest_account_is_committed_then_polled_and_revoked_by_other_activations(int collections) => GrainScheduler.RunAsync(async () =>
     {
         var cluster = new SimulatedCluster(3, seed: 15);
         await new SubscriberWorld(cluster).ProvisionAsync();
+        var creations = Enumerable.Range(0, collections).Select(number => new CreateCollection { Collection = new(CollectionKind.Calendar, $"c{number}") });
+        foreach (var some in creations.Chunk(50))
+            await new SubscriberWorld(cluster).ChangeAsync(some);
         await CommitAsync((_, _) => AccessEntry.Commit(true, _largest.Devices.Values.Select(DeviceDecider.Return)));
         await CommitAsync((state, _) =>
             AccessEntry.Commit(true, [AccountRecord.Replace(new StoredSubscriber(_largest.Stored) { Epoch = state.Stored.Epoch })]));
@@ -93,7 +98,7 @@ public sealed class AccountRecordTests
         var polled = await new SubscriberWorld(cluster).Ledger.ReadSummaryAsync(ReadConsistency.Linearizable, CancellationToken.None);
         await CommitAsync((state, time) => SignOutDecider.DecideRevocation(state, new RequestId(cluster.Ids.NextId()), new DeviceId(Label(0)), time));
 
-        Assert.False(polled.IsSummary);
+        Assert.Equal(collections == 0, polled.IsSummary);
         Assert.Equal(_largest.Stored.Grants, polled.Stored.Grants);
         var revoked = await new SubscriberWorld(cluster).Ledger.ReadAsync(ReadConsistency.Linearizable, CancellationToken.None);
         Assert.Equal([SubscriberWorld.Device.Value], revoked.Devices.Keys);

@@ -34,6 +34,7 @@ public sealed partial class MetricsTests(RunningNode node)
     [InlineData("pim_integrity_violations_total", "reason")]
     [InlineData("pim_writer_fenced_total", "")]
     [InlineData("pim_mass_deletions_total", "")]
+    [InlineData("pim_summary_misses_total", "")]
     [InlineData("pim_held_subscribers", "")]
     [InlineData("pim_amnesia_guard_trips_total", "reason")]
     [InlineData("pim_client_changes_total", "outcome")]

@@ -1,0 +1,113 @@
+namespace OrleansPim.Grains.Capacity;
+
+/// <summary>Limits the uploaded bytes that no commit has named. They count for no quota, and stay in the regions until garbage is collected.</summary>
+/// <remarks>
+/// Each device has a leaky bucket, and each account has one that is <see cref="AccountFactor"/> times as large. A chunk fills both, and a commit that
+/// names it empties them again. A full bucket refuses new uploads. The largest uploads in progress are not counted, and an upload that has begun may
+/// finish, so the limit is independent of the size of a file. The buckets belong to the silo, so an eviction does not empty them. Thread-safe.
+/// </remarks>
+internal sealed class UploadAllowance(TimeProvider time)
+{
+    /// <summary>The size of a device's bucket, and how much it leaks in an hour: 96 MiB.</summary>
+    public const long DeviceBytes = 96 * 1024 * 1024;
+
+    /// <summary>How many uploads in progress of one device are not counted.</summary>
+    public const int DeviceUploads = 4;
+
+    /// <summary>An account has the allowance of so many devices.</summary>
+    public const int AccountFactor = 4;
+
+    /// <summary>The most buckets. Beyond it, the emptiest quarter is dropped.</summary>
+    public const int MaximumBuckets = 16_384;
+
+    /// <summary>An upload is in progress for this long after its last chunk.</summary>
+    public static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<(SubscriberId Subscriber, DeviceId? Device), Bucket> _buckets = [];
+
+    /// <summary>Creates the error for a chunk that <see cref="TryTake"/> did not allow.</summary>
+    public static InvalidException Refuse() => new(
+        InvalidReason.UploadLimit,
+        $"Too many uploads were refused or interrupted. The limit is {DeviceBytes >> 20} MiB an hour for a device, "
+        + $"and {(AccountFactor * DeviceBytes) >> 20} MiB for an account. Try again later.");
+
+    /// <summary>Counts a chunk before it is stored, unless its sender has no allowance left.</summary>
+    /// <param name="sender">The sender.</param>
+    /// <param name="length">The chunk's length, in bytes.</param>
+    /// <param name="position">Its position; <see langword="null"/> if it begins an upload.</param>
+    public bool TryTake(CallerCredential sender, long length, UploadPosition? position)
+    {
+        lock (_gate)
+        {
+            if (_buckets.Count + 2 > MaximumBuckets)
+                DropEmptiest();
+            var (device, account) = (Get(sender.Subscriber, sender.Device), Get(sender.Subscriber, null));
+            if (!device.Allows(position) || !account.Allows(position))
+                return false;
+            device.Add(length, position);
+            account.Add(length, position);
+            return true;
+        }
+    }
+
+    /// <summary>Stops counting the content that a commit has named.</summary>
+    public void Release(CallerCredential sender, IReadOnlyList<ContentReference> contents)
+    {
+        lock (_gate)
+        {
+            foreach (var device in (ReadOnlySpan<DeviceId?>)[sender.Device, null])
+            {
+                if (_buckets.TryGetValue((sender.Subscriber, device), out var bucket) && bucket.Release(contents) == 0)
+                    _buckets.Remove((sender.Subscriber, device));
+            }
+        }
+    }
+
+    private Bucket Get(SubscriberId subscriber, DeviceId? device) => _buckets.GetValueOrDefault((subscriber, device))
+        ?? (_buckets[(subscriber, device)] = new Bucket(device is null ? AccountFactor : 1, time));
+
+    private void DropEmptiest()
+    {
+        foreach (var (key, _) in _buckets.OrderBy(pair => pair.Value.Bytes).Take(MaximumBuckets / 4).ToList())
+            _buckets.Remove(key);
+    }
+
+    private sealed class Bucket(int factor, TimeProvider time)
+    {
+        // The largest uploads in progress.
+        private readonly List<(ChunkId First, long Bytes, long At)> _uploads = [];
+        private long _changedAt;
+
+        public double Bytes
+        {
+            get => field == 0 ? 0 : Math.Max(0, field - (factor * DeviceBytes * time.GetElapsedTime(_changedAt).TotalHours));
+            private set => (field, _changedAt) = (value, time.GetTimestamp());
+        }
+
+        public bool Allows(UploadPosition? position)
+        {
+            _uploads.RemoveAll(upload => time.GetElapsedTime(upload.At) > UploadTimeout);
+            var inProgress = position is null ? _uploads.Sum(upload => upload.Bytes) : factor * DeviceUploads * ContentReference.MaximumLength;
+            return Bytes - inProgress < factor * DeviceBytes;
+        }
+
+        public void Add(long length, UploadPosition? position)
+        {
+            Bytes += length;
+            if (position is null)
+                return;
+            _uploads.RemoveAll(upload => upload.First == position.First);
+            _uploads.Add((position.First, position.Offset + length, time.GetTimestamp()));
+            if (_uploads.Count > factor * DeviceUploads)
+                _uploads.Remove(_uploads.MinBy(upload => upload.Bytes));
+        }
+
+        // Returns what is left.
+        public double Release(IReadOnlyList<ContentReference> contents)
+        {
+            _uploads.RemoveAll(upload => contents.Any(content => content.Chunks is [var first, ..] && first == upload.First));
+            return Bytes = Math.Max(0, Bytes - contents.Sum(content => content.Length));
+        }
+    }
+}
