@@ -37,6 +37,7 @@ public static class PortalExtensions
             new Envelope(Convert.FromBase64String(provider.GetRequiredService<IOptions<GatewayOptions>>().Value.SyncTokenKey)),
             provider.GetRequiredService<TimeProvider>()));
         services.TryAddSingleton<PageFailures>();
+        services.TryAddSingleton<PageTurns>();
         services.TryAddSingleton<Sessions>();
         services.AddSingleton<IPortalArea, HistoryEndpoints>();
         services.AddSingleton<IPortalArea, UndoEndpoints>();

@@ -64,6 +64,9 @@ spec:
           env:
             - name: Pim__Role
               value: gateway
+            # Without a CPU limit, .NET would size its threads, and the service its queues, for all cores of the machine.
+            - name: DOTNET_PROCESSOR_COUNT
+              value: "4"
           ports:
             - name: http
               containerPort: 8080

@@ -71,6 +71,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            # Without a CPU limit, .NET would size its threads, and the service its queues, for all cores of the machine.
+            - name: DOTNET_PROCESSOR_COUNT
+              value: "4"
           ports:
             - name: admin
               containerPort: 8081

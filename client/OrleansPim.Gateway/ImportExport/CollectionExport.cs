@@ -4,6 +4,7 @@ using Microsoft.Net.Http.Headers;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Gateway.Feeds;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.ImportExport;
@@ -57,6 +58,7 @@ internal sealed class CollectionExport(HttpContext http, SubscriberClient subscr
             // An item that is renamed between two pages could be in neither.
             if (page is null || page.Collection.Sequence != (sequence ??= page.Collection.Sequence))
                 throw new UnavailableException("The collection changed during its export.");
+            RequestBudget.Of(http).ReservePage(page.Items, withBodies: true);
             var colour = page.Collection.Properties.GetValueOrDefault(FeedSource.Colour);
             if (calendar is not null && isFirst)
                 Append(ExportedCalendar.Begin(name, colour is null ? null : DeadPropertyCodec.TextOf(colour).Trim()).Span);

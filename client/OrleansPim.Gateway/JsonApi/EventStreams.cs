@@ -4,7 +4,9 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using OrleansPim.Contracts.Push;
+using OrleansPim.Gateway.Limits;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -24,17 +26,22 @@ internal sealed class EventStreams
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(2);
 
     private readonly int _maximum;
+    private readonly RefusalCounter _limit;
     private readonly TimeProvider _time;
     private readonly CancellationToken _stopping;
     private readonly Lock _lock = new();
-    private readonly Dictionary<SubscriberId, int> _open = [];
+    private readonly Dictionary<LimitHolder, int> _open = [];
     private int _count;
 
-    public EventStreams(IOptions<GatewayOptions> options, IMeterFactory meters, TimeProvider time, IHostApplicationLifetime? host = null)
+    public EventStreams(IOptions<GatewayOptions> options, GatewayLimits limits, IMeterFactory meters, TimeProvider time, IHostApplicationLifetime? host = null)
     {
+        _limit = limits.EventStreams;
         (_maximum, _time, _stopping) = (options.Value.MaximumEventStreams, time, host?.ApplicationStopping ?? CancellationToken.None);
         meters.Create(RequestInstruments.MeterName).CreateObservableGauge("pim.event.streams", () => _count, description: "Open event streams.");
     }
+
+    /// <summary>The most streams of one IP address: half of the total, but enough for a thousand phones with two streams each.</summary>
+    public static int MaximumOfAddress(int total) => Math.Max(total / 2, 2_000);
 
     /// <summary>Answers <c>GET /events</c>.</summary>
     public Task<IResult> EventsAsync(HttpContext http) => OpenAsync(http, JsonCall.Of(http).Subscriber, JsonCall.Of(http).Device, since: null);
@@ -59,26 +66,33 @@ internal sealed class EventStreams
 
     private static string Id(ChangeMarks marks) => string.Create(CultureInfo.InvariantCulture, $"id: {marks.Sequence}\n");
 
-    private bool TryEnter(SubscriberId subscriber, out bool isGatewayFull)
+    /// <summary>Takes a place for a stream.</summary>
+    /// <returns><see langword="null"/> if the stream was admitted.</returns>
+    public Exceeded? Enter(SubscriberId subscriber, ClientAddress address)
     {
+        var (own, shared) = (LimitHolder.Of(subscriber), LimitHolder.Of(address));
         lock (_lock)
         {
-            var own = _open.GetValueOrDefault(subscriber);
-            isGatewayFull = _count >= _maximum && own < MaximumOfSubscriber;
-            if (isGatewayFull || own == MaximumOfSubscriber)
-                return false;
-            (_open[subscriber], _count) = (own + 1, _count + 1);
-            return true;
+            if (_open.GetValueOrDefault(own) >= MaximumOfSubscriber || _open.GetValueOrDefault(shared) >= MaximumOfAddress(_maximum))
+                return Exceeded.Share;
+            if (_count >= _maximum)
+                return Exceeded.Total;
+            (_open[own], _open[shared], _count) = (_open.GetValueOrDefault(own) + 1, _open.GetValueOrDefault(shared) + 1, _count + 1);
+            return null;
         }
     }
 
-    private void Leave(SubscriberId subscriber)
+    /// <summary>Returns a place.</summary>
+    public void Leave(SubscriberId subscriber, ClientAddress address)
     {
         lock (_lock)
         {
             _count--;
-            if (--_open[subscriber] == 0)
-                _open.Remove(subscriber);
+            foreach (var holder in (ReadOnlySpan<LimitHolder>)[LimitHolder.Of(subscriber), LimitHolder.Of(address)])
+            {
+                if (--_open[holder] == 0)
+                    _open.Remove(holder);
+            }
         }
     }
 
@@ -86,14 +100,16 @@ internal sealed class EventStreams
     {
         public async Task ExecuteAsync(HttpContext httpContext)
         {
-            var response = httpContext.Response;
-            if (!streams.TryEnter(subscriber.Id, out var isGatewayFull))
+            var (response, address) = (httpContext.Response, new ClientAddress(httpContext.Connection.RemoteIpAddress));
+            if (streams.Enter(subscriber.Id, address) is { } exceeded)
             {
-                // This 429 is load shedding, unless the subscriber has reached its own limit.
-                if (isGatewayFull)
+                // This 429 is load shedding, unless the client has reached its own limit.
+                if (exceeded == Exceeded.Total)
                     ServiceSample.Of(httpContext)?.Fail();
-                response.Headers.RetryAfter = "60";
-                var refusal = $"A gateway allows at most {MaximumOfSubscriber} event streams per account and {streams._maximum} in total.";
+                streams._limit.Refusals.Add(exceeded);
+                (response.Headers.RetryAfter, response.Headers[FailureAnswer.LimitHeader]) = ("60", streams._limit.Name);
+                var refusal = $"A gateway allows at most {MaximumOfSubscriber} event streams per account, {MaximumOfAddress(streams._maximum)} per "
+                    + $"IP address and {streams._maximum} in total.";
                 await ProblemAnswer.Of(StatusCodes.Status429TooManyRequests, refusal).ExecuteAsync(httpContext);
                 return;
             }
@@ -113,7 +129,7 @@ internal sealed class EventStreams
             }
             finally
             {
-                streams.Leave(subscriber.Id);
+                streams.Leave(subscriber.Id, address);
             }
         }
 

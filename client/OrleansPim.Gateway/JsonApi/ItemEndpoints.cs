@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Gateway.Dav.Rfc6578Sync;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.JsonApi;
 
@@ -27,6 +28,7 @@ internal sealed class ItemEndpoints(SyncTokenCodec tokens, ItemAnswer answers, C
             WithBodies = JsonParameters.ReadFlag(bodies, nameof(bodies)),
         };
         var page = await call.Subscriber.ListAsync(request, call.Cancellation) ?? throw HttpRefusal.NotFound();
+        RequestBudget.Of(http).ReservePage(page.Items, withBodies: false);
         var items = page.Items.Select(item => ItemModel.Of(item, request.WithBodies));
         return TypedResults.Ok(new ItemPageModel([.. items], page.After?.Value));
     }

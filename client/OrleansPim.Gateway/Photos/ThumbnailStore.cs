@@ -34,6 +34,9 @@ internal sealed class ThumbnailStore(IOptions<GatewayOptions> options, GatewayLi
             subscriber.Id, async () => Recall(key) ?? await MakeAsync(subscriber, photo, size, key, cancellationToken), cancellationToken);
     }
 
+    /// <summary>The thumbnail of an item's version, if it is in memory.</summary>
+    public Thumbnail? Find(SubscriberId subscriber, ETag version, int size) => _cache.Get((subscriber, version, size)) as Thumbnail;
+
     public void Dispose()
     {
         _cache.Dispose();

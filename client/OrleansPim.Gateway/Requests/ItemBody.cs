@@ -5,6 +5,12 @@ namespace OrleansPim.Gateway.Requests;
 /// <summary>Gets at an item's body, which is inline or in chunks.</summary>
 internal static class ItemBody
 {
+    /// <summary>The server copies what is written, so a chunk is written in slices of this many bytes.</summary>
+    private const int SliceLength = 64 * 1024;
+
+    /// <summary>The memory that <see cref="CopyAsync"/> holds for an item, in bytes.</summary>
+    public static long BytesToCopy(ItemInfo item) => Math.Min(item.Length, ContentReference.ChunkLength);
+
     /// <summary>Sends a part of the body, holding one chunk in memory.</summary>
     public static async Task CopyAsync(
         PipeWriter output, SubscriberClient subscriber, Item item, long start, long length, CancellationToken cancellationToken)
@@ -18,7 +24,8 @@ internal static class ItemBody
         {
             var rest = await ContentReader.ReadFromAsync(subscriber, item, start, cancellationToken);
             var part = (int)Math.Min(rest.Length, length);
-            await output.WriteAsync(rest[..part], cancellationToken);
+            for (var sent = 0; sent < part; sent += SliceLength)
+                await output.WriteAsync(rest[sent..Math.Min(sent + SliceLength, part)], cancellationToken);
             start += part;
             length -= part;
         }

@@ -25,12 +25,16 @@ internal enum AgendaSpan
 /// <param name="Days">Its first day, and one page of the list.</param>
 /// <param name="Skip">How many entries of the list come before that page.</param>
 /// <param name="Count">How many the list has.</param>
-/// <param name="Month">All entries that touch the month, or the week of the week view.</param>
+/// <param name="Cells">The days of the month, or the week of the week view.</param>
 /// <param name="IsShown">Which calendars were chosen, by their names.</param>
-internal sealed record AgendaView(AgendaSpan Span, AgendaDays Days, int Skip, int Count, IReadOnlyList<AgendaEntry> Month, Func<string, bool> IsShown)
+internal sealed record AgendaView(
+    AgendaSpan Span, AgendaDays Days, int Skip, int Count, IReadOnlyDictionary<LocalDate, DayEntries> Cells, Func<string, bool> IsShown)
 {
     public const int Length = 7;
     public const int PageSize = 100;
+
+    /// <summary>The most rows of a day in the week view, which shows more than the month view.</summary>
+    public const int CellSize = 20;
 
     /// <summary>Stands for the birthdays among the names of calendars, of which none has a slash.</summary>
     public const string Birthdays = "/";
@@ -39,7 +43,7 @@ internal sealed record AgendaView(AgendaSpan Span, AgendaDays Days, int Skip, in
 }
 
 /// <summary>Lists events and birthdays.</summary>
-internal sealed class AgendaEndpoints(DigestCache digests) : IPortalArea
+internal sealed class AgendaEndpoints(DigestCache digests, PageTurns turns) : IPortalArea
 {
     public void Map(PortalRoutes routes) => routes.Get("/agenda", ListAsync);
 
@@ -68,14 +72,18 @@ internal sealed class AgendaEndpoints(DigestCache digests) : IPortalArea
         };
         var (last, month) = (first.PlusDays(AgendaView.Length - 1), first.ToYearMonth().ToDateInterval());
         var (from, to) = span == AgendaSpan.Week ? (first, last) : (month.Start, LocalDate.Max(month.End, last));
-        var reader = new AgendaReader(await digests.ReadAsync<CalendarList>(visit), visit.Words.Zone, calendar => IsShown(calendar.Name));
-        var entries = reader.Between(from, to);
-        if (IsShown(AgendaView.Birthdays))
-            entries.AddRange(AgendaReader.Birthdays(await digests.ReadAsync<ContactList>(visit), from, to));
-        var list = span == AgendaSpan.List ? AgendaReader.ByDay(entries, first, last) : [];
-        var skip = visit.Skip(list.Count, AgendaView.PageSize);
-        var days = new AgendaDays(first, [.. list.Skip(skip).Take(AgendaView.PageSize)], reader.Incomplete);
-        return visit.Show<AgendaPage>(new AgendaView(span, days, skip, list.Count, entries, IsShown));
+        var calendars = await digests.ReadAsync<CalendarList>(visit);
+        var contacts = IsShown(AgendaView.Birthdays) ? await digests.ReadAsync<ContactList>(visit) : ContactList.Arrange([]);
+        return await turns.RunAsync(visit, () =>
+        {
+            var reader = new AgendaReader(calendars, visit.Words.Zone, calendar => IsShown(calendar.Name));
+            var entries = new DayIndex(reader.Between(from, to).Concat(AgendaReader.Birthdays(contacts, from, to)));
+            var count = span == AgendaSpan.List ? entries.Count(first, last) : 0;
+            var skip = visit.Skip(count, AgendaView.PageSize);
+            var days = new AgendaDays(first, entries.List(first, last, Math.Min(count, AgendaView.PageSize), skip), reader.Incomplete);
+            var cells = new DateInterval(from, to).ToDictionary(day => day, day => entries.On(day, AgendaView.CellSize));
+            return visit.Show<AgendaPage>(new AgendaView(span, days, skip, count, cells, IsShown));
+        });
 
         bool IsShown(string calendar) => chosen.Count == 0 || chosen.Contains(calendar);
     }

@@ -34,6 +34,9 @@ internal sealed record AgendaEntry(ItemDigest Item, EventInstance? Instance, Loc
 /// <param name="isShown">Which calendars count.</param>
 internal sealed class AgendaReader(CalendarList calendars, DateTimeZone zone, Func<CollectionId, bool> isShown)
 {
+    /// <summary>The most entries of a page, and instances that are built for it alone. Further events count as <see cref="Incomplete"/>.</summary>
+    public const int MaximumEntries = 30_000;
+
     private readonly StepBudget _budget = new(StepBudget.ForRequest);
     private readonly HashSet<ItemDigest> _incomplete = new(calendars.Unlisted.Where(item => item.Component == "VEVENT" && isShown(item.Collection)), ReferenceEqualityComparer.Instance);
 
@@ -51,31 +54,24 @@ internal sealed class AgendaReader(CalendarList calendars, DateTimeZone zone, Fu
         }
     }
 
-    /// <summary>Lists each entry under every day that it touches from one day to another: whole days first, then birthdays, then by time.</summary>
-    public static List<AgendaEntry> ByDay(IEnumerable<AgendaEntry> entries, LocalDate first, LocalDate last) =>
-    [
-        .. entries.Where(entry => entry.Start.Date <= last && entry.LastDay >= first)
-            .SelectMany(
-                entry => new DateInterval(LocalDate.Max(entry.Start.Date, first), LocalDate.Min(entry.LastDay, last)),
-                (entry, day) => entry with { Day = day })
-            .OrderBy(entry => entry.Day).ThenBy(entry => !entry.IsWholeDay).ThenBy(entry => entry.Instance is null).ThenBy(entry => entry.Start)
-            .ThenBy(entry => entry.Title, StringComparer.OrdinalIgnoreCase).ThenBy(entry => entry.Item.Name),
-    ];
-
     /// <summary>The events that touch the days from one to another, in no order.</summary>
     public List<AgendaEntry> Between(LocalDate first, LocalDate last)
     {
         var (from, to) = (first.ToDateTimeUnspecified() - SeriesDigest.ClockSpread, last.PlusDays(1).ToDateTimeUnspecified() + SeriesDigest.ClockSpread);
-        var entries = new List<AgendaEntry>();
+        var (entries, built) = (new List<AgendaEntry>(), 0);
         foreach (var single in calendars.Events)
             Add(single, single.Instance);
         foreach (var series in calendars.Series.Where(series => series.First <= to && series.Last >= from && isShown(series.Collection)))
         {
+            if (IsFull(series))
+                continue;
+
             // Months overlap.
             var seen = new HashSet<DateTime?>();
             for (var month = first.ToYearMonth(); month <= last.ToYearMonth(); month = month.PlusMonths(1))
             {
                 var found = series.In(zone, month, _budget);
+                built += found.IsCached ? 0 : found.Instances.Count;
                 if (found.IsIncomplete)
                     _incomplete.Add(series);
                 foreach (var instance in found.Instances.Where(instance => seen.Add(instance.Name)))
@@ -90,8 +86,16 @@ internal sealed class AgendaReader(CalendarList calendars, DateTimeZone zone, Fu
             if (instance.Start.Value > to || (instance.End.Value < from && instance.Start.Value < from) || !isShown(item.Collection))
                 return;
             var entry = new AgendaEntry(item, instance, instance.Start.In(zone), instance.End.In(zone));
-            if (entry.Start.Date <= last && entry.LastDay >= first)
+            if (entry.Start.Date <= last && entry.LastDay >= first && !IsFull(item))
                 entries.Add(entry);
+        }
+
+        bool IsFull(ItemDigest item)
+        {
+            if (entries.Count + built < MaximumEntries)
+                return false;
+            _incomplete.Add(item);
+            return true;
         }
     }
 }

@@ -77,7 +77,7 @@ internal sealed record TaskDigest(CollectionId Collection, ItemName Name, ETag V
         DoneAt is null && Due is { } due && (due.IsDay ? due.In(zone).Date < now.Date : due.In(zone) < now);
 }
 
-/// <summary>What is in a calendar and on no page: a note of a day, or something that is malformed or damaged.</summary>
+/// <summary>What is in a calendar and on no page: a note of a day, or something that is malformed, damaged or beyond the list's memory.</summary>
 internal sealed record UnlistedDigest(CollectionId Collection, ItemName Name, string? Component) : ItemDigest(Collection, Name);
 
 /// <summary>All events and tasks of a subscriber.</summary>
@@ -107,7 +107,7 @@ internal sealed class CalendarList : IDigestList<CalendarList>
             return series.Calendar.ComponentName switch
             {
                 "VTODO" => TaskOf(item, series),
-                "VEVENT" when series.IsSeries => SeriesDigest.Of(item, body, series),
+                "VEVENT" when series.IsSeries => SeriesDigest.Of(item, series),
                 "VEVENT" => new EventDigest(
                     item.Collection, item.Name, EventInstance.Of(series, series.InstanceOf(series.Main)), new SearchText(SearchText.TextOf(series.Main))),
                 _ => new UnlistedDigest(item.Collection, item.Name, item.Component),
@@ -118,6 +118,8 @@ internal sealed class CalendarList : IDigestList<CalendarList>
             return new UnlistedDigest(item.Collection, item.Name, item.Component);
         }
     }
+
+    public static ItemDigest? Omit(ItemInfo item) => new UnlistedDigest(item.Collection, item.Name, item.Component);
 
     /// <summary>The open tasks by due time, then by priority.</summary>
     public IEnumerable<TaskDigest> OpenTasks(DateTimeZone zone) => Tasks.Where(task => task.DoneAt is null)

@@ -48,7 +48,7 @@ internal readonly record struct DayStart(DateTime Utc, DateTime Local)
 }
 
 /// <summary>Searches events and tasks. The digests of a read-only share hold only what its recipient may read, so no private events.</summary>
-internal sealed class SearchEndpoints(DigestCache digests) : IPortalArea
+internal sealed class SearchEndpoints(DigestCache digests, PageTurns turns) : IPortalArea
 {
     public void Map(PortalRoutes routes) => routes.Get("/agenda/search", SearchAsync);
 
@@ -77,7 +77,12 @@ internal sealed class SearchEndpoints(DigestCache digests) : IPortalArea
 
     private async Task<IResult> SearchAsync(Visit visit)
     {
-        var (calendars, query) = (await digests.ReadAsync<CalendarList>(visit), new SearchQuery(visit.Query("q")));
+        var calendars = await digests.ReadAsync<CalendarList>(visit);
+        return await turns.RunAsync(visit, () => Show(visit, calendars, new SearchQuery(visit.Query("q"))));
+    }
+
+    private static IResult Show(Visit visit, CalendarList calendars, SearchQuery query)
+    {
         var hits = query.Words.Length == 0 ? [] : Find(calendars, query, visit.Words.Today, visit.Words.Zone);
         var skip = visit.Skip(hits.Count, SearchView.PageSize);
         var unreadable = calendars.Unlisted.Count(item => item.Component is "VEVENT" or "VTODO");

@@ -10,12 +10,21 @@ namespace OrleansPim.Portal.Agenda;
 /// <param name="Month">The month.</param>
 /// <param name="Instances">In no order.</param>
 /// <param name="IsIncomplete">Whether there may be more: too many, or by a rule that nobody here follows.</param>
-internal sealed record SeriesMonth(string Zone, YearMonth Month, IReadOnlyList<EventInstance> Instances, bool IsIncomplete);
+internal sealed record SeriesMonth(string Zone, YearMonth Month, IReadOnlyList<EventInstance> Instances, bool IsIncomplete)
+{
+    private const int InstanceBytes = 200;
 
-/// <summary>An event that is repeated. It keeps its body, and the instances of the months that were last looked at.</summary>
+    /// <summary>Whether the series keeps it for later pages.</summary>
+    public bool IsCached { get; init; }
+
+    /// <summary>About how much memory it takes, in bytes.</summary>
+    public int Size => InstanceBytes + Instances.Sum(instance => InstanceBytes + (sizeof(char) * (instance.Title.Length + instance.Place.Length)));
+}
+
+/// <summary>An event that is repeated. It keeps a reduced body, and the instances of the months that were last looked at.</summary>
 /// <param name="Collection">Its calendar.</param>
 /// <param name="Name">Its name there.</param>
-/// <param name="Body">All of it.</param>
+/// <param name="Body">Its <see cref="SeriesBody"/>.</param>
 /// <param name="First">No instance begins before, by more than clocks differ.</param>
 /// <param name="Last">None ends after, likewise.</param>
 /// <remarks>Thread-safe.</remarks>
@@ -32,6 +41,9 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
 
     private const int RememberedMonths = 3;
 
+    /// <summary>The memory for the remembered months of a series with about one instance a week, and of one with more, in bytes.</summary>
+    private const int WeeklyBytes = 6_000, DailyBytes = 20_000;
+
     /// <summary>How many days ahead and back a search looks for an instance, until it finds one. An event on 29 February may pause for eight years.</summary>
     private static readonly int[] SearchedDays = [10, 70, 400, 3_000];
 
@@ -41,10 +53,12 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
     /// <summary>The main component first, then the exceptions that have a text of their own.</summary>
     private (SearchText Text, EventInstance Instance)[] Variants { get; init; } = [];
 
-    /// <summary>Its months are reckoned as those of a weekly series.</summary>
-    public override int Size => Body.Length + (Overhead * 5 * RememberedMonths) + Variants.Sum(variant => Overhead + variant.Text.Size);
+    /// <summary>The memory that its remembered months may take, in bytes.</summary>
+    private int MonthBytes { get; init; }
 
-    public static SeriesDigest Of(ItemInfo item, ReadOnlyMemory<byte> body, EventSeries series)
+    public override int Size => Body.Length + MonthBytes + Variants.Sum(variant => Overhead + variant.Text.Size);
+
+    public static SeriesDigest Of(ItemInfo item, EventSeries series)
     {
         var own = series.Calendar.Instances.Select(component => EventInstance.Of(series, series.InstanceOf(component))).ToList();
         var isPlain = series.Calendar.Instances.All(component => component.Find("RDATE") is null && component.Find("RECURRENCE-ID")?.Parameter("RANGE") is null);
@@ -58,11 +72,17 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
                orderby !isMain
                select (new SearchText(text), part.Second),
         ];
+        var isDaily = series.Main.Find("RRULE")?.Value is { } rule && (rule.Contains("DAILY", StringComparison.OrdinalIgnoreCase) || rule.Contains(','));
+        var endless = new SeriesDigest(item.Collection, item.Name, SeriesBody.Of(series.Calendar), DateTime.MinValue, DateTime.MaxValue)
+        {
+            Variants = variants,
+            MonthBytes = isDaily ? DailyBytes : WeeklyBytes,
+        };
         if (!isPlain)
-            return new(item.Collection, item.Name, body, DateTime.MinValue, DateTime.MaxValue) { Variants = variants };
+            return endless;
         var (first, last) = (own.Min(instance => instance.Start.Value), own.Max(instance => instance.End.Value));
         var end = FindEnd(series, first, own.Max(instance => instance.End.Value - instance.Start.Value)) ?? DateTime.MaxValue;
-        return new(item.Collection, item.Name, body, first, end > last ? end : last) { Variants = variants };
+        return endless with { First = first, Last = end > last ? end : last };
     }
 
     /// <summary>The next instance that matches a query, or else the last one.</summary>
@@ -94,8 +114,11 @@ internal sealed record SeriesDigest(CollectionId Collection, ItemName Name, Read
         }
 
         // What other series have used up says nothing about this one.
-        if (!budget.IsExhausted)
-            _months = [found, .. _months.Take(RememberedMonths - 1)];
+        var room = MonthBytes - found.Size;
+        if (budget.IsExhausted || room < 0)
+            return found;
+        found = found with { IsCached = true };
+        _months = [found, .. _months.Take(RememberedMonths - 1).TakeWhile(older => (room -= older.Size) >= 0)];
         return found;
     }
 

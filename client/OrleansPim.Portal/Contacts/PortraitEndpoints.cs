@@ -44,9 +44,11 @@ internal sealed class PortraitEndpoints(ThumbnailStore thumbnails, ItemWriter wr
         var isCacheable = false;
         try
         {
-            if (await WholeItem.FindAsync(visit, Kind) is { } item)
+            var book = new CollectionId(Kind, visit.Route("collection"));
+            if (await WholeItem.FindUnreadAsync(visit, book, new ItemName(visit.Route("item"))) is { } item)
             {
-                contact = ContactFields.Read(item.Body);
+                if ((thumbnail = thumbnails.Find(visit.Subscriber.Id, item.Info.ETag, ShownSize)) is null)
+                    contact = ContactFields.Read((await WholeItem.ReadAsync(visit, book, item)).Body);
                 if (Portrait.Find(contact.Portrait) is { } portrait)
                     thumbnail = await ScaleAsync(visit, item.Info, portrait.Bytes, ShownSize);
                 isCacheable = visit.Query("v") == Portrait.VersionOf(item.Info);

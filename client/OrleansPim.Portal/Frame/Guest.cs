@@ -97,7 +97,8 @@ internal class Guest
         {
             if (await findSubscriber() is { } subscriber)
                 budget.SignIn(subscriber);
-            budget.Reserve(bytes);
+            if (!budget.TryOverflow(bytes))
+                budget.Reserve(bytes);
         }
 
         try

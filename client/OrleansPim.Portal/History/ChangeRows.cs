@@ -1,6 +1,7 @@
 using OrleansPim.Contracts.History;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
 
@@ -109,7 +110,15 @@ internal static class ChangeRows
     }
 
     /// <returns><see langword="null"/> for a photo, and for what is damaged everywhere: the other changes are told all the same.</returns>
-    public static async Task<byte[]?> ReadBodyAsync(Visit visit, ChangeDetail change, Item? item) => item is null || change.What.Kind == ItemKind.Photo
-        ? null
-        : item.Body ?? (await ItemBody.TryReadAsync(visit.Subscriber, item, visit.Cancellation))?.ToArray();
+    public static async Task<byte[]?> ReadBodyAsync(Visit visit, ChangeDetail change, Item? item)
+    {
+        if (item is null || change.What.Kind == ItemKind.Photo)
+            return null;
+        if (item.Body is not null)
+            return item.Body;
+
+        // A row holds two versions.
+        RequestBudget.Of(visit.Http).ReserveResponse(2 * RequestBudget.BodyCopies * item.Info.Length);
+        return await ItemBody.TryReadAsync(visit.Subscriber, item, visit.Cancellation) is { } body ? BodyReader.ToArray(body) : null;
+    }
 }

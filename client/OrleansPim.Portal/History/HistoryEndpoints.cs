@@ -26,7 +26,7 @@ internal sealed class HistoryEndpoints(PimClient client) : IPortalArea
         var request = new DetailsRequest(
             SpanText.ReadSpan(visit.Route("span")), visit.Query("from") is { Length: > 0 } from ? SpanText.ReadChange(from) : default, OnlyRemovals: visit.Query("only") == "deleted");
         var page = await visit.Subscriber.History.GetDetailsAsync(request, visit.Cancellation);
-        if (page.Changes.Count == 0)
+        if (page is { Changes.Count: 0, Next: null })
             return visit.NotFound();
         var by = request.Span.Author is { } author ? (await Authors.ReadAsync(visit)).NameOf(author) : visit.Words["history.by.anybody"];
         return visit.Show<ChoosePage>(new Choice(request, by, await ChangeRows.NameAsync(visit, page.Changes, withFields: false), page.Next));

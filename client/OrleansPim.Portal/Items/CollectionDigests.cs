@@ -5,13 +5,18 @@ namespace OrleansPim.Portal.Items;
 
 /// <summary>The digests of one collection, and the sync token up to which they are true.</summary>
 /// <remarks>A failure at any point leaves it able to go on, and never at the collection's sequence. Not thread-safe.</remarks>
-internal sealed class CollectionDigests(CollectionId id, long createdSequence, Func<ItemInfo, ReadOnlyMemory<byte>, ItemDigest> digest)
+/// <param name="id">The collection.</param>
+/// <param name="createdSequence">The entry that created it.</param>
+/// <param name="digest">Makes the digest of an item.</param>
+/// <param name="omit">Makes a small stand-in for an item that has no room, or throws.</param>
+internal sealed class CollectionDigests(
+    CollectionId id, long createdSequence, Func<ItemInfo, ReadOnlyMemory<byte>, ItemDigest> digest, Func<ItemInfo, ItemDigest> omit)
 {
     /// <summary>How often it begins again, or asks again for an item that was not what sync had said.</summary>
     private const int MaximumRetries = 5;
 
-    /// <summary>How many long bodies, such as contacts with portraits, are read at once.</summary>
-    private const int MaximumReads = 8;
+    /// <summary>How many long bodies, such as contacts with portraits, are read at once, and how many bytes of them, unless one alone is longer.</summary>
+    private const int MaximumReads = 8, MaximumReadBytes = 4 * 1024 * 1024;
 
     private readonly Dictionary<ItemName, ItemDigest> _digests = [];
 
@@ -19,6 +24,7 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
     private readonly Dictionary<ItemName, long> _wanted = [];
     private SyncRequest _next = new() { Collection = id, Since = 0 };
     private bool _isWhole;
+    private long _room;
 
     /// <summary>Tells it from another collection of the same name.</summary>
     public long CreatedSequence => createdSequence;
@@ -27,16 +33,23 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
 
     public int Count => _digests.Count;
 
+    /// <summary>The memory of the digests, in bytes.</summary>
+    public long Size { get; private set; }
+
+    /// <summary>Whether an item was omitted for lack of room.</summary>
+    public bool HasOmitted { get; private set; }
+
     /// <summary>Whether nothing has to be asked while the collection is at a sequence.</summary>
     public bool IsAt(long sequence) => _isWhole && _next.Since == sequence;
 
     /// <param name="visit">Who asks.</param>
     /// <param name="atLeast">How far the ledger is known to be.</param>
+    /// <param name="room">The size beyond which items are omitted, in bytes.</param>
     /// <param name="cancellationToken">Stops it. It may outlive the visit's request.</param>
     /// <exception cref="PimException">The digests are not known to be true.</exception>
-    public async Task SyncAsync(Visit visit, long atLeast, CancellationToken cancellationToken)
+    public async Task SyncAsync(Visit visit, long atLeast, long room, CancellationToken cancellationToken)
     {
-        _isWhole = false;
+        (_isWhole, _room) = (false, room);
         for (var retries = 0; retries <= MaximumRetries;)
         {
             var page = await visit.SubscriberOf(id).SyncAsync(
@@ -47,7 +60,7 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
             {
                 _digests.Clear();
                 _wanted.Clear();
-                _next = new SyncRequest { Collection = id, Since = 0 };
+                (_next, Size) = (new SyncRequest { Collection = id, Since = 0 }, 0);
 
                 // It was deleted a moment ago.
                 if (page is null)
@@ -71,15 +84,23 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
     {
         foreach (var change in page.Changes)
         {
-            _digests.Remove(change.Name);
+            if (_digests.Remove(change.Name, out var former))
+                Size -= former.Size;
             _wanted.Remove(change.Name);
             if (change.Info is not null && id.Kind == CollectionKind.Photos)
-                _digests[change.Name] = digest(change.Info, default);
+                Add(change.Name, change.Info, default);
             else if (change.Info is not null)
                 _wanted[change.Name] = change.Info.Sequence;
         }
 
         _next = _next.After(page);
+    }
+
+    private void Add(ItemName name, ItemInfo item, ReadOnlyMemory<byte> body)
+    {
+        var made = Size < _room ? digest(item, body) : omit(item);
+        HasOmitted |= Size >= _room;
+        (_digests[name], Size) = (made, Size + made.Size);
     }
 
     /// <summary>What is missing, or older than sync has said, stays wanted: only a tombstone says that an item is gone.</summary>
@@ -89,12 +110,14 @@ internal sealed class CollectionDigests(CollectionId id, long createdSequence, F
         {
             var items = await visit.SubscriberOf(id).GetItemsAsync(id, [.. names.Take(ListRequest.MaximumLimit)], cancellationToken);
             names = names[items.Count..];
-            foreach (var some in items.OfType<Item>().Where(item => item.Info.Sequence >= _wanted[item.Info.Name]).Chunk(MaximumReads))
+            var arrived = items.OfType<Item>().Where(item => item.Info.Sequence >= _wanted[item.Info.Name]).Chunk(MaximumReads);
+            foreach (var some in arrived.SelectMany(some => some.Sum(item => item.Info.Length) > MaximumReadBytes ? some.Chunk(1) : [some]))
             {
-                var bodies = await Task.WhenAll(some.Select(item => ItemBody.TryReadAsync(visit.SubscriberOf(id), item, cancellationToken).AsTask()));
+                var bodies = Size >= _room ? new ReadOnlyMemory<byte>?[some.Length]
+                    : await Task.WhenAll(some.Select(item => ItemBody.TryReadAsync(visit.SubscriberOf(id), item, cancellationToken).AsTask()));
                 foreach (var (item, body) in some.Zip(bodies))
                 {
-                    _digests[item.Info.Name] = digest(item.Info, body.GetValueOrDefault());
+                    Add(item.Info.Name, item.Info, body.GetValueOrDefault());
                     _wanted.Remove(item.Info.Name);
                 }
             }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
@@ -31,6 +32,9 @@ internal interface IDigestList<TSelf>
     static abstract ItemDigest Digest(ItemInfo item, ReadOnlyMemory<byte> body);
 
     static abstract TSelf Arrange(IEnumerable<ItemDigest> digests);
+
+    /// <summary>A stand-in for an item beyond the list's memory; <see langword="null"/> if the pages cannot say that items are missing.</summary>
+    static virtual ItemDigest? Omit(ItemInfo item) => null;
 }
 
 /// <summary>Remembers the digests of those who look at their pages, so that no page reads ten thousand items.</summary>
@@ -38,8 +42,8 @@ internal interface IDigestList<TSelf>
 /// It never answers by itself. Each request brings what the subscriber's grain says now, and whatever differs is synchronised first, as a phone does it; if
 /// that fails, so does the request. Thread-safe.
 /// </remarks>
-internal sealed partial class DigestCache(IOptions<GatewayOptions> options, TimeProvider time, IHostApplicationLifetime host, ILogger<DigestCache> logger)
-    : IDisposable
+internal sealed partial class DigestCache(
+    IOptions<GatewayOptions> options, GatewayLimits limits, TimeProvider time, IHostApplicationLifetime host, ILogger<DigestCache> logger) : IDisposable
 {
     /// <summary>The most items of one list that a page reads without noticeable delay: about 0.1 s.</summary>
     public const int MaximumQuickItems = 1_000;
@@ -54,6 +58,9 @@ internal sealed partial class DigestCache(IOptions<GatewayOptions> options, Time
 
     private readonly MemoryCache _cache = new(new MemoryCacheOptions { SizeLimit = CacheBudget.Of(options.Value).Digests });
     private readonly Dictionary<object, Task> _loads = [];
+
+    // Parallel requests share a list that is being read, even if the cache has no room for it.
+    private readonly Dictionary<object, object> _reading = [];
     private readonly Lock _lock = new();
 
     /// <summary>The list as it is now.</summary>
@@ -90,9 +97,10 @@ internal sealed partial class DigestCache(IOptions<GatewayOptions> options, Time
     {
         lock (_lock)
         {
-            if (!_cache.TryGetValue(KeyOf(visit, TList.Kind), out Known<TList>? known))
-                Remember(KeyOf(visit, TList.Kind), known = new Known<TList>(), 0);
-            return known!;
+            var key = KeyOf(visit, TList.Kind);
+            if (!_cache.TryGetValue(key, out var known) && !_reading.TryGetValue(key, out known))
+                Remember(key, known = new Known<TList>(limits), 0);
+            return (Known<TList>)known!;
         }
     }
 
@@ -100,8 +108,11 @@ internal sealed partial class DigestCache(IOptions<GatewayOptions> options, Time
         where TList : class, IDigestList<TList>
     {
         await known.Turn.WaitAsync(cancellationToken);
+        var key = KeyOf(visit, TList.Kind);
         try
         {
+            lock (_lock)
+                _reading[key] = known;
             await known.CatchUpAsync(visit, cancellationToken);
             return known.Arrange();
         }
@@ -109,7 +120,9 @@ internal sealed partial class DigestCache(IOptions<GatewayOptions> options, Time
         {
             // Also what was read before a browser gave up: it goes on from there.
             if (known.TakeSize() is { } size)
-                Remember(KeyOf(visit, TList.Kind), known, size);
+                Remember(key, known, size);
+            lock (_lock)
+                _reading.Remove(key);
             known.Turn.Release();
         }
     }
@@ -145,7 +158,7 @@ internal sealed partial class DigestCache(IOptions<GatewayOptions> options, Time
         _cache.Set(key, known, new MemoryCacheEntryOptions { Size = size + EmptyListBytes, SlidingExpiration = Idle });
 
     [SuppressMessage("Design", "CA1001", Justification = "The semaphore holds no handle, and requests may still wait for it when the cache drops it.")]
-    private sealed class Known<TList>
+    private sealed class Known<TList>(GatewayLimits limits)
         where TList : class, IDigestList<TList>
     {
         private readonly Dictionary<CollectionId, CollectionDigests> _collections = [];
@@ -167,6 +180,8 @@ internal sealed partial class DigestCache(IOptions<GatewayOptions> options, Time
 
         private IEnumerable<ItemDigest> Digests => _collections.Values.SelectMany(collection => collection.Digests);
 
+        private long Size => _collections.Values.Sum(collection => collection.Size);
+
         /// <summary>The list, after it has caught up.</summary>
         public TList Arrange()
         {
@@ -176,7 +191,7 @@ internal sealed partial class DigestCache(IOptions<GatewayOptions> options, Time
         }
 
         /// <summary>Its size, if that has changed since it was last taken.</summary>
-        public long? TakeSize() => Interlocked.Exchange(ref _isChanged, false) ? Digests.Sum(digest => (long)digest.Size) : null;
+        public long? TakeSize() => Interlocked.Exchange(ref _isChanged, false) ? Size : null;
 
         public async Task CatchUpAsync(Visit visit, CancellationToken cancellationToken)
         {
@@ -190,15 +205,27 @@ internal sealed partial class DigestCache(IOptions<GatewayOptions> options, Time
                 (List, _isChanged) = (null, true);
             }
 
+            // A list that has shrunk reads the items that it had omitted.
+            var hasRoom = Size < limits.ListBytes / 2;
+            foreach (var partial in _collections.Where(pair => hasRoom && pair.Value.HasOmitted).ToList())
+                _collections.Remove(partial.Key);
             foreach (var (id, collection) in now)
             {
                 if (!_collections.TryGetValue(id, out var digests))
-                    _collections.Add(id, digests = new CollectionDigests(id, collection.CreatedSequence, TList.Digest));
+                    _collections.Add(id, digests = new CollectionDigests(id, collection.CreatedSequence, TList.Digest, Omit));
                 if (digests.IsAt(collection.Sequence))
                     continue;
                 (List, _isChanged) = (null, true);
-                await digests.SyncAsync(visit, collection.Origin is null ? info.Sequence : 0, cancellationToken);
+                await digests.SyncAsync(visit, collection.Origin is null ? info.Sequence : 0, limits.ListBytes - (Size - digests.Size), cancellationToken);
             }
+        }
+
+        private ItemDigest Omit(ItemInfo item)
+        {
+            if (TList.Omit(item) is { } omitted)
+                return omitted;
+            limits.Lists.Refusals.Add(Exceeded.Share);
+            throw new HttpRefusal(StatusCodes.Status429TooManyRequests, "The list is too long for this gateway's memory.") { Limit = limits.Lists.Name };
         }
 
         /// <summary>Mostly a later request has had its turn first. Otherwise the ledger went back in time: what was seen here holds the subscriber, as a phone's token does.</summary>

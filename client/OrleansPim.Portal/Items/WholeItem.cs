@@ -9,14 +9,16 @@ internal sealed record WholeItem(ItemInfo Info, byte[] Body)
 {
     /// <returns><see langword="null"/> if there is none.</returns>
     /// <exception cref="HttpRefusal">429 or 503: there is no memory for its body.</exception>
-    public static async Task<WholeItem?> FindAsync(Visit visit, CollectionId collection, ItemName name)
-    {
-        if (!collection.IsValid || !ItemName.IsValid(name.Value)
-            || await visit.SubscriberOf(collection).GetItemAsync(collection, name, visit.Cancellation) is not { } item)
-        {
-            return null;
-        }
+    public static async Task<WholeItem?> FindAsync(Visit visit, CollectionId collection, ItemName name) =>
+        await FindUnreadAsync(visit, collection, name) is { } item ? await ReadAsync(visit, collection, item) : null;
 
+    /// <summary>The item as the grain returns it, without a long body; <see langword="null"/> if there is none.</summary>
+    public static async Task<Item?> FindUnreadAsync(Visit visit, CollectionId collection, ItemName name) =>
+        collection.IsValid && ItemName.IsValid(name.Value) ? await visit.SubscriberOf(collection).GetItemAsync(collection, name, visit.Cancellation) : null;
+
+    /// <exception cref="HttpRefusal">429 or 503: there is no memory for its body.</exception>
+    public static async Task<WholeItem> ReadAsync(Visit visit, CollectionId collection, Item item)
+    {
         if (item.Body is null)
             RequestBudget.Of(visit.Http).ReserveItem(item.Info.Length);
         return new(item.Info, BodyReader.ToArray(await ItemBody.ReadAsync(visit.SubscriberOf(collection), item, visit.Cancellation)));

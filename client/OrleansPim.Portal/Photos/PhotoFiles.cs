@@ -7,6 +7,7 @@ using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 
@@ -76,6 +77,8 @@ internal sealed class PhotoFiles(ItemAnswer files)
 
     private static async Task AddAsync(Visit visit, ZipArchive archive, string path, Item photo)
     {
+        RequestBudget.Of(visit.Http).ReservePage([], withBodies: false, ContentReference.ChunkLength);
+
         // No name may lead out of the folder into which the archive is unpacked.
         var safe = string.Join('/', path.Replace('\\', '_').Split('/').Select(part => part.Trim('.').Length == 0 ? $"_{part}" : part));
         var entry = await archive.CreateEntry(safe, CompressionLevel.NoCompression).OpenAsync(visit.Cancellation);

@@ -29,7 +29,7 @@ internal sealed record TodayView(
 }
 
 /// <summary>The first page.</summary>
-internal sealed class TodayEndpoints(DigestCache digests) : IPortalArea
+internal sealed class TodayEndpoints(DigestCache digests, PageTurns turns) : IPortalArea
 {
     /// <summary>The form that dismisses the welcome, or shows it again.</summary>
     public const string WelcomeAddress = "/welcome";
@@ -67,19 +67,23 @@ internal sealed class TodayEndpoints(DigestCache digests) : IPortalArea
         var (calendars, contacts, photos) = (await readCalendars, await readContacts, await readPhotos);
         (CollectionKind Kind, object? List)[] lists = [(CalendarList.Kind, calendars), (ContactList.Kind, contacts), (PhotoList.Kind, photos)];
         (calendars, contacts, photos) = (calendars ?? CalendarList.Arrange([]), contacts ?? ContactList.Arrange([]), photos ?? PhotoList.Arrange([]));
-        var (today, zone) = (visit.Words.Today, visit.Words.Zone);
-        var reader = new AgendaReader(calendars, zone, _ => true);
-        var (lastEvent, lastBirthday) = (today.PlusDays(EventDays - 1), today.PlusDays(BirthdayDays - 1));
-        var events = AgendaReader.ByDay(reader.Between(today, lastEvent), today, lastEvent);
-        return visit.Show<TodayPage>(new TodayView(
-            new AgendaDays(today, [.. events.Take(MaximumEvents)], reader.Incomplete),
-            Math.Max(0, events.Count - MaximumEvents),
-            [.. calendars.OpenTasks(zone).Take(MaximumRows).Where(task => task.Due?.In(zone).Date < today.PlusDays(TaskDays))],
-            [.. AgendaReader.ByDay(AgendaReader.Birthdays(contacts, today, lastBirthday), today, lastBirthday).Take(MaximumRows)],
-            [.. photos.All.Where(photo => photo.IsPicture).Take(MaximumPhotos)],
-            await readInvitations)
+        var invitations = await readInvitations;
+        return await turns.RunAsync(visit, () =>
         {
-            Loading = [.. lists.Where(one => one.List is null).Select(one => one.Kind)],
+            var (today, zone) = (visit.Words.Today, visit.Words.Zone);
+            var reader = new AgendaReader(calendars, zone, _ => true);
+            var (lastEvent, lastBirthday) = (today.PlusDays(EventDays - 1), today.PlusDays(BirthdayDays - 1));
+            var events = new DayIndex(reader.Between(today, lastEvent));
+            return visit.Show<TodayPage>(new TodayView(
+                new AgendaDays(today, events.List(today, lastEvent, MaximumEvents), reader.Incomplete),
+                Math.Max(0, events.Count(today, lastEvent) - MaximumEvents),
+                [.. calendars.OpenTasks(zone).Take(MaximumRows).Where(task => task.Due?.In(zone).Date < today.PlusDays(TaskDays))],
+                new DayIndex(AgendaReader.Birthdays(contacts, today, lastBirthday)).List(today, lastBirthday, MaximumRows),
+                [.. photos.All.Where(photo => photo.IsPicture).Take(MaximumPhotos)],
+                invitations)
+            {
+                Loading = [.. lists.Where(one => one.List is null).Select(one => one.Kind)],
+            });
         });
     }
 }

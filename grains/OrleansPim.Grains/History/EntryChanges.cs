@@ -34,12 +34,22 @@ internal sealed class EntryChanges
     /// <summary>Restores are all written in the name of the administration, and say who ordered them.</summary>
     public DeviceId Author => new(_content.Result?.Restore?.By is { Length: > 0 } by ? by : Entry.Device);
 
+    /// <summary>How many items <see cref="List"/> compares because the entry created, replaced or deleted their whole collections.</summary>
+    /// <remarks>The other work of a list is bounded by the entry's length.</remarks>
+    public int BulkItems => _content.Mutations.All(mutation => mutation.ItemPut is not null || mutation.ItemDeleted is not null)
+        ? 0
+        : ItemsOnlyIn(Before, After) + ItemsOnlyIn(After, Before);
+
     /// <summary>Its changes, always in the same order: a collection comes before what is in it. The first entry, which makes the subscriber, has none.</summary>
     public IReadOnlyList<StoredChange> List()
     {
         List<StoredChange> changes = Entry.Sequence == 1 ? [] : Moves.Pair(Touched().SelectMany(Compare));
         return [.. changes.Select((change, index) => change with { Id = new ChangeId(Entry.Sequence, index), At = Entry.Time })];
     }
+
+    private static int ItemsOnlyIn(SubscriberState state, SubscriberState other) => state.Collections.Values
+        .Where(collection => collection.Stored.CreatedSequence != other.FindCollection(collection.Id)?.Stored.CreatedSequence)
+        .Sum(collection => collection.Items.Items.Count);
 
     private IEnumerable<CollectionId> Touched()
     {

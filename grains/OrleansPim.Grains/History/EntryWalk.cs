@@ -19,6 +19,13 @@ internal static class EntryWalk
         await RunAsync(ledger, start, last, follow, cancellationToken);
     }
 
+    /// <summary>Wraps a follower, so that it gets only the entries that a budget admits.</summary>
+    public static Action<EntryChanges> Within(ReplayBudget budget, Action<EntryChanges> follow) => entry =>
+    {
+        if (budget.TrySpend(entry))
+            follow(entry);
+    };
+
     /// <summary>Goes on from a state, up to an entry.</summary>
     /// <exception cref="InvalidException"><see cref="InvalidReason.HistoryLost"/>: entries are lost in every region.</exception>
     /// <exception cref="UnavailableException">Entries were given up meanwhile.</exception>

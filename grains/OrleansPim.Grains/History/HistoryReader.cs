@@ -58,9 +58,12 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
         var stretch = isNewest ? remembered! : new Stretch(last, []);
 
         // One more than is shown: the oldest may have begun before the window.
-        while (stretch.After > floor && last - stretch.After < MaximumEntries && stretch.Events.Count(IsWanted) <= request.Limit
-            && await TryLookBackAsync(ledger, stretch, Math.Max(floor, stretch.After - Math.Max(FirstWindow, 3 * (last - stretch.After))), search, cancellationToken) is { } longer)
+        var budget = new ReplayBudget(ReplayBudget.ForPage);
+        while (stretch.After > floor && last - stretch.After < MaximumEntries && stretch.Events.Count(IsWanted) <= request.Limit && !budget.IsExceeded)
         {
+            var after = Math.Max(floor, stretch.After - Math.Max(FirstWindow, 3 * (last - stretch.After)));
+            if (await TryLookBackAsync(ledger, stretch, after, search, budget, cancellationToken) is not { } longer)
+                break;
             stretch = longer;
         }
 
@@ -81,14 +84,21 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
     {
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Bounded, cancellationToken);
         var now = ledger.Committed;
-        var found = new List<StoredChange>();
+        var (found, budget, unread) = (new List<StoredChange>(), new ReplayBudget(ReplayBudget.ForPage), (ChangeId?)null);
         var after = Math.Max(Math.Max(Math.Max(request.Span.First, request.From.Sequence), 1) - 1, EntryWalk.StartOf(ledger));
         await EntryWalk.RunAsync(ledger, after, Math.Min(request.Span.Last, now.Sequence), Follow, cancellationToken);
-        return new DetailsPage([.. found.Take(DetailsPage.MaximumChanges).Select(change => change.ToDetail(now))], found.ElementAtOrDefault(DetailsPage.MaximumChanges)?.Id);
+        var next = found.ElementAtOrDefault(DetailsPage.MaximumChanges)?.Id ?? unread;
+        return new DetailsPage([.. found.Take(DetailsPage.MaximumChanges).Select(change => change.ToDetail(now))], next);
 
         void Follow(EntryChanges entry)
         {
-            if (found.Count <= DetailsPage.MaximumChanges && request.Span.Contains(entry.Entry.Sequence, entry.Author))
+            if (found.Count > DetailsPage.MaximumChanges || !request.Span.Contains(entry.Entry.Sequence, entry.Author))
+                return;
+            if (!budget.TrySpend(entry))
+            {
+                unread ??= new ChangeId(entry.Entry.Sequence, 0);
+            }
+            else
             {
                 found.AddRange(entry.List().Skip(entry.Entry.Sequence == request.From.Sequence ? request.From.Index : 0)
                     .Where(change => !request.OnlyRemovals || change.Removed is not null));
@@ -108,30 +118,45 @@ internal sealed class HistoryReader(SubscriberLedger subscriber, ContentChunks c
             return new Stretch(now.Sequence, []);
         }
 
-        var events = known.Events.ToList();
-        await EntryWalk.RunAsync(ledger, end, now.Sequence, entry => Add(entry, events), cancellationToken);
-        return known with { Events = events };
+        var (events, budget) = (known.Events.ToList(), new ReplayBudget(ReplayBudget.ForPage));
+        await EntryWalk.RunAsync(ledger, end, now.Sequence, EntryWalk.Within(budget, entry => Add(entry, events)), cancellationToken);
+        return budget.IsExceeded ? new Stretch(now.Sequence, []) : known with { Events = events };
     }
 
     /// <returns><see langword="null"/> if what lies before is lost: what was found is shown, and the next page says so.</returns>
-    private static async Task<Stretch?> TryLookBackAsync(Ledger<SubscriberState> ledger, Stretch stretch, long after, NameSearch? search, CancellationToken cancellationToken)
+    private static async Task<Stretch?> TryLookBackAsync(
+        Ledger<SubscriberState> ledger, Stretch stretch, long after, NameSearch? search, ReplayBudget budget, CancellationToken cancellationToken)
     {
-        var events = new List<StoredEvent>();
+        List<StoredEvent> events;
         try
         {
-            if (search is null)
-                await EntryWalk.RunAsync(ledger, after, stretch.After, entry => Add(entry, events), cancellationToken);
-            else
-                return new Stretch(after, [.. await search.RunAsync(ledger, after, stretch.After, cancellationToken), .. stretch.Events]);
+            // The replay runs forwards, but a page begins with the newest events. So a window that is too costly is replayed again from a later entry.
+            events = await ListAsync(budget);
+            if (budget.IsExceeded)
+            {
+                after = Math.Min(budget.FindStart(), stretch.After);
+                events = await ListAsync(new ReplayBudget(ReplayBudget.ForPage));
+            }
         }
         catch (InvalidException exception) when (exception.Reason == InvalidReason.HistoryLost && stretch.Events.Count > 0)
         {
             return null;
         }
 
+        if (search is not null)
+            return new Stretch(after, [.. events, .. stretch.Events]);
         foreach (var newer in stretch.Events)
             newer.AddTo(events);
         return new Stretch(after, events);
+
+        async Task<List<StoredEvent>> ListAsync(ReplayBudget limit)
+        {
+            if (search is not null)
+                return [.. await search.RunAsync(ledger, after, stretch.After, limit, cancellationToken)];
+            var found = new List<StoredEvent>();
+            await EntryWalk.RunAsync(ledger, after, stretch.After, EntryWalk.Within(limit, entry => Add(entry, found)), cancellationToken);
+            return found;
+        }
     }
 
     private static void Add(EntryChanges entry, List<StoredEvent> events)

@@ -20,11 +20,14 @@ internal sealed partial class NameSearch(string text, ContentChunks chunks)
     private readonly Dictionary<BlobHash, bool?> _contents = [];
 
     /// <summary>Goes through the entries above one, up to another.</summary>
-    /// <returns>An event for each change that was found, oldest first.</returns>
-    public async Task<IReadOnlyList<StoredEvent>> RunAsync(Ledger<SubscriberState> ledger, long after, long last, CancellationToken cancellationToken)
+    /// <returns>An event for each change that was found, oldest first; none if the budget is exceeded.</returns>
+    public async Task<IReadOnlyList<StoredEvent>> RunAsync(
+        Ledger<SubscriberState> ledger, long after, long last, ReplayBudget budget, CancellationToken cancellationToken)
     {
         var found = new List<StoredEvent>();
-        await EntryWalk.RunAsync(ledger, after, last, Follow, cancellationToken);
+        await EntryWalk.RunAsync(ledger, after, last, EntryWalk.Within(budget, Follow), cancellationToken);
+        if (budget.IsExceeded)
+            return [];
         foreach (var group in _contents.Where(content => content.Value is null).Select(content => content.Key).ToList().Chunk(InlineBodies.Concurrency))
             await Task.WhenAll(group.Select(hash => ReadAsync(hash, cancellationToken)));
         return [.. found.Where(one => Matches(one.Samples[0])).GroupBy(one => one.Span.Last).SelectMany(same => same.Take(MaximumPerEntry))];

@@ -12,6 +12,7 @@ namespace OrleansPim.Grains.History;
 /// </remarks>
 internal sealed class UndoTrace(UndoRequest request)
 {
+    private readonly ReplayBudget _budget = new(ReplayBudget.ForUndo);
     private readonly HashSet<ChangeId>? _only = request.Only?.ToHashSet();
     private readonly Dictionary<RestoreDifference, (StoredVersion? Before, StoredVersion? After, DateTimeOffset At)> _notes = [];
 
@@ -26,10 +27,20 @@ internal sealed class UndoTrace(UndoRequest request)
 
     private IEnumerable<KeyValuePair<RestoreDifference, StoredVersion>> Moved => _origins.Where(origin => origin.Key != origin.Value.Place);
 
+    /// <exception cref="InvalidException">The chosen entries exceed the <see cref="ReplayBudget"/>.</exception>
     public void Follow(EntryChanges entry)
     {
         if (entry.Entry.Time > request.Until || !request.Spans.Any(span => span.Contains(entry.Entry.Sequence, entry.Author)))
             return;
+        if (request.Deletions?.Any(deletion => IsDuring(deletion, entry)) == false)
+            return;
+        if (!_budget.TrySpend(entry))
+        {
+            throw new InvalidException(
+                InvalidReason.Limit,
+                $"These changes copy, move or delete collections with over {ReplayBudget.ForUndo} items in total. Undo fewer at once, or restore to a time.");
+        }
+
         foreach (var change in entry.List().Where(change => IsChosen(change) && (request.Deletions?.Any(one => IsPartOf(one, entry, change)) ?? true)))
         {
             var isMove = change.Kind == ChangeKind.Moved;
@@ -146,9 +157,12 @@ internal sealed class UndoTrace(UndoRequest request)
             version?.Item is not { } item ? [] : item.Uid.Length > 0 ? [ItemTag.Of(item), item.Uid] : [ItemTag.Of(item)];
     }
 
+    private static bool IsDuring(MassDeletion deletion, EntryChanges entry) =>
+        entry.Author == deletion.Device && entry.Entry.Sequence > deletion.Before && entry.Entry.Time <= deletion.At + MassDeletion.Window;
+
     private static bool IsPartOf(MassDeletion deletion, EntryChanges entry, StoredChange change)
     {
-        if (entry.Author != deletion.Device || entry.Entry.Sequence <= deletion.Before || entry.Entry.Time > deletion.At + MassDeletion.Window)
+        if (!IsDuring(deletion, entry))
             return false;
 
         // The folders below a folder count only when they were deleted with it.

@@ -43,6 +43,10 @@ public sealed class SizingTests
     }
 
     [Theory, InlineData("silo"), InlineData("gateway")]
+    public void Deployment_has_a_processor_count_that_does_not_depend_on_the_machine(string role) => Assert.Contains(
+        $"`DOTNET_PROCESSOR_COUNT={PodSettings.Of($"orleanspim-{role}")["DOTNET_PROCESSOR_COUNT"]}`", Repository.Read(Page), StringComparison.Ordinal);
+
+    [Theory, InlineData("silo"), InlineData("gateway")]
     public void Deployment_has_the_size_that_capacity_planning_gives(string role)
     {
         var deployment = Manifests.Named<V1Deployment>($"orleanspim-{role}").Spec;

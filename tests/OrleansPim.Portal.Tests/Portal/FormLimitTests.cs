@@ -68,6 +68,27 @@ public sealed class FormLimitTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Unfinished_forms_of_many_addresses_do_not_block_the_sign_in_of_another()
+    {
+        var phone = await _host.NewPhoneAsync();
+        using var others = Limits.AnonymousSmallBodies.Reserve(LimitHolder.Of(new ClientAddress(IPAddress.Any)), Limits.AnonymousSmallBodies.Total);
+        var strangers = Enumerable.Range(2, 200).Select(number => new SlowClient(_host) { Address = IPAddress.Parse($"127.0.0.{number}") }).ToList();
+        try
+        {
+            foreach (var stranger in strangers)
+                Assert.Equal(100, (await stranger.BeginAsync("POST /sign-in", Form, 8_000)).Status);
+            Assert.Equal(200 - 128, _host.Meters.Read("pim.limit.refusals", "limit=anonymous_forms", "exceeded=total"));
+
+            using var browser = new FormClient(_host.Address);
+            Assert.Equal(200, (await browser.SignInAsync(phone.Subscriber.Value, phone.Password!)).Status);
+        }
+        finally
+        {
+            strangers.ForEach(stranger => stranger.Dispose());
+        }
+    }
+
+    [Fact]
     public async Task Long_headers_of_a_short_form_count()
     {
         using var stranger = new SlowClient(_host, $"X-Padding: {new string('x', 30_000)}");

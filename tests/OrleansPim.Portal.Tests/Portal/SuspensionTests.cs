@@ -5,12 +5,13 @@ using OrleansPim.Gateway;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Subscribers.Traffic;
 using OrleansPim.TestKit.Phones;
+using OrleansPim.Tests.Browser;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Portal;
 
 /// <summary>Goal: a suspension reaches every gateway and every kind of client. Method: two gateways of one cluster, and a change of the stored list.</summary>
-public sealed class SuspensionTests
+public sealed class SuspensionTests(SharedChromium chromium) : IClassFixture<SharedChromium>
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -37,6 +38,20 @@ public sealed class SuspensionTests
         await Assert.ThrowsAnyAsync<PimException>(() => grain.ReloadAsync(Stop));
         await Assert.ThrowsAnyAsync<PimException>(() => ExchangeAsync(first));
         Assert.Equal(429, await PollAsync(ann));
+    }
+
+    [Fact, Trait("Category", "Integration")]
+    public async Task Page_of_a_suspended_device_is_accessible()
+    {
+        await using var host = new GatewayHost();
+        await host.InitializeAsync();
+        var ann = await host.NewPhoneAsync("ann");
+        var person = await host.SignInAsync(ann, chromium);
+        await host.Services.GetRequiredService<SuspensionStore>().AddAsync(ann.Subscriber, new DeviceId("phone"), "olga", Stop);
+        await ExchangeAsync(host);
+
+        Assert.Equal(429, (await person.Page.ReloadAsync())!.Status);
+        await person.InspectAsync("suspended");
     }
 
     private static Task ExchangeAsync(GatewayHost host) => host.Services.GetRequiredService<TrafficExchange>().RunAsync(Stop);

@@ -1,5 +1,6 @@
 using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Dav.Resources;
 
@@ -9,17 +10,21 @@ namespace OrleansPim.Gateway.Dav.Resources;
 /// <param name="withBodies">Whether inline bodies are wanted.</param>
 internal sealed class ItemListing(DavCall call, CollectionId collection, bool withBodies)
 {
+    /// <summary>The memory of a name that is remembered, in bytes.</summary>
+    private const int ListedNameBytes = 128;
+
     private readonly HashSet<ItemName> _listed = [];
     private List<ItemName> _arrivals = [];
     private bool _isPaged;
     private long _seen;
 
     /// <summary>The first page, to be had before an answer is begun.</summary>
-    /// <exception cref="HttpRefusal">404: there is no such collection.</exception>
+    /// <exception cref="HttpRefusal">404: there is no such collection. 429 or 503: there is no memory for the page.</exception>
     public async Task<ItemPage> FirstAsync()
     {
         var page = await ReadAsync(after: null) ?? throw HttpRefusal.NotFound();
         _seen = page.Collection.Sequence;
+        RequestBudget.Of(call.Http).ReservePage(page.Items, withBodies, page.After is null ? 0 : (long)ListedNameBytes * page.Collection.ItemCount);
         return page;
     }
 
@@ -39,6 +44,7 @@ internal sealed class ItemListing(DavCall call, CollectionId collection, bool wi
 
         // Another activation may have answered, which was behind.
         _seen = Math.Min(_seen, next?.Collection.Sequence ?? _seen);
+        RequestBudget.Of(call.Http).ReservePage(next?.Items ?? [], withBodies, (long)ListedNameBytes * _listed.Count);
         return next;
     }
 

@@ -2,6 +2,7 @@ using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc4918WebDav;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Gateway.Requests.Xml;
 
 namespace OrleansPim.Gateway.Dav.Rfc3253Reports;
@@ -75,6 +76,8 @@ internal sealed class MultigetAnswer(
         var items = names.Count == 0 ? [] : await call.Subscriber.GetItemsAsync(collection, names, call.Cancellation);
         if (names.Count > 0 && items.Count == 0)
             throw new UnavailableException("The grain returned none of the requested items.");
+        var longBytes = data is null ? 0 : items.Sum(item => item is { Body: null } ? item.Info.Length : 0);
+        RequestBudget.Of(call.Http).ReservePage(items, withBodies: data is not null, Math.Min(longBytes, MaximumEarlyBytes));
 
         // Begun once the first items are here, so that trouble can still be answered as such.
         if (_output is null)

@@ -3,6 +3,7 @@ using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc3253Reports;
 using OrleansPim.Gateway.Dav.Rfc6352CardDav;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 
@@ -27,11 +28,15 @@ internal class GetMethod(ItemAnswer items) : IDavMethod
             await WelcomeAsync(call);
             return;
         }
-        if (FormFor(call) is { } form && await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation) is var body
-            && form.Apply(body) is { } wanted && !wanted.Equals(body))
+        if (FormFor(call) is { } form)
         {
-            await ItemAnswer.WriteFormAsync(call.Http, item.Info, wanted);
-            return;
+            RequestBudget.Of(call.Http).ReservePage([item], withBodies: true);
+            var body = await ItemBody.ReadAsync(call.Subscriber, item, call.Cancellation);
+            if (form.Apply(body) is { } wanted && !wanted.Equals(body))
+            {
+                await ItemAnswer.WriteFormAsync(call.Http, item.Info, wanted);
+                return;
+            }
         }
 
         await items.WriteAsync(call.Http, call.Subscriber, item);

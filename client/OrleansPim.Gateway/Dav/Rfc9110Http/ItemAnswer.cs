@@ -1,5 +1,6 @@
 using OrleansPim.Gateway.Photos;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Dav.Rfc9110Http;
 
@@ -47,6 +48,8 @@ internal sealed class ItemAnswer(ThumbnailAnswer thumbnails)
     private static async Task WriteBodyAsync(HttpContext http, SubscriberClient subscriber, Item item)
     {
         var response = http.Response;
+        if (!HttpMethods.IsHead(http.Request.Method))
+            RequestBudget.Of(http).ReserveResponse(ItemBody.BytesToCopy(item.Info));
 
         // A range is of GET only (RFC 9110 section 14.2).
         switch (HttpMethods.IsHead(http.Request.Method) ? null : ByteRange.Parse(http.Request, item.Info))

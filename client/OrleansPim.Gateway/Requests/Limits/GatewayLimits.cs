@@ -38,6 +38,9 @@ internal sealed class GatewayLimits
         LargeBodies = new("large_bodies", heap / 4, heap / 16);
         AnonymousSmallBodies = new("anonymous_small_bodies", heap / 32, heap / 128);
         AnonymousLargeBodies = new("anonymous_large_bodies", heap / 32, heap / 128);
+        Responses = new("responses", heap / 8, heap / 32);
+        Pages = new("pages", total: 1_024, share: 32);
+        ListBytes = Math.Max(heap / 8, CacheBudget.Of(options.Value, heap).Digests);
         Imports = new("imports", total: 16, share: 2);
         TemporaryFiles = new("temporary_files", total: 6 * GiB, share: 2 * GiB);
         Thumbnails = new("thumbnails", total: 1_024, share: 128);
@@ -45,6 +48,7 @@ internal sealed class GatewayLimits
 
         // A connection with an unfinished request head of the greatest length takes about 100 KiB.
         Connections = new((int)Math.Clamp(heap / (512 * 1024), FewestAnonymousConnections, MostAnonymousConnections), signedIn);
+        OverflowForms = new((int)Math.Min(heap / 32 / SmallBytes, MostAnonymousConnections), signedIn);
         meters.Create(RequestInstruments.MeterName).CreateObservableCounter(
             "pim.limit.refusals", ReadRefusals, description: "Refusals by a limit on the gateway's resources.");
     }
@@ -61,6 +65,15 @@ internal sealed class GatewayLimits
     /// <summary>Bytes of memory for other forms without a session.</summary>
     public SharedLimit AnonymousLargeBodies { get; }
 
+    /// <summary>The small forms of addresses that found <see cref="AnonymousSmallBodies"/> full. The oldest are aborted to make room.</summary>
+    public ConnectionTable OverflowForms { get; }
+
+    /// <summary>Bytes of memory for responses that need more than <see cref="SmallBytes"/>: listings, reports, downloads and exports.</summary>
+    public SharedLimit Responses { get; }
+
+    /// <summary>The portal pages that wait for their turn to expand or search a calendar.</summary>
+    public SharedLimit Pages { get; }
+
     /// <summary>The imports and previews that have a temporary file. Each also holds its archive's directory in memory.</summary>
     public SharedLimit Imports { get; }
 
@@ -76,6 +89,15 @@ internal sealed class GatewayLimits
     /// <summary>The rate limit of <see cref="DeviceTraffic"/>.</summary>
     public RefusalCounter DeviceRequests { get; } = new("device_requests");
 
+    /// <summary>The memory at which a subscriber's list of contacts, events or photos in the portal stops growing, in bytes.</summary>
+    public long ListBytes { get; }
+
+    /// <summary>The refusals of lists beyond <see cref="ListBytes"/>.</summary>
+    public RefusalCounter Lists { get; } = new("lists");
+
+    /// <summary>The limit on open event streams.</summary>
+    public RefusalCounter EventStreams { get; } = new("event_streams");
+
     /// <summary>The suspensions of <see cref="DeviceTraffic"/>.</summary>
     public RefusalCounter Suspensions { get; } = new(SuspensionName);
 
@@ -83,9 +105,10 @@ internal sealed class GatewayLimits
         refusals.Read("exceeded").Select(series => new Measurement<long>(series.Value, new("limit", name), series.Tags[0]));
 
     private IEnumerable<Measurement<long>> ReadRefusals() =>
-        new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Imports, TemporaryFiles, Thumbnails }
+        new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Responses, Pages, Imports, TemporaryFiles, Thumbnails }
             .SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions))
-            .Concat(new[] { DeviceRequests, Suspensions }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
+            .Concat(Read("anonymous_forms", OverflowForms.Evictions))
+            .Concat(new[] { DeviceRequests, EventStreams, Lists, Suspensions }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
 }
 
 /// <summary>The name and the refusals of a limit that is not a <see cref="SharedLimit"/>.</summary>

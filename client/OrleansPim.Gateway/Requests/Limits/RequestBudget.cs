@@ -5,7 +5,7 @@ namespace OrleansPim.Gateway.Requests.Limits;
 
 /// <summary>The memory that one request has reserved. It is released when the request ends.</summary>
 /// <remarks>Not thread-safe. Until <see cref="SignIn"/>, the request counts as anonymous and uses the share of its IP address.</remarks>
-internal sealed class RequestBudget
+internal sealed class RequestBudget : IDisposable
 {
     /// <summary>A body counts twice: as it arrived, and in its parsed form.</summary>
     public const int BodyCopies = 2;
@@ -13,12 +13,18 @@ internal sealed class RequestBudget
     /// <summary>The smallest reservation, in bytes. It stands for the request itself, so that tiny bodies are limited in number.</summary>
     private const int SmallestReservation = 4 * 1024;
 
+    /// <summary>What an item of a listing costs beside its body, in bytes.</summary>
+    private const int ListedItemBytes = 512;
+
     private readonly HttpContext _http;
     private readonly GatewayLimits _limits;
     private SubscriberId? _subscriber;
     private SharedLimit.Reservation? _memory;
     private long _bytes;
     private long _longestItem;
+    private SharedLimit.Reservation? _response;
+    private bool _hasPage;
+    private OverflowForm? _overflow;
 
     private RequestBudget(HttpContext http, GatewayLimits limits, RouteLimits route) => (_http, _limits, Route) = (http, limits, route);
 
@@ -28,22 +34,24 @@ internal sealed class RequestBudget
     private LimitHolder Holder =>
         _subscriber is { } subscriber ? LimitHolder.Of(subscriber) : LimitHolder.Of(new ClientAddress(_http.Connection.RemoteIpAddress));
 
+    private SharedLimit.Reservation Response => _response ??= _limits.Responses.Reserve(Holder, 0);
+
     /// <exception cref="InvalidOperationException">The route is not in a group of <see cref="RouteLimitExtensions.MapLimitedGroup"/>.</exception>
     public static RequestBudget Of(HttpContext http) => http.Features.GetRequiredFeature<RequestBudget>();
 
     /// <summary>Answers a request with a budget attached.</summary>
     public static async Task ServeAsync(HttpContext http, GatewayLimits limits, RouteLimits route, RequestDelegate answer)
     {
-        var budget = new RequestBudget(http, limits, route);
+        using var budget = new RequestBudget(http, limits, route);
         http.Features.Set(budget);
-        try
-        {
-            await answer(http);
-        }
-        finally
-        {
-            budget._memory?.Dispose();
-        }
+        await answer(http);
+    }
+
+    public void Dispose()
+    {
+        _memory?.Dispose();
+        _response?.Dispose();
+        _overflow?.Dispose();
     }
 
     /// <summary>Charges further reservations, and the connection, to a subscriber whose credential has been verified.</summary>
@@ -86,6 +94,48 @@ internal sealed class RequestBudget
         _longestItem = length;
     }
 
+    /// <summary>Admits a small anonymous form whose address holds no memory, although other addresses have used up the total.</summary>
+    /// <remarks>Such forms displace each other, the oldest first. So unfinished forms cannot lock out a browser, which sends its form at once.</remarks>
+    public bool TryOverflow(long bytes)
+    {
+        if (Plan(bytes).Limit != _limits.AnonymousSmallBodies || _limits.AnonymousSmallBodies.IsUsedBy(Holder))
+            return false;
+        _overflow = new OverflowForm(_http, _limits.OverflowForms);
+        return true;
+    }
+
+    /// <summary>Raises the memory for the response to an amount. A small response needs no reservation.</summary>
+    /// <inheritdoc cref="Reserve"/>
+    public void ReserveResponse(long bytes)
+    {
+        if (bytes > GatewayLimits.SmallBytes)
+            Response.GrowTo(bytes);
+    }
+
+    /// <summary>Reserves memory for a page of items that the grain has returned, before its long bodies are read and the client is waited for.</summary>
+    /// <remarks>Only the first page can be refused: some clients never ask again for the items that are missing from an interrupted report.</remarks>
+    /// <param name="items">The page.</param>
+    /// <param name="withBodies">Whether long bodies are read, one after another.</param>
+    /// <param name="more">Further bytes that the response holds.</param>
+    /// <inheritdoc cref="Reserve"/>
+    public void ReservePage(IEnumerable<Item?> items, bool withBodies, long more = 0)
+    {
+        var (bytes, longest) = (more, 0L);
+        foreach (var item in items)
+        {
+            bytes += ListedItemBytes + (item?.Body?.Length ?? 0);
+            if (withBodies && item is { Body: null })
+                longest = Math.Max(longest, item.Info.Length);
+        }
+
+        bytes += BodyCopies * longest;
+        if (!_hasPage && !_http.Response.HasStarted)
+            ReserveResponse(bytes);
+        else if (bytes > GatewayLimits.SmallBytes)
+            Response.ForceTo(bytes);
+        _hasPage = true;
+    }
+
     private (SharedLimit Limit, long Amount) Plan(long bytes)
     {
         var amount = Math.Max(_bytes + bytes, SmallestReservation);
@@ -106,5 +156,32 @@ internal sealed class RequestBudget
     {
         _memory?.Dispose();
         _memory = reservation;
+    }
+
+    /// <summary>A place among the overflow forms. The server reuses a context, so an eviction must not abort it after the request has ended.</summary>
+    private sealed class OverflowForm : IDisposable
+    {
+        private readonly Lock _lock = new();
+        private readonly ConnectionTable.Entry _entry;
+        private HttpContext? _running;
+
+        public OverflowForm(HttpContext http, ConnectionTable table)
+        {
+            _running = http;
+            _entry = table.Add(new ClientAddress(http.Connection.RemoteIpAddress), Abort);
+        }
+
+        public void Dispose()
+        {
+            lock (_lock)
+                _running = null;
+            _entry.Dispose();
+        }
+
+        private void Abort()
+        {
+            lock (_lock)
+                _running?.Abort();
+        }
     }
 }

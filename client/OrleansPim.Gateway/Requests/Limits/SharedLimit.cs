@@ -44,7 +44,14 @@ internal sealed class SharedLimit(string name, long total, long share)
         return reservation.TryGrowTo(amount) ? reservation : null;
     }
 
-    private Exceeded? Grow(LimitHolder holder, ref long present, long wanted)
+    /// <summary>Whether a holder has a reservation.</summary>
+    public bool IsUsedBy(LimitHolder holder)
+    {
+        lock (_lock)
+            return _held.ContainsKey(holder);
+    }
+
+    private Exceeded? Grow(LimitHolder holder, ref long present, long wanted, bool isForced = false)
     {
         lock (_lock)
         {
@@ -52,9 +59,9 @@ internal sealed class SharedLimit(string name, long total, long share)
             if (more <= 0)
                 return null;
             var held = _held.GetValueOrDefault(holder);
-            if (held > present && held + more > Math.Ceiling((double)share * (total - (_used - held)) / total))
+            if (!isForced && held > present && held + more > Math.Ceiling((double)share * (total - (_used - held)) / total))
                 return Exceeded.Share;
-            if (_used > present && _used + more > total)
+            if (!isForced && _used > present && _used + more > total)
                 return Exceeded.Total;
             (_held[holder], _used, present) = (held + more, _used + more, wanted);
             return null;
@@ -99,6 +106,9 @@ internal sealed class SharedLimit(string name, long total, long share)
 
         /// <summary>Like <see cref="GrowTo"/>, but a failure does not count as a refusal.</summary>
         public bool TryGrowTo(long amount) => limit.Grow(holder, ref _amount, amount) is null;
+
+        /// <summary>Raises the reservation regardless of the limit, for work that cannot stop halfway. Later reservations find less room.</summary>
+        public void ForceTo(long amount) => limit.Grow(holder, ref _amount, amount, isForced: true);
 
         public void Dispose() => limit.Release(holder, ref _amount);
     }

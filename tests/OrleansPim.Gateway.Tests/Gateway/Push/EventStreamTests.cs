@@ -78,6 +78,7 @@ public sealed class EventStreamTests(PushHost host) : IDisposable
         var refused = await SendAsync(phone);
 
         Assert.Equal((HttpStatusCode.TooManyRequests, TimeSpan.FromMinutes(1)), (refused.StatusCode, refused.Headers.RetryAfter?.Delta));
+        Assert.Equal(["event_streams"], refused.Headers.GetValues("Pim-Limit"));
         await OpenAsync(await host.Gateway.NewPhoneAsync());
         _responses[0].Dispose();
         await Eventually.HoldsAsync("a stream is accepted again", async () => (await SendAsync(phone)).IsSuccessStatusCode);

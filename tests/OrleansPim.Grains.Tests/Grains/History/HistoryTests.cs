@@ -55,6 +55,33 @@ public sealed class HistoryTests
     });
 
     [Fact]
+    public Task Copies_of_whole_collections_end_a_page_early_and_an_undo_of_too_many_is_refused() => RunAsync(async () =>
+    {
+        const int Items = 2_000, Copies = 102;
+        var spans = new List<ChangeSpan>();
+        for (var batch = 0; batch < Items; batch += 100)
+            await ChangeAsync(Phone, [.. Enumerable.Range(batch, 100).Select(number => Card($"{number}"))]);
+        var transfer = new TransferCollection { Collection = CollectionId.Contacts, Destination = Work, Copy = true, Overwrite = true };
+        for (var copy = 0; copy < Copies; copy++)
+        {
+            await ChangeAsync(Phone, Card("0", $"version {copy}"));
+            spans.Add(await ChangeAsync(Laptop, transfer));
+        }
+
+        List<HistoryPage> pages = [];
+        while (pages is not [.., { Earlier: null }])
+            pages.Add(await ReadAsync(new HistoryRequest { Author = Laptop, Limit = 100, Before = pages.LastOrDefault()?.Earlier }));
+
+        Assert.Equal(ReplayBudget.ForPage / (2 * Items), pages[0].Events.Count);
+        Assert.Equal(Enumerable.Reverse(spans), pages.SelectMany(page => page.Events).Select(one => one.Span));
+        Assert.NotNull((await ReadAsync(new HistoryRequest { Text = "nothing" })).Earlier);
+        var all = spans[1] with { Last = spans[^1].Last };
+        Assert.Equal(spans[26].First, (await _reader.ReadAsync(new DetailsRequest(all, default, false), CancellationToken.None)).Next?.Sequence);
+        await Assert.ThrowsAsync<InvalidException>(() => _undoing.PreviewAsync(Undo(all), CancellationToken.None));
+        Assert.Single((await _undoing.PreviewAsync(Undo(spans[^1]), CancellationToken.None)).Counts);
+    });
+
+    [Fact]
     public Task Two_edits_of_one_contact_stay_apart_and_the_same_body_again_is_none() => RunAsync(async () =>
     {
         foreach (var name in (string[])["Ann", "Anna", "Anna", "Anne"])
