@@ -97,7 +97,10 @@ internal static class ChangeDecider
         // A put adds at most its entry, so far from the limit it need not be applied twice.
         if (change is DeleteItem or DeleteCollection || (change is PutItem && state.StoredLength + Entry.MaximumContentLength <= maximum))
             return false;
-        return After(state, step, stamp).StoredLength > Math.Max(maximum, state.StoredLength);
+
+        // Above a third more than the limit the bodies may not load, so even a put that adds nothing could not be read back.
+        var present = change is PutItem ? Math.Min(state.StoredLength, maximum + (maximum / 3)) : state.StoredLength;
+        return After(state, step, stamp).StoredLength > Math.Max(maximum, present);
     }
 
     private static Step Decide(SubscriberState state, Change change)

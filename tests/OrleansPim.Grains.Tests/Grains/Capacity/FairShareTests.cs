@@ -158,6 +158,22 @@ public sealed class FairShareTests
         Assert.True(large[3].Admitted.Task.IsCompleted);
     }
 
+    [Fact]
+    public Task Load_that_waits_for_memory_holds_one_unit_of_the_queue() => GrainScheduler.RunAsync(async () =>
+    {
+        var capacity = new SiloWorld(_cluster, Budget, openCapacity: 16).Capacity;
+        var other = new MemoryBudget.Account(_ => { });
+        capacity.Memory.Charge(other, Budget / 2);
+        using var admission = new Admission(capacity, new MemoryBudget.Account(_ => { }), OpenPriority.Read);
+
+        var waiting = admission.BeforeLoadAsync(Budget);
+        Assert.Equal(1, capacity.Queue.Running);
+        capacity.Memory.EndEviction(other, 0);
+
+        await waiting;
+        Assert.Equal(4, capacity.Queue.Running);
+    });
+
     [Theory, InlineData(384, 2, 128), InlineData(384, 32, 768), InlineData(32, 32, 64), InlineData(1, 32, 16)]
     public void Default_open_capacity_follows_the_processors_only_as_far_as_the_budget_carries(long mebibytes, int processors, int units) =>
         Assert.Equal(units, SiloCapacity.DefaultOpenCapacity(mebibytes << 20, processors));

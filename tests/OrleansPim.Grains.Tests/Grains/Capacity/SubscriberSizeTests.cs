@@ -43,6 +43,15 @@ public sealed class SubscriberSizeTests
     });
 
     [Fact]
+    public Task Overwrite_that_could_not_be_read_back_is_refused_although_the_index_loads() => GrainScheduler.RunAsync(async () =>
+    {
+        await new SiloWorld(_cluster).FillAsync(contacts: 1_500);
+        await Assert.ThrowsAsync<UnavailableException>(CountColdAsync);
+
+        Assert.Equal(LimitKind.Memory, (await _silo.ChangeAsync(_silo.Activate(), SiloWorld.NewContact(1))).Refusal?.Limit?.Kind);
+    });
+
+    [Fact]
     public Task Copy_of_a_collection_counts_with_all_its_items() => GrainScheduler.RunAsync(async () =>
     {
         await _silo.FillAsync(contacts: 300);
