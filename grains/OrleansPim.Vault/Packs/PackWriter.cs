@@ -110,6 +110,9 @@ internal sealed class PackWriter(IVaultStore store, Guid deployment, Pack? previ
         var earliest = previous?.Name.Time.AddMilliseconds(1) ?? DateTimeOffset.MinValue;
         var time = now > earliest ? now : earliest;
 
+        // The pack's name must equal the one that a listing gives, which has whole milliseconds.
+        time = time.AddTicks(-(time.Ticks % TimeSpan.TicksPerMillisecond));
+
         // What lies there under this name may have rotted, and this be written in its place.
         for (var attempt = 1; ; attempt++, time = time.AddMilliseconds(1))
         {
