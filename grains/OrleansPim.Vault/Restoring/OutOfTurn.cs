@@ -91,7 +91,11 @@ internal sealed class OutOfTurn(RestorePhase phase, VaultReader vault, Deploymen
 
     private async Task ServeAsync(string id, CancellationToken cancellationToken)
     {
-        if (await vault.FindAsync(new LedgerId(id), DeploymentWriteBack.DepthOf(phase), cancellationToken) is { } backup)
-            _begun[id] = await writeBack.RunAsync(phase, new BackupRange(IdRange.Of(id), [backup]), expected: [], cancellationToken);
+        // A subscriber for whom the regions failed is tried again in its turn.
+        if (await vault.FindAsync(new LedgerId(id), DeploymentWriteBack.DepthOf(phase), cancellationToken) is { } backup
+            && await writeBack.RunAsync(phase, new BackupRange(IdRange.Of(id), [backup]), expected: [], cancellationToken) is { Pending: 0 } result)
+        {
+            _begun[id] = result;
+        }
     }
 }

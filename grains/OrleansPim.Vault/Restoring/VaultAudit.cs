@@ -59,7 +59,8 @@ internal sealed record VaultAudit(DateTimeOffset? AsOf, IReadOnlyList<string> Ga
         if (state.VaultEnds is var (earliest, latest) && earliest < latest)
         {
             gaps.Add(FormattableString.Invariant($"The first phase used a vault that ends at {latest:u}, and a copy that ends at {earliest:u}. ")
-                + "Subscribers and changes from between these times may be missing. Run pim vault repair --all with the newer vault, which names them.");
+                + "Subscribers and changes from between these times may be missing. Keep the newer vault: pim vault repair --all names the missing subscribers "
+                + "from it, and after the next backup into it, pim vault status lists those that lack changes as forked.");
         }
 
         return this with { Gaps = gaps };

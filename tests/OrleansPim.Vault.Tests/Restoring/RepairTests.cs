@@ -9,6 +9,7 @@ using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.TestKit;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Restoring;
 using OrleansPim.Vault.Sorted;
 using OrleansPim.Vault.Storage;
@@ -284,6 +285,33 @@ public sealed class RepairTests : IDisposable
         await _aged.AssertRestoredAsync(regions);
     });
 
+    /// <summary>The pass reaches Ann only after the attempt out of turn has failed.</summary>
+    [Fact]
+    public Task Photos_whose_copy_failed_out_of_turn_are_copied_in_turn() => GrainScheduler.RunAsync(async () =>
+    {
+        await _aged.LiveAsync();
+        var regions = await RunFirstPhaseAsync();
+        var (settings, stores) = (regions.NewSilo().World.Ledger.Settings, regions.Cluster.Faults.ToList());
+        await using var reader = await VaultReader.OpenAsync(_aged.Vault.Store, regions.Scratch, IdRange.All, Stop);
+        var copied = 0;
+        var listener = new RestoreListener(regions.Lacks.Add) { Repaired = result => copied += result.Chunks };
+        var writeBack = new DeploymentWriteBack(settings, reader, RestoredRegions.Attempt, listener);
+        var outOfTurn = new OutOfTurn(RestorePhase.Photos, reader, writeBack, new SharedProgress(regions.Board, IdRange.All, settings), settings.Time);
+        regions.Board.WaitingForPhotos = [Ann.Value];
+        stores.ForEach(store => store.FailsRead = key => key.Value == $"{LedgerKeys.HeadPrefix}{Ann.Value}");
+        using var done = new CancellationTokenSource();
+        var serving = outOfTurn.RunAsync(IdRange.All, done, Stop);
+        await done.CancelAsync();
+        await regions.Cluster.DriveAsync(serving);
+        Assert.Throws<QuorumUnavailableException>(writeBack.ThrowIfAnyFailed);
+        stores.ForEach(store => store.FailsRead = null);
+
+        var step = new BackupRange(IdRange.Of(Ann.Value), [(await reader.FindAsync(Ann, ReadDepth.Recent, Stop))!]);
+        await regions.Cluster.DriveAsync(outOfTurn.RunInTurnAsync(step, [Ann.Value], Stop));
+
+        Assert.Equal(1, copied);
+    });
+
     [Fact]
     public Task A_first_phase_that_resumes_from_an_older_copy_of_the_vault_says_so() => GrainScheduler.RunAsync(async () =>
     {
@@ -303,7 +331,22 @@ public sealed class RepairTests : IDisposable
         regions.Source = _newVault.Store;
         await regions.RunAsync(IdRange.Shard(1, 2));
 
-        Assert.StartsWith("The first phase used a vault that ends at ", Assert.Single(regions.Audit!.Gaps), StringComparison.Ordinal);
+        var gap = Assert.Single(regions.Audit!.Gaps);
+        Assert.StartsWith("The first phase used a vault that ends at ", gap, StringComparison.Ordinal);
+
+        // The advice must hold once the restore has ended: a repair then names no changes, but a backup into the newer vault does.
+        var silo = new VaultedSubscriber(regions.Cluster, _aged.Vault.Store);
+        await using var reader = await VaultReader.OpenAsync(_aged.Vault.Store, regions.Scratch, IdRange.All, Stop);
+        var settings = silo.World.Ledger.Settings;
+        var writeBack = new DeploymentWriteBack(settings, reader, RestoredRegions.Attempt, new RestoreListener(regions.Lacks.Add)) { IsOnlyRepair = true };
+        await regions.Cluster.DriveAsync(new ShardRestore(reader, writeBack, new MemoryRestoreBoard(), IdRange.All, settings).RepairAsync(Stop));
+        Assert.Empty(regions.Lacks);
+        var kept = new KeptVault(silo, _aged.Vault);
+        await kept.RunAsync();
+        var behind = AgedVault.Ids.Where(id => IdRange.Shard(1, 2).Contains(IdRange.PositionOf(id))).ToList();
+        Assert.NotEmpty(behind);
+        Assert.Equal(behind, await kept.AskAsync(writer => Task.FromResult(writer.Forked)));
+        Assert.Contains("pim vault status", gap, StringComparison.Ordinal);
     });
 
     /// <summary>Version 0.4.0 recorded a range as done although it had left photos out.</summary>
