@@ -31,6 +31,9 @@ internal sealed record RunManifest(
 
     public const int CurrentFormat = 1;
 
+    /// <summary>The format if <see cref="Replaced"/> is left out. Version 0.4.0 ignores it, and would otherwise report those packs as missing.</summary>
+    public const int ShortenedFormat = 2;
+
     private const int MaximumLength = 16 * 1024 * 1024;
 
     /// <summary>The name of the day's newest usable pack; <see langword="null"/> if it has none.</summary>
@@ -50,7 +53,8 @@ internal sealed record RunManifest(
         try
         {
             return await store.ReadAsync(file.Name, 0, (int)Math.Min(file.Length, MaximumLength), cancellationToken) is { } bytes
-                && seals.HasSealed(file.Name, bytes) && VaultJson.TryRead<RunManifest>(bytes) is { Format: CurrentFormat } manifest ? manifest : null;
+                && seals.HasSealed(file.Name, bytes)
+                && VaultJson.TryRead<RunManifest>(bytes) is { Format: CurrentFormat or ShortenedFormat } manifest ? manifest : null;
         }
         catch (InvalidDataException)
         {

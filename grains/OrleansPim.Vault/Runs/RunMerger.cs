@@ -74,9 +74,11 @@ internal sealed class RunMerger(IVaultStore store, ScratchSpace scratch, TimePro
         await new PackScan(new PackReader(store), seals, deployment, findings).RunAsync(packs, packs, TakeAsync, cancellationToken);
 
         var stem = $"{day.Key}-{PackName.TextOf(time.GetUtcNow())}";
+        var isShortened = findings.Replaced.Unread.Count > 0;
         var manifest = new RunManifest(
-            RunManifest.CurrentFormat, await WriteAsync(pieces, ".pieces"), hasMilestones ? await WriteAsync(milestones, ".milestones") : [],
-            [.. findings.Unusable], [.. findings.Named], findings.Replaced.Unread.Count > 0 ? [] : [.. findings.Replaced.Names])
+            isShortened ? RunManifest.ShortenedFormat : RunManifest.CurrentFormat,
+            await WriteAsync(pieces, ".pieces"), hasMilestones ? await WriteAsync(milestones, ".milestones") : [],
+            [.. findings.Unusable], [.. findings.Named], isShortened ? [] : [.. findings.Replaced.Names])
         {
             Newest = findings.Newest?.ToString(),
             Replacing = findings.Replaced.Sources.Count > 0 ? [.. findings.Replaced.Sources] : null,

@@ -1,4 +1,5 @@
 using OrleansPim.TestKit;
+using OrleansPim.Vault.Files;
 using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Packs;
 using OrleansPim.Vault.Reading;
@@ -53,6 +54,19 @@ public sealed class LargePruningTests : IDisposable
 
         Assert.Equal(1, (await _aged.PruneAsync()).Packs);
         Assert.False(File.Exists(_aged.Vault.PathOf(replaced)));
+    });
+
+    /// <summary>Version 0.4.0 uses every manifest of format 1. Without the names, it would report the deleted packs as missing.</summary>
+    [Fact]
+    public Task Older_versions_ignore_only_the_run_that_lacks_the_names() => GrainScheduler.RunAsync(async () =>
+    {
+        await ReplaceAsync();
+        await _aged.MergeAsync();
+
+        var manifests = _aged.FilesIn(RunManifest.Folder).Select(path => VaultJson.TryRead<RunManifest>(File.ReadAllBytes(path))!).ToList();
+
+        Assert.Single(manifests, manifest => manifest.Replacing is not null);
+        Assert.All(manifests, manifest => Assert.Equal(manifest.Replacing is null, manifest.Format == 1));
     });
 
     // The last of 21 footers names the vault's first pack.
