@@ -336,6 +336,11 @@ def is_copy(path, footer, twins):
     return len(twins) > 1 and "body" in footer and not is_true(path) and any(map(is_true, twins))
 
 
+def has_its_hash(path):
+    with open(path, "rb") as file:
+        return path.endswith(f"-{hashlib.sha256(file.read()).hexdigest()}.pack")
+
+
 def pieces_of(folder):
     """All that the ends of the packs name, oldest first. The other folders with subscribers' data (runs, bases) are caches of the packs."""
     files = list_files(folder)
@@ -355,7 +360,8 @@ def pieces_of(folder):
             checked = data.replace(footer["check"].encode(), b"0" * 64, 1)
             if hashlib.sha256(checked).hexdigest() != footer["check"]:
                 raise ValueError("its end is damaged")
-            counts = inventory.get(f"packs/{name}") in ("", footer["check"]) or is_sealed(f"packs/{name}", checked, seals)
+            listed = inventory.get(f"packs/{name}")
+            counts = listed == footer["check"] or is_sealed(f"packs/{name}", checked, seals) or (listed == "" and has_its_hash(path))
             if seals and (not counts or is_copy(path, footer, by_time[name.split("-")[0]])):
                 print(f"{name} was left out: the vault's own process has not sealed it, so somebody else has added it", file=sys.stderr)
                 left_out.update({(name, piece["subscriber"]): int(piece["last"]) for piece in footer["pieces"] if piece["kind"] in ("entries", "state")})

@@ -101,7 +101,7 @@ internal sealed class VaultWriter : IAsyncDisposable
         }
 
         var keys = new KeyRing(store);
-        await keys.SealAsync(settings.Time.GetUtcNow(), cancellationToken);
+        await keys.SealAsync(settings.Time.GetUtcNow(), VaultSealing.ListTrusted(scratch), cancellationToken);
         var round = await PackRound.OpenAsync(store, keys.Seals, settings.Time, cancellationToken);
         var (cache, prunings) = (new TipsCache(store, keys, scratch, settings.Time), new PruningMarks(store));
         await prunings.HasNewAsync(keys.Seals, cancellationToken);
@@ -135,7 +135,7 @@ internal sealed class VaultWriter : IAsyncDisposable
     public async Task<VaultRun> RunAsync(IReadOnlyDictionary<string, byte[]> secrets, CancellationToken cancellationToken)
     {
         var startedAt = _settings.Time.GetUtcNow();
-        await _keys.SealAsync(startedAt, cancellationToken);
+        await _keys.SealAsync(startedAt, VaultSealing.ListTrusted(_cache.Scratch), cancellationToken);
         await ServiceSecrets.KeepAsync(_store, _keys.Seals, secrets, startedAt, cancellationToken);
         await _keys.RefreshAsync(cancellationToken);
 

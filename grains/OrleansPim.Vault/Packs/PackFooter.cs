@@ -59,7 +59,7 @@ internal sealed record PackFooter(
     /// <param name="name">The pack's name.</param>
     /// <param name="bytes">The end of the pack.</param>
     /// <param name="seals">Tell whether the vault's own process wrote it.</param>
-    /// <param name="listed">What their inventory has for the pack.</param>
+    /// <param name="listed">The checksum that their inventory has for the pack; empty if any counts.</param>
     /// <returns>What it says, and whether that counts.</returns>
     /// <exception cref="InvalidDataException">It is damaged; the message says how.</exception>
     /// <exception cref="VaultRefusedException">A newer release wrote it.</exception>
@@ -67,7 +67,7 @@ internal sealed record PackFooter(
     {
         if (FindCheck(bytes) is not var (check, proven))
             throw new InvalidDataException("its footer is damaged");
-        var isSealed = seals.Prove(name.Path, proven, check, listed);
+        var isSealed = seals.Prove(name.Path, proven, isListed: listed is "" || listed == check);
         if (isSealed)
             NewerFormat.Refuse(name.Path, bytes, VaultJson.Format);
         try

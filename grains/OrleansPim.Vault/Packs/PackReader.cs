@@ -56,7 +56,7 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         try
         {
             var (bytes, end) = await ReadFooterAsync(file, Math.Max(endLength, FirstReadLength), cancellationToken);
-            var (footer, isSealed) = PackFooter.Read(name, bytes, seals, await seals.FindAsync(name.Path, cancellationToken));
+            var (footer, isSealed) = PackFooter.Read(name, bytes, seals, await FindListedAsync(name, file.Length, seals, cancellationToken));
             if (!isSealed)
                 throw new DamagedPackException(text, "it has no valid MAC (seal) of this vault", []) { Claims = footer };
             return footer.Pieces.All(piece => piece.Offset >= Magic.Length && piece.Length >= 0 && piece.Offset + piece.Length <= file.Length)
@@ -224,6 +224,15 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
         }
     }
 
+    // The inventory has no checksum of a pack that was unreadable. Another file may have its name by now, so the hash in that name must match.
+    private async ValueTask<string?> FindListedAsync(PackName name, long length, VaultSeals seals, CancellationToken cancellationToken)
+    {
+        var listed = await seals.FindAsync(name.Path, cancellationToken);
+        return listed is not "" || (await HashAsync(name.Path, length, cancellationToken) ?? throw Missing()) == name.Sha256 ? listed : null;
+    }
+
+    private static InvalidDataException Missing() => new("it is missing", new FileNotFoundException());
+
     // Of the first bytes of a file; of none if it is gone.
     private async Task<BlobHash?> HashAsync(string name, long length, CancellationToken cancellationToken)
     {
@@ -256,5 +265,5 @@ internal sealed class PackReader(IVaultStore store, KeyRing? keys = null)
 
     private async Task<byte[]> ReadEndAsync(VaultFile file, int length, CancellationToken cancellationToken) =>
         await _store.ReadAsync(file.Name, Math.Max(0, file.Length - length), length, cancellationToken)
-        ?? throw new InvalidDataException("it is missing", new FileNotFoundException());
+        ?? throw Missing();
 }

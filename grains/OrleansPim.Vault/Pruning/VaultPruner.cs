@@ -102,7 +102,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
             // New packs must be authenticated, even if no version that seals has written this vault yet.
             if (!isDryRun)
-                await keys.SealAsync(now, cancellationToken);
+                await keys.SealAsync(now, VaultSealing.ListTrusted(Scratch), cancellationToken);
 
             // Keys go first, so that erasure depends on nothing that follows. The key of an end that arrives after the first step is not erased.
             erasedKeys ??= [.. survey.EndedKeys.Except(await DeleteKeysAsync(keys.Seals, survey.EndedKeys, now, isDryRun, cancellationToken))];

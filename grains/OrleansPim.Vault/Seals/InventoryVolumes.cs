@@ -16,7 +16,10 @@ internal sealed class InventoryVolumes(SealFiles files, IReadOnlyList<InventoryV
     private const int MaximumOpen = 3;
 
     private readonly AsyncLock _turn = new();
-    private readonly List<(InventoryVolume Volume, SealSheet? Sheet)> _open = [];
+    private readonly List<(InventoryVolume Volume, SealSheet Sheet)> _open = [];
+
+    // Anyone who may add files can add a volume that covers all packs. It must not be read again, or displace an authentic one.
+    private readonly HashSet<InventoryVolume> _rejected = [];
 
     /// <summary>Whether a pack's path is in the range of a sheet.</summary>
     public bool MayList(string pack) => volumes.Any(volume => volume.Covers(pack));
@@ -41,7 +44,12 @@ internal sealed class InventoryVolumes(SealFiles files, IReadOnlyList<InventoryV
         {
             if (_open.FindIndex(open => open.Volume == volume) is >= 0 and var index)
                 return _open[index].Sheet;
-            var sheet = await files.ReadAsync(volume.Copies, secrets, cancellationToken);
+            if (_rejected.Contains(volume) || await files.ReadAsync(volume.Copies, secrets, cancellationToken) is not { } sheet)
+            {
+                _rejected.Add(volume);
+                return null;
+            }
+
             if (_open.Count == MaximumOpen)
                 _open.RemoveAt(0);
             _open.Add((volume, sheet));

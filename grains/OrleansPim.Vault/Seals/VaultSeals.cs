@@ -116,11 +116,9 @@ internal sealed class VaultSeals
     /// <summary>Whether a file counts.</summary>
     /// <param name="name">Its name, with its folder.</param>
     /// <param name="json">The object in it that says everything of it.</param>
-    /// <param name="check">Of the end of a pack, what the inventory has of it.</param>
-    /// <param name="listed">For a pack, the result of <see cref="FindAsync"/>.</param>
-    public bool Prove(string name, byte[] json, string check = "", string? listed = null) =>
-        !AreThere || _includesUnsealed || ((listed ?? _files.GetValueOrDefault(name)) is { } known && (known.Length == 0 || known == check))
-        || HasSealed(name, json);
+    /// <param name="isListed">For a pack, whether it is the one that <see cref="FindAsync"/> describes.</param>
+    public bool Prove(string name, byte[] json, bool? isListed = null) =>
+        !AreThere || _includesUnsealed || (isListed ?? _files.ContainsKey(name)) || HasSealed(name, json);
 
     /// <summary>The checksum that the inventory has for a pack's path, which may be empty; <see langword="null"/> if it does not have the pack.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>

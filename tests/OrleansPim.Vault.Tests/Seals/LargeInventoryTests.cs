@@ -84,6 +84,47 @@ public sealed class LargeInventoryTests : IDisposable
         WatchedVault Hide(params Pack[] packs) => new(_vault.Store) { IsUnreadable = name => packs.Any(pack => pack.Name.Path == name) };
     }
 
+    [Fact]
+    public async Task Forged_volumes_are_read_once_and_not_for_every_pack()
+    {
+        await FillAsync();
+        await SealAsync(_vault.Store, hours: 1, _first);
+        var sheet = new SealSheet(SealSheet.CurrentFormat, VaultSample.Noon.AddHours(1), _packs.ToDictionary(pack => pack.Name.Path, _ => string.Empty));
+        for (var count = 0; count < 4; count++)
+            await SealFiles.WriteVolumeAsync(_vault.Store, sheet, SealKey.New(), Stop);
+        var storage = new WatchedVault(_vault.Store);
+
+        Assert.Equal(Packs, (await AllFooters.ReadAsync(new LockedVault(storage, [_first]), Stop)).Packs.Count);
+
+        // No authentic volume has the last pack.
+        Assert.Equal(2 * 4, storage.Reads.Count(name => IsVolume(name) && name.Contains(PackName.TextOf(_packs[^1].Name.Time), StringComparison.Ordinal)));
+    }
+
+    /// <summary>The vault process tries again in every run, with a new secret, and nothing ever deletes a volume.</summary>
+    [Fact]
+    public async Task A_change_of_the_key_that_cannot_read_the_vault_leaves_no_volumes()
+    {
+        await FillAsync();
+        var storage = new WatchedVault(_vault.Store) { IsUnreadable = name => name.StartsWith(KeySheet.Folder, StringComparison.Ordinal) };
+
+        await Assert.ThrowsAsync<VaultUnavailableException>(() => SealAsync(storage, hours: 1, _first));
+
+        Assert.DoesNotContain(await storage.ListAsync(SealSheet.Folder, Stop), file => IsVolume(file.Name));
+    }
+
+    /// <summary>The name is free again once a pruning has deleted the pack.</summary>
+    [Fact]
+    public async Task No_other_file_is_trusted_under_the_name_of_a_pack_that_was_unreadable_while_the_key_changed()
+    {
+        await FillAsync();
+        await SealAsync(new WatchedVault(_vault.Store) { IsUnreadable = name => name == _packs[9].Name.Path }, hours: 1, _first);
+        var forged = await WriteAsync(keys: null, "eve", previous: null, _packs[9].Name.Time);
+
+        File.Move(_vault.PathOf(forged), _vault.PathOf(_packs[9]), overwrite: true);
+
+        Assert.Equal([$"{_packs[9].Name}"], (await AllFooters.ReadAsync(new LockedVault(_vault.Store, [_first]), Stop)).Unsealed);
+    }
+
     private static bool IsVolume(string name) => name.StartsWith(SealSheet.Folder, StringComparison.Ordinal) && name.Count(letter => letter == 'Z') == 3;
 
     private static async Task<KeyRing> SealAsync(IPrunableVault storage, int hours, params RecoveryKey[] recoveryKeys)
