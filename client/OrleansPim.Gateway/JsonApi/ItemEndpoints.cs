@@ -58,7 +58,7 @@ internal sealed class ItemEndpoints(SyncTokenCodec tokens, ItemAnswer answers, C
         var token = string.IsNullOrEmpty(since)
             ? (SyncToken?)null
             : tokens.ReadAny(call.Subscriber.Id, id, since) ?? throw HttpRefusal.BadRequest("The sync token is not valid for this collection.");
-        var request = SyncToken.ToRequest(id, token, call.Device, JsonParameters.ReadLimit(limit, SyncRequest.MaximumLimit));
+        var request = tokens.ToRequest(id, token, call.Device, JsonParameters.ReadLimit(limit, SyncRequest.MaximumLimit));
         var page = await call.Subscriber.SyncAsync(request, call.Cancellation) ?? throw HttpRefusal.NotFound();
         return page.Token switch
         {

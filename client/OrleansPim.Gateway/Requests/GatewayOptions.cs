@@ -20,6 +20,12 @@ public sealed class GatewayOptions
     [Required, Base64String, MinLength(44)]
     public string SyncTokenKey { get; set; } = string.Empty;
 
+    /// <summary>
+    /// Gets or sets a value indicating whether the deployment was created anew after all data and the <see cref="SyncTokenKey"/> were lost. A sync token that
+    /// cannot be verified may then put its subscriber on hold. The default is <see langword="false"/>.
+    /// </summary>
+    public bool AfterTotalLoss { get; set; }
+
     /// <summary>Gets or sets the maximum size of a contact or calendar object, in bytes, from 16 KiB to 64 MiB. The default is 10 MiB.</summary>
     [Range(16 * 1024, 64 * 1024 * 1024)]
     public int MaximumItemLength { get; set; } = 10 * 1024 * 1024;

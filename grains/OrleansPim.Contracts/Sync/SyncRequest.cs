@@ -59,6 +59,13 @@ public sealed record SyncRequest
     [Id(7)]
     public TimeSpan Wait { get; init; }
 
+    /// <summary>
+    /// Gets a fingerprint of the key that signs the caller's tokens. With it, an <see cref="IsUnproven">unproven</see> token puts the subscriber on hold only
+    /// within 30 days after the key has changed. With 0, the default, it always can.
+    /// </summary>
+    [Id(53)]
+    public long TokenKey { get; init; }
+
     /// <summary>Returns the request that follows a page. Store it as the sync token. It never skips a change.</summary>
     /// <remarks>
     /// After <see cref="SyncTokenState.TooOld"/> it starts from the beginning, which reports no deletions: discard the local copy first.

@@ -6,8 +6,8 @@ namespace OrleansPim.Grains.Access;
 
 /// <summary>Counts wrong passwords in memory, and writes the counts down now and then, beside the answer.</summary>
 /// <remarks>
-/// Anybody can send wrong passwords, so they cause one entry in an hour at most, and a slip of the finger causes none. What was not written down when the activation
-/// ends is forgotten. Not thread-safe: all calls on the grain's scheduler.
+/// Anybody can send wrong passwords, so they cause at most one entry in an hour, and a single typing error causes none. Unwritten counts end with the
+/// activation. A signed-out device's first attempt in an hour is therefore written at once. Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChanges changes)
 {
@@ -37,17 +37,23 @@ internal sealed class SignInFailures(SubscriberLedger subscriber, SubscriberChan
         latest.Count = 1 + (Merge(state).Find(count => Key(count) == Key(latest))?.Count ?? 0);
         _counts.Add(latest);
         _counts = Merge(state);
-        _unwritten = Math.Min(_unwritten + 1, WorthAnEntry);
-        var written = state.Access().Failures.FirstOrDefault()?.AtUnixMs ?? 0;
-        if (_unwritten < WorthAnEntry || now - Math.Max(_tried, written) < Interval.TotalMilliseconds)
-            return;
-        (_tried, _unwritten) = (now, 0);
+        if (!IsFirstOfDevice(latest))
+        {
+            _unwritten = Math.Min(_unwritten + 1, WorthAnEntry);
+            var written = state.Access().Failures.FirstOrDefault(count => !IsFirstOfDevice(count))?.AtUnixMs ?? 0;
+            if (_unwritten < WorthAnEntry || now - Math.Max(_tried, written) < Interval.TotalMilliseconds)
+                return;
+            (_tried, _unwritten) = (now, 0);
+        }
+
         changes.RunInBackground(DeviceId.Administration, (current, _) => Decide(current));
     }
 
     /// <summary>What the ledger and this memory know, newest first.</summary>
     public IReadOnlyList<FailedSignIns> List(SubscriberState state) =>
         [.. Merge(state).Select(count => new FailedSignIns(StateViews.ToTime(count.AtUnixMs), count.Count, count.Device.Length > 0 ? new DeviceId(count.Device) : null))];
+
+    private static bool IsFirstOfDevice(StoredFailures count) => count is { Count: 1, Device.Length: > 0 };
 
     private static (long Hour, string Device) Key(StoredFailures count) => (count.AtUnixMs / (long)Interval.TotalMilliseconds, count.Device);
 

@@ -3,6 +3,7 @@ using OrleansPim.Grains.History;
 using OrleansPim.Grains.Items;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
+using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Accounts;
 
@@ -47,11 +48,21 @@ internal sealed class AccountDevices(
     }
 
     /// <inheritdoc cref="ISubscriberGrain.RevokeDeviceAsync"/>
-    public Task<bool> RevokeAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken)
+    public async Task<bool> RevokeAsync(RequestId requestId, DeviceId device, CancellationToken cancellationToken)
     {
         ChangeRules.Check(requestId, device);
-        return changes.RunAsync(
-            requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideRevocation(state, requestId, device, time), cancellationToken);
+        try
+        {
+            return await changes.RunAsync(
+                requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideRevocation(state, requestId, device, time), cancellationToken);
+        }
+        catch (Exception exception) when (exception is UnavailableException or CorruptReplicasException
+            && subscriber is { Hold: not null, Revocations: { } revocations } && !CallerCredential.IsAnnounced)
+        {
+            // A state on hold can vouch for no credential, and may lack a device that returns with the lost data.
+            await revocations.AddAsync(device, cancellationToken);
+            return true;
+        }
     }
 
     /// <inheritdoc cref="ISubscriberGrain.ReturnDeviceAsync"/>

@@ -8,8 +8,8 @@ namespace OrleansPim.Grains.Holds;
 /// <remarks>
 /// <para>
 /// After a total loss the signing key is new too, so a valid old token looks forged. Refusing it is dangerous: the phone would list the empty collection and
-/// delete the last copy. The only evidence is the mark that the token claims. A forged mark can put only the forger's own account on hold, because the
-/// request is authenticated. The cases, by the mark's epoch:
+/// delete the last copy. The only evidence is the mark that the token claims. <see cref="Sync.SyncAnswers"/> places the hold only after a change of the key
+/// or a declared total loss. The cases, by the mark's epoch:
 /// </para>
 /// <list type="number">
 /// <item>The current epoch: hold if the mark is ahead of the ledger, and otherwise refuse.</item>
@@ -65,6 +65,6 @@ internal enum TokenVerdict
     /// <summary>The device may have items that the ledger lacks. It gets all current items and no removals.</summary>
     SendAll,
 
-    /// <summary>The ledger may have lost data. All requests get 503 until an operator decides.</summary>
+    /// <summary>If the token is genuine, the ledger has lost data.</summary>
     Hold,
 }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Serialization;
 using OrleansPim.Grains.Capacity;
+using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
@@ -32,6 +33,8 @@ public static class PimGrainsServiceCollectionExtensions
             (collection.MemoryUsageLimitPercentage, collection.MemoryUsageTargetPercentage) = (90, 80);
         });
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, MembershipSubscription>();
+        silo.Services.TryAddSingleton<HoldRegister>();
+        silo.Services.AddHostedService(services => services.GetRequiredService<HoldRegister>());
         return silo;
     }
 

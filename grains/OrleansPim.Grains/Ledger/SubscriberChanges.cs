@@ -57,6 +57,8 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
         long? condemnationsSeen,
         CancellationToken cancellationToken)
     {
+        if (subscriber.Revocations is { } revocations)
+            await revocations.ApplyAsync(requestId, cancellationToken);
         long? firstSequence = null;
         for (var attempt = 1; ; attempt++)
         {

@@ -79,6 +79,9 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <summary>The activation's share of the silo's limits; <see langword="null"/> if no limits apply.</summary>
     public Residency? Residency { get; set; }
 
+    /// <summary>Commits the revocations of a past hold before each read and change; <see langword="null"/> outside a silo.</summary>
+    public HeldRevocations? Revocations { get; set; }
+
     /// <inheritdoc cref="HoldEvaluator.Hold"/>
     public Hold? Hold => Holds.Hold;
 
@@ -153,14 +156,6 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         return state;
     }
 
-    /// <summary>Checks the mark of a token that cannot be verified, but only if <see cref="UnprovenToken"/> calls for a hold in the newest state.</summary>
-    /// <inheritdoc cref="CheckMarkAsync"/>
-    public async Task<SubscriberState> CheckUnprovenMarkAsync(LedgerSighting mark, DeviceId? device, CancellationToken cancellationToken)
-    {
-        var state = await ReadAsync(ReadConsistency.Linearizable, cancellationToken);
-        return UnprovenToken.Evaluate(state, mark) == TokenVerdict.Hold ? await CheckMarkAsync(mark, device, cancellationToken) : state;
-    }
-
     /// <summary>Opens the ledger to find out whether the subscriber can be served. A hold is a result here, not an exception.</summary>
     /// <exception cref="ReplicationException">The ledger cannot be read.</exception>
     public async Task<SubscriberStanding> ExamineAsync(CancellationToken cancellationToken)
@@ -199,6 +194,8 @@ internal sealed class SubscriberLedger : IAsyncDisposable
 
     private async ValueTask<SummaryRead?> TryReadWithoutItemsAsync(ReadConsistency consistency, bool needsProperties, CancellationToken cancellationToken)
     {
+        if (Revocations is not null)
+            await Revocations.ApplyAsync(null, cancellationToken);
         if (await Summaries.TryReadAsync(consistency, needsProperties, cancellationToken) is { } summary)
             return summary;
         var ledger = await TryOpenFreshAsync(consistency, needsBodies: false, cancellationToken);
@@ -213,6 +210,8 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     // If the confirmation is fenced (rule B5), the ledger is opened again, and case 2 returns it unless an older one was adopted meanwhile.
     private async ValueTask<Ledger<SubscriberState>?> TryOpenFreshAsync(ReadConsistency consistency, bool needsBodies, CancellationToken cancellationToken)
     {
+        if (Revocations is not null)
+            await Revocations.ApplyAsync(null, cancellationToken);
         var arrivedAt = Settings.Time.GetTimestamp();
         while (true)
         {

@@ -34,6 +34,15 @@ internal static partial class SubscriberLog
         + "the device keeps its copy, but its changes in between are missing on the server")]
     public static partial void WasAhead(ILogger logger, LedgerId subscriber, long seen, long common);
 
+    [LoggerMessage(3017, LogLevel.Warning,
+        "A device of subscriber {Subscriber} presented an unverifiable sync token for data that is not here. "
+        + "If the deployment was created anew after a total loss, set Pim:Gateway:AfterTotalLoss")]
+    public static partial void UnprovenToken(ILogger logger, LedgerId subscriber);
+
+    [LoggerMessage(3018, LogLevel.Warning,
+        "This silo cannot refresh trust/holds, and may miss devices that were revoked during a hold. If this lasts, repeat those revocations: {Reason}")]
+    public static partial void HoldRegisterFailed(ILogger logger, string reason);
+
     [LoggerMessage(3080, LogLevel.Error,
         "The summary in the head of subscriber {Subscriber}, written by version {Release}, differs from the ledger; the next change replaces it")]
     public static partial void WrongSummary(ILogger logger, LedgerId subscriber, string release);

@@ -59,7 +59,8 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     /// <summary>Creates the grain in a silo. The first call that needs the ledger opens it.</summary>
     public SubscriberGrain(
         IGrainContext context, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos, SiloCapacity capacity)
-        : this(SubscriberId.Parse(context.GrainId.Key.ToString()!), settings, instruments, witness, silos, capacity)
+        : this(SubscriberId.Parse(context.GrainId.Key.ToString()!), settings, instruments, witness, silos, capacity,
+            context.ActivationServices.GetService<HoldRegister>())
     {
         _wait = new ChangeWait(_ledger, context.ActivationServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
         _hints = context.ActivationServices.GetService<IPushOutlet>() is { } outlet ? new PushHints(_ledger.Id, outlet) : null;
@@ -69,7 +70,8 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
 
     /// <summary>Creates the grain without an Orleans runtime, for the simulation and for tests. <see cref="Grain.GrainContext"/> is then null.</summary>
     internal SubscriberGrain(
-        SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos, SiloCapacity? capacity = null)
+        SubscriberId id, LedgerSettings settings, GrainInstruments instruments, ILedgerWitness witness, MembershipWatch silos, SiloCapacity? capacity = null,
+        HoldRegister? holds = null)
     {
         _ledger = new SubscriberLedger(id, settings, instruments, witness, silos);
         _changes = new SubscriberChanges(_ledger);
@@ -89,7 +91,8 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         _logins = new DeviceLogins(settings.Time);
         _access = new AccountAccess(_ledger, _changes, _logins);
         _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history);
-        _syncs = new SyncAnswers(_ledger);
+        _syncs = new SyncAnswers(_ledger, holds);
+        _ledger.Revocations = holds is null ? null : new HeldRevocations(id, _changes, holds, SignOutDecider.DecideRevocation);
         _wait = new ChangeWait(_ledger, CancellationToken.None);
         if (capacity is not null)
             _ledger.Residency = new Residency(capacity, () => _ledger.Loader.EstimatedMemory + _history.EstimatedMemory, () => Pin, EvictAsync);

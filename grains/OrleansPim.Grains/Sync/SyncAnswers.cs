@@ -10,8 +10,10 @@ namespace OrleansPim.Grains.Sync;
 
 /// <summary>Answers a poll with the changes since the device's sync token, and checks that token as a high-water mark (rule L2).</summary>
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
-internal sealed class SyncAnswers(SubscriberLedger subscriber)
+internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? holds)
 {
+    private bool _hasLoggedUnproven;
+
     /// <summary>Validates the limits of a request.</summary>
     /// <exception cref="InvalidException">A value is out of range.</exception>
     public static void Check(SyncRequest request)
@@ -33,6 +35,7 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber)
     /// </remarks>
     public async Task<SyncPage?> AnswerAsync(SyncRequest request, CancellationToken cancellationToken)
     {
+        holds?.NoteKey(request.TokenKey);
         var state = await ReadStateAsync(request, cancellationToken);
         if (request.Epoch is { } epoch && (request.IsUnproven || FormerEpochs.IsFurtherUnrelated(state, epoch)))
             return await AnswerUnprovenAsync(state, request, cancellationToken);
@@ -69,13 +72,27 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber)
         }
     }
 
+    // Any device can make up such a token, so it causes a hold only if the service has reason to expect genuine ones. Otherwise only that device is affected:
+    // it gets all items and no removals or, if the epoch or the collection is unknown, 503, so that it keeps both its data and its token.
     private async Task<SyncPage?> AnswerUnprovenAsync(SubscriberState state, SyncRequest request, CancellationToken cancellationToken)
     {
         var mark = MarkOf(request);
         if (UnprovenToken.Evaluate(state, mark) == TokenVerdict.Hold)
-            state = await subscriber.CheckUnprovenMarkAsync(mark, request.Device, cancellationToken);
-        return UnprovenToken.Evaluate(state, mark) == TokenVerdict.SendAll
-            ? StateReads.Sync(state, request with { Epoch = null, Since = 0, AtLeast = 0 })
-            : StateReads.Refuse(state, request);
+            state = await subscriber.ReadAsync(ReadConsistency.Linearizable, cancellationToken);
+        if (UnprovenToken.Evaluate(state, mark) == TokenVerdict.Hold && await MayBeGenuineAsync(request, cancellationToken))
+            state = await subscriber.CheckMarkAsync(mark, request.Device, cancellationToken);
+        var verdict = UnprovenToken.Evaluate(state, mark);
+        if (verdict == TokenVerdict.Refuse)
+            return StateReads.Refuse(state, request);
+        if (verdict == TokenVerdict.SendAll || (mark.Epoch == state.Epoch && state.FindCollection(request.Collection) is not null))
+            return StateReads.Sync(state, request with { Epoch = null, Since = 0, AtLeast = 0 });
+        if (!_hasLoggedUnproven)
+            SubscriberLog.UnprovenToken(subscriber.Settings.Logger, new LedgerId(subscriber.Id.Value));
+        _hasLoggedUnproven = true;
+        throw new UnavailableException("The sync token cannot be verified, and claims data that the service does not have.");
     }
+
+    // A caller that names no key vouches for the token: a gateway after a declared total loss, or one before version 0.5.0.
+    private async Task<bool> MayBeGenuineAsync(SyncRequest request, CancellationToken cancellationToken) =>
+        request.TokenKey == 0 || holds is null || await holds.IsKeyNewAsync(request.TokenKey, cancellationToken);
 }

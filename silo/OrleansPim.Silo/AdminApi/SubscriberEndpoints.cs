@@ -94,13 +94,26 @@ internal static class SubscriberEndpoints
             var subscriber = SubscriberId.Parse(id);
             var label = Device(device);
             CallPurposes.Announce(CallPurpose.Revocation);
-            var info = await client.Subscriber(subscriber).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+            var lastUsedAt = await TryFindLastUseAsync(client.Subscriber(subscriber), label, cancellationToken);
             if (!await client.Subscriber(subscriber).RevokeDeviceAsync(label, cancellationToken))
                 return TypedResults.Problem($"Subscriber {subscriber} has no device {label}.", statusCode: StatusCodes.Status404NotFound);
-            if (info.Devices.FirstOrDefault(one => one.Id == label) is { LastUsedAt: { } at })
+            if (lastUsedAt is { } at)
                 await lastUse.AddAsync(http, subscriber, label, at);
             return TypedResults.NoContent();
         });
+
+    // Only a remark in the audit log: a hold or an overload that refuses this read must not stop the revocation.
+    private static async Task<DateTimeOffset?> TryFindLastUseAsync(SubscriberClient subscriber, DeviceId device, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken)).Devices.FirstOrDefault(one => one.Id == device)?.LastUsedAt;
+        }
+        catch (PimException exception) when (exception is UnavailableException or CorruptException)
+        {
+            return null;
+        }
+    }
 
     private static Task<IResult> ReturnDeviceAsync(string id, string device, PimClient client, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(AccountActions.ReturnDevice(device), [id], async () =>

@@ -11,7 +11,7 @@ public sealed class TotalLossTests
     public async Task Phone_keeps_its_copy_when_a_deployment_is_made_anew_after_a_total_loss()
     {
         var (token, book) = await LoseEverythingAsync();
-        await using var fresh = new RunningNode();
+        await using var fresh = new RunningNode { MoreArguments = ["--Pim:Gateway:AfterTotalLoss=true"] };
         await fresh.InitializeAsync();
         var phone = await CommandLine.AddPhoneAsync(fresh, "ann");
 
@@ -28,6 +28,36 @@ public sealed class TotalLossTests
         Assert.Empty(again.Hrefs);
         Assert.NotEqual(token, again.SyncToken);
         Assert.Equal(207, (await phone.SyncAsync(phone.Contacts, again.SyncToken)).Code);
+    }
+
+    [Fact]
+    public async Task Without_a_declared_loss_only_the_phone_with_the_token_is_refused_and_it_keeps_its_copy()
+    {
+        var (token, book) = await LoseEverythingAsync();
+        await using var fresh = new RunningNode();
+        await fresh.InitializeAsync();
+        var phone = await CommandLine.AddPhoneAsync(fresh, "ann");
+
+        var (sync, lost) = (await phone.SyncAsync(phone.Contacts, token), await phone.SyncAsync($"/dav/addressbooks/{phone.Segment}/team/", book));
+
+        Assert.Equal((503, 503, 207), (sync.Code, lost.Code, (await phone.SyncAsync(phone.Contacts, "")).Code));
+    }
+
+    [Fact]
+    public async Task Device_that_is_revoked_during_a_hold_stays_refused_after_a_restart_has_ended_the_hold()
+    {
+        var (token, _) = await LoseEverythingAsync();
+        await using var fresh = new RunningNode { MoreArguments = ["--Pim:Gateway:AfterTotalLoss=true"] };
+        await fresh.InitializeAsync();
+        var phone = await CommandLine.AddPhoneAsync(fresh, "ann");
+        Assert.Equal(503, (await phone.SyncAsync(phone.Contacts, token)).Code);
+
+        var revoked = await CommandLine.RunAsync(fresh, "device", "revoke", "ann", "phone");
+        await fresh.StopAsync();
+        await fresh.InitializeAsync();
+
+        Assert.Equal(0, revoked.ExitCode);
+        Assert.Equal(401, (await phone.At(fresh.Gateway).SyncAsync(phone.Contacts, "")).Code);
     }
 
     private static async Task<(string Contacts, string Team)> LoseEverythingAsync()

@@ -40,10 +40,10 @@ internal sealed class SyncCollectionReport(PropertyContextSource contexts, SyncT
         await writer.WriteAsync(page, limit, next => ReadPageAsync(call, collection, next.Token, next.Limit));
     }
 
-    private static async Task<SyncPage> ReadPageAsync(DavCall call, CollectionId collection, SyncToken? since, int limit)
+    private async Task<SyncPage> ReadPageAsync(DavCall call, CollectionId collection, SyncToken? since, int limit)
     {
         var page = await call.Subscriber.SyncAsync(
-            Rfc6578Sync.SyncToken.ToRequest(collection, since, call.Device, Math.Min(limit, SyncRequest.MaximumLimit)), call.Cancellation)
+            tokens.ToRequest(collection, since, call.Device, Math.Min(limit, SyncRequest.MaximumLimit)), call.Cancellation)
             ?? throw HttpRefusal.NotFound();
         return page.Token switch
         {

@@ -19,26 +19,6 @@ internal readonly record struct SyncToken(Guid Epoch, long Sequence, long Ledger
     /// <summary>Whether its signature does not fit: made under another key, for another collection, or changed on its way.</summary>
     public bool IsUnproven { get; init; }
 
-    /// <summary>What to ask the ledger.</summary>
-    /// <param name="collection">Which collection.</param>
-    /// <param name="since">The client's token; <see langword="null"/> on a first sync.</param>
-    /// <param name="device">Whose token it is.</param>
-    /// <param name="limit">How many changes end a page.</param>
-    /// <remarks>
-    /// What is not proven is only a hint of how far somebody was, and no place to go on from: a silo of a release that does not know the
-    /// difference tells everything from the beginning, and removes nothing.
-    /// </remarks>
-    public static SyncRequest ToRequest(CollectionId collection, SyncToken? since, DeviceId? device, int limit) => new()
-    {
-        Collection = collection,
-        Since = since is { IsUnproven: false } proven ? proven.Sequence : 0,
-        Epoch = since?.Epoch,
-        AtLeast = since is { IsUnproven: true } hint ? Math.Max(hint.Sequence, hint.LedgerSequence) : since?.LedgerSequence ?? 0,
-        IsUnproven = since?.IsUnproven ?? false,
-        Device = device,
-        Limit = limit,
-    };
-
     /// <summary>That of somebody who has seen a collection as it is.</summary>
     public static SyncToken Of(SubscriberInfo subscriber, CollectionInfo collection) => new(collection.Origin?.Epoch ?? subscriber.Epoch, collection.Sequence);
 
@@ -67,6 +47,32 @@ internal sealed class SyncTokenCodec(IOptions<GatewayOptions> options)
     private const long MaximumSequence = 1L << 32;
 
     private readonly byte[] _key = Convert.FromBase64String(options.Value.SyncTokenKey);
+
+    // After a declared total loss the key proves nothing, so the grain is told none.
+    private readonly long _fingerprint = options.Value.AfterTotalLoss
+        ? 0
+        : BinaryPrimitives.ReadInt64BigEndian(HMACSHA256.HashData(Convert.FromBase64String(options.Value.SyncTokenKey), "fingerprint"u8)) | 1;
+
+    /// <summary>What to ask the ledger.</summary>
+    /// <param name="collection">Which collection.</param>
+    /// <param name="since">The client's token; <see langword="null"/> on a first sync.</param>
+    /// <param name="device">Whose token it is.</param>
+    /// <param name="limit">How many changes end a page.</param>
+    /// <remarks>
+    /// What is not proven is only a hint of how far somebody was, and no place to go on from: a silo of a release that does not know the
+    /// difference tells everything from the beginning, and removes nothing.
+    /// </remarks>
+    public SyncRequest ToRequest(CollectionId collection, SyncToken? since, DeviceId? device, int limit) => new()
+    {
+        Collection = collection,
+        Since = since is { IsUnproven: false } proven ? proven.Sequence : 0,
+        Epoch = since?.Epoch,
+        AtLeast = since is { IsUnproven: true } hint ? Math.Max(hint.Sequence, hint.LedgerSequence) : since?.LedgerSequence ?? 0,
+        IsUnproven = since?.IsUnproven ?? false,
+        TokenKey = _fingerprint,
+        Device = device,
+        Limit = limit,
+    };
 
     /// <summary>Writes a token.</summary>
     public string Write(SubscriberId subscriber, CollectionId collection, SyncToken token)

@@ -128,16 +128,17 @@ public sealed class AccountOwnerTests
         var world = await AccessWorld.ProvisionAsync(_cluster);
         var lost = await world.AddAsync();
         await world.Access.SignOutAsync(world.NewRequest(), lost.Device, AccessWorld.First, CancellationToken.None);
+        world.Access.Failures.Note(await world.StateAsync(), lost.Password);
+        await world.Subscriber.Ledger.Blobs.Blobs.Background.WhenIdleAsync(TimeSpan.FromMinutes(1), _cluster.Time);
         var before = (await world.StateAsync()).Sequence;
 
-        world.Access.Failures.Note(await world.StateAsync(), lost.Password);
         for (var guess = 0; guess < 1000; guess++)
             world.Access.Failures.Note(await world.StateAsync(), $"guess {guess}");
         await world.Subscriber.Ledger.Blobs.Blobs.Background.WhenIdleAsync(TimeSpan.FromMinutes(1), _cluster.Time);
 
         Assert.Equal(before + 1, (await world.StateAsync()).Sequence);
         Assert.Equal([(1, lost.Device), (1000, null)], await CountsAsync(world));
-        Assert.Equal([(1, lost.Device), (2, null)], await CountsAsync(new AccessWorld(_cluster)));
+        Assert.Equal([(1, lost.Device), (3, null)], await CountsAsync(new AccessWorld(_cluster)));
         _cluster.Time.Advance(SignInFailures.Retention + TimeSpan.FromHours(1));
         Assert.Empty(await CountsAsync(world));
     });

@@ -1,0 +1,65 @@
+using OrleansPim.Grains.Holds;
+using OrleansPim.Grains.Holds.Format;
+using OrleansPim.Grains.State;
+using OrleansPim.Replication.Errors;
+
+namespace OrleansPim.Grains.Ledger;
+
+/// <summary>Commits the revocations that were acknowledged during a hold, before the subscriber is served again.</summary>
+/// <remarks>
+/// A ledger on hold takes no entry, because that entry could outrank data that may still return. So the revocation waits in the <see cref="HoldRegister"/>.
+/// A hold can end in many ways, even with its activation. Every read and every change therefore calls <see cref="ApplyAsync"/> first, and fails if that does.
+/// Not thread-safe: all calls on the grain's scheduler.
+/// </remarks>
+internal sealed class HeldRevocations(
+    SubscriberId subscriber, SubscriberChanges changes, HoldRegister register,
+    Func<SubscriberState, RequestId, DeviceId, DateTimeOffset, Decision<bool>> decideRevocation)
+{
+    // One element for each call of CommitAsync that is in progress.
+    private readonly List<RequestId> _committing = [];
+
+    /// <inheritdoc cref="HoldRegister.AddRevocationAsync"/>
+    public Task AddAsync(DeviceId device, CancellationToken cancellationToken) => register.AddRevocationAsync(subscriber, device, cancellationToken);
+
+    /// <summary>Commits the pending revocations of this subscriber. Without any, it makes no request.</summary>
+    /// <param name="request">The change that is about to be decided, which may be one of these revocations; <see langword="null"/> for a read.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <exception cref="UnavailableException">The subscriber is still on hold, or a revocation cannot be committed now.</exception>
+    public async ValueTask ApplyAsync(RequestId? request, CancellationToken cancellationToken)
+    {
+        if (request is { } id && _committing.Contains(id))
+            return;
+        foreach (var revocation in await register.FindRevocationsAsync(subscriber, cancellationToken))
+            await CommitAsync(revocation, cancellationToken);
+    }
+
+    private async Task CommitAsync(PendingRevocation revocation, CancellationToken cancellationToken)
+    {
+        // The operator makes this change, not the caller whose request is waiting.
+        CallerCredential.Withdraw();
+        var (id, device) = (new RequestId(Guid.Parse(revocation.RequestId)), new DeviceId(revocation.Device));
+        _committing.Add(id);
+        try
+        {
+            await changes.RunAsync(id, DeviceId.Administration, Decide, cancellationToken);
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.UnknownSubscriber)
+        {
+            // During a full restore, an id that never existed is on hold too.
+        }
+        catch (OutcomeUnknownException exception)
+        {
+            // The caller's own request has not begun.
+            throw new UnavailableException($"A pending revocation could not be committed. {exception.Message}");
+        }
+        finally
+        {
+            _committing.Remove(id);
+        }
+
+        register.NoteApplied(revocation);
+
+        Decision<bool> Decide(SubscriberState state, DateTimeOffset time) =>
+            state.Sequence == 0 ? Decision<bool>.Nothing(false) : decideRevocation(state, id, device, time);
+    }
+}
