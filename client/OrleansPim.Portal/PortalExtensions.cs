@@ -39,6 +39,7 @@ public static class PortalExtensions
         services.TryAddSingleton<PageFailures>();
         services.TryAddSingleton<PageTurns>();
         services.TryAddSingleton<Sessions>();
+        services.TryAddSingleton<Redemptions>();
         services.AddSingleton<IPortalArea, HistoryEndpoints>();
         services.AddSingleton<IPortalArea, UndoEndpoints>();
         services.TryAddSingleton<SignInGate>();

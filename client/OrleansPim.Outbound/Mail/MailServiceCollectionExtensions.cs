@@ -14,6 +14,7 @@ public static class MailServiceCollectionExtensions
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton<MailSender>();
         services.AddMetrics().AddLogging().TryAddSingleton<MailQueue>();
+        services.TryAddSingleton<AccountMail>();
         return services.AddHostedService(provider => provider.GetRequiredService<MailQueue>());
     }
 }

@@ -7,7 +7,7 @@ using OrleansPim.Portal.SignIn;
 namespace OrleansPim.Portal.Devices;
 
 /// <summary>The page of a link that works once. Looking at it uses nothing up: mail programs and cameras do that by themselves.</summary>
-internal sealed class LinkEndpoints(PimClient client, Sessions sessions, IOptions<MailOptions> mail) : IPortalArea
+internal sealed class LinkEndpoints(PimClient client, Redemptions redemptions, IOptions<MailOptions> mail) : IPortalArea
 {
     private const string ProfilePath = "/pim.mobileconfig", ProfileParameter = "for";
 
@@ -35,13 +35,13 @@ internal sealed class LinkEndpoints(PimClient client, Sessions sessions, IOption
     {
         if (!OneTimeLink.TryParse(guest.Route("token"), out var subscriber, out var secret))
             return Over(guest);
-        var result = await client.Subscriber(subscriber).Access.RedeemAsync(secret, guest.Request, guest.Cancellation);
+        var result = await redemptions.RedeemAsync(guest, subscriber, secret);
         if (result.Credential is not { } credential)
             return result.Refusal == RefusalReason.LimitReached ? guest.Trouble(StatusCodes.Status409Conflict, "link.full") : Over(guest);
 
         // The form says which page is wanted, since a second click finds no link any more. What the password may do does not depend on it.
         if (guest.Field("purpose") == nameof(LinkPurpose.Account))
-            return (await sessions.BeginAsync(guest, subscriber, credential.Password))?.Show<NewPasswordPage>(credential) ?? Over(guest);
+            return await redemptions.ShowAsync(guest, subscriber, credential) ?? Over(guest);
         var setup = new PhoneSetup(PhoneSetup.SiteOf(guest, mail.Value), subscriber.Value, credential.Password, guest.Words.Now + LinkRequest.DefaultLifetime);
         return guest.Show<SetupPage>(new SetupChoices(setup, $"{ProfilePath}?{ProfileParameter}={guest.Supplies.Envelope.Close(ProfilePath, setup)}"));
     }

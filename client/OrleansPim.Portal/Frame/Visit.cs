@@ -105,7 +105,9 @@ internal sealed class Visit(Guest guest, SubscriberClient subscriber, Session se
     public async Task EditProfileAsync(RequestId requestId, SubscriberProfile read, SubscriberProfile edited)
     {
         ProfileEdit.Announce(read, edited);
-        await subscriber.SetProfileAsync(requestId, Author, edited, Cancellation);
+
+        // An aborted request must not change the address without the notice to the old one.
+        await subscriber.SetProfileAsync(requestId, Author, edited, CancellationToken.None);
     }
 
     /// <summary>The answer to a form: a page that says at its top what happened, also after it was reloaded.</summary>

@@ -10,7 +10,7 @@ namespace OrleansPim.Portal.Messages;
 /// <summary>Notifies subscribers of a mass deletion, once the device has paused, or of a rollback: by mail, or else in their calendar.</summary>
 /// <remarks>A claim in the ledger makes it one message, however many gateways know of the event.</remarks>
 internal sealed partial class DeletionMessenger(
-    RecentDeletions recent, PendingRollbacks rollbacks, PimClient client, RequestIdSource requestIds, MailQueue mail, IOptions<MailOptions> options,
+    RecentDeletions recent, PendingRollbacks rollbacks, PimClient client, RequestIdSource requestIds, AccountMail mail, IOptions<MailOptions> options,
     PageSupplies supplies, ILogger<DeletionMessenger> logger)
     : BackgroundService
 {
@@ -82,7 +82,7 @@ internal sealed partial class DeletionMessenger(
             return;
         var zone = await ReaderZone.FindAsync(subscriber, info, cancellationToken) ?? DateTimeZone.Utc;
         var message = compose(supplies.Vocabulary.For(Language.Find(info.Profile?.Language) ?? Language.English, zone, supplies.Time.GetUtcNow()));
-        if (await MailAsync(errand, info.Profile?.Email, message, cancellationToken))
+        if (await MailAsync(errand, AccountMail.FindAddress(info), message, cancellationToken))
             return;
         if (message.ToCalendarEntry() is not { } entry)
             LogGivenUp("No mail has been sent so far, and both the calendar and the tasks may have been wiped.");
@@ -131,7 +131,7 @@ internal sealed partial class DeletionMessenger(
         errand.HasTriedMail = true;
         try
         {
-            return await mail.SendAsync(address, message.Subject, message.Text, cancellationToken);
+            return await mail.SendAsync(MailKind.Alert, errand.Subscriber, address, message.Subject, message.Text, cancellationToken);
         }
         catch (MailException exception)
         {

@@ -7,7 +7,7 @@ namespace OrleansPim.Portal.Messages;
 
 /// <summary>Creates a sign-in link or a confirmation link, and mails it to the profile's address. Thread-safe.</summary>
 /// <remarks>The link starts with the configured URL. A request's <c>Host</c> header could name an attacker's server.</remarks>
-internal sealed class LinkMail(PimClient client, MailQueue mail, IOptions<MailOptions> options)
+internal sealed class LinkMail(PimClient client, AccountMail mail, IOptions<MailOptions> options)
 {
     /// <summary>The paths of the links, which their tokens follow.</summary>
     public const string SignInPath = "/sign-in/link/", ConfirmationPath = "/settings/confirm/";
@@ -28,9 +28,11 @@ internal sealed class LinkMail(PimClient client, MailQueue mail, IOptions<MailOp
         var result = await client.Subscriber(id).Access.MakeLinkAsync(request, cancellationToken);
         if (result.Link is not { } link)
             return result.Refusal;
-        var (key, path) = purpose == LinkPurpose.SignIn ? ("message.sign-in", SignInPath) : ("message.confirm", ConfirmationPath);
+        var (kind, key, path) = purpose == LinkPurpose.SignIn
+            ? (MailKind.SignInLink, "message.sign-in", SignInPath)
+            : (MailKind.ConfirmationLink, "message.confirm", ConfirmationPath);
         var address = new Uri(options.Value.PagesUrl!, path + link.Token).AbsoluteUri;
-        await mail.SendAsync(to, words[key], words[$"{key}.text", id, address, LifetimeMinutes], cancellationToken);
+        await mail.SendAsync(kind, id, to, words[key], words[$"{key}.text", id, address, LifetimeMinutes], cancellationToken);
         return null;
     }
 }

@@ -12,15 +12,16 @@ internal abstract class OwnerMessage(Words words)
 {
     private const string Event = "VEVENT", ToDo = "VTODO";
 
+    /// <summary>The subject of the mail. Like the body, it has no text that a subscriber chose, which could be meant for a third party.</summary>
     public abstract string Subject { get; }
 
-    /// <summary>The body of the mail.</summary>
+    /// <summary>The body of the mail and of the entry. It names no collection, because a share with write access shows private entries too.</summary>
     public abstract string Text { get; }
 
     protected Words Words => words;
 
-    /// <summary>The description of the calendar entry. A share with write access shows private entries too, now or later.</summary>
-    protected virtual string EntryText => Text;
+    /// <summary>The title of the calendar entry.</summary>
+    protected virtual string EntryTitle => Subject;
 
     /// <summary>The same for every attempt, so that there is one entry.</summary>
     protected abstract string Uid { get; }
@@ -60,9 +61,9 @@ internal abstract class OwnerMessage(Words words)
         FormattableString.Invariant($"DTSTAMP:{words.Now.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}"),
         $"DTSTART;VALUE=DATE:{Day(0)}",
         .. component == Event ? [$"DTEND;VALUE=DATE:{Day(2)}", "TRANSP:TRANSPARENT"] : new[] { $"DUE;VALUE=DATE:{Day(1)}" },
-        $"SUMMARY:{LineText.Escape(Subject)}",
-        $"DESCRIPTION:{LineText.Escape($"{EntryText}\n{words["message.entry"]}")}",
-        "BEGIN:VALARM", "ACTION:DISPLAY", $"DESCRIPTION:{LineText.Escape(Subject)}", "TRIGGER:PT33H", "END:VALARM",
+        $"SUMMARY:{LineText.Escape(EntryTitle)}",
+        $"DESCRIPTION:{LineText.Escape($"{Text}\n{words["message.entry"]}")}",
+        "BEGIN:VALARM", "ACTION:DISPLAY", $"DESCRIPTION:{LineText.Escape(EntryTitle)}", "TRIGGER:PT33H", "END:VALARM",
         $"END:{component}", "END:VCALENDAR",
     ];
 

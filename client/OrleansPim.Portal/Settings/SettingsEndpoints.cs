@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.JsonApi;
+using OrleansPim.Gateway.Mail;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Rfc7617BasicAuthentication;
 using OrleansPim.Pages;
@@ -13,7 +14,8 @@ namespace OrleansPim.Portal.Settings;
 
 /// <summary>The account itself: who its owner is, the ways back in, taking everything along, and deleting it.</summary>
 internal sealed class SettingsEndpoints(
-    BasicAuthenticator authenticator, Sessions sessions, ExportEndpoint export, EmailEndpoints email, IOptions<GatewayOptions> options) : IPortalArea
+    BasicAuthenticator authenticator, Sessions sessions, ExportEndpoint export, EmailEndpoints email, AccountMail mail, IOptions<GatewayOptions> options)
+    : IPortalArea
 {
     private const string Address = "/settings";
 
@@ -44,13 +46,22 @@ internal sealed class SettingsEndpoints(
             return await ShowAsync(visit, form, errors);
 
         // Links to the account's own password are sent there.
-        if (profile.Email != before.Email && SignInGate.Demand(visit, Need.Owner) is { } prompt)
+        if (profile.Email != before.Email && SignInGate.Demand(visit, Need.OwnerPassword) is { } prompt)
             return prompt;
         await visit.EditProfileAsync(ItemWriter.IntentionOf(visit), before, profile);
 
         // The very same words were saved and taken back before, and are not saved twice.
-        if (profile != before && await visit.Subscriber.GetProfileAsync(visit.Cancellation) == before)
+        if (profile != before && await visit.Subscriber.GetProfileAsync(CancellationToken.None) == before)
             return visit.Trouble(StatusCodes.Status409Conflict, "trouble.sent-before");
+        if (profile.Email != before.Email)
+        {
+            var (id, former) = (visit.Subscriber.Id, AccountMail.FindAddress(visit.Info));
+            await mail.NotifyAsync(id, former, visit.Words["page.address-changed"], visit.Words["page.address-changed.text", id]);
+
+            // The change has ended a browser that was remembered by a sign-in link. The password that was just entered still asks for the confirmation.
+            (visit.Session.ToCredential() with { Browser = null }).Announce();
+        }
+
         var undo = new Undo(Address, ProfileForm.Of(before).ToFields().Concat(ProfileForm.Of(profile).ToFormerFields()).ToDictionary());
         var words = visit.Session.WordsOf(visit, profile);
         var mailed = profile.Email == before.Email ? null : await email.SendAsync(visit, profile.Email, words);

@@ -47,13 +47,14 @@ internal sealed class MailSignInEndpoints(PimClient client, Sessions sessions, L
             return Over(guest);
         }
 
-        if (signIn.Owner is { } owner && guest.Field("renew").Length == 0)
-            return await sessions.BeginAsync(guest, id, owner) is null ? Over(guest) : new SeeOther("/signed-in");
+        if (signIn.Owner is { } owner)
+        {
+            new CallerCredential(id, owner.Id, owner.Stamp) { MailStamp = signIn.MailStamp }.Announce();
+            if (guest.Field("renew").Length == 0)
+                return await sessions.BeginAsync(guest, id, owner, signIn.MailStamp) is { } visit ? SignInEndpoints.GoOn(visit) : Over(guest);
+        }
 
-        if (signIn.Owner is { } device)
-            new CallerCredential(id, device.Id, device.Stamp).Announce();
-
-        // Without an owner's password there is none to bind a session to, so the subscriber gets a new one too.
+        // A silo before 0.5.0 may name no owner. There is then no password to bind a session to, so the subscriber gets a new one too.
         var request = new LinkRequest(LinkPurpose.Account, signIn.Owner?.Id ?? DeviceId.Administration);
         return (await client.Subscriber(id).Access.MakeLinkAsync(request, guest.Cancellation)).Link is { } link
             ? LinkEndpoints.Open(guest, link, remembers: guest.Field(Sessions.RememberField).Length > 0)

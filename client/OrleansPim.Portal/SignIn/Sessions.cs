@@ -40,12 +40,14 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
             : null;
     }
 
-    /// <summary>Signs a browser in as the device that a sign-in link has named. That counts as entering its password.</summary>
+    /// <summary>Signs a browser in as the device that a sign-in link has named. That counts as entering its password, until the address ends.</summary>
     /// <returns><see langword="null"/> if the device has ended since.</returns>
-    public async Task<Visit?> BeginAsync(Guest guest, SubscriberId id, DeviceInfo owner)
+    public async Task<Visit?> BeginAsync(Guest guest, SubscriberId id, DeviceInfo owner, long mailStamp)
     {
         var info = await client.Subscriber(id).GetInfoAsync(ReadConsistency.Linearizable, guest.Cancellation);
-        return info.Devices.Any(device => device.Id == owner.Id && device.Stamp == owner.Stamp) ? await BeginAsync(guest, info, owner, isTyped: true) : null;
+        return info.Devices.Any(device => device.Id == owner.Id && device.Stamp == owner.Stamp)
+            ? await BeginAsync(guest, info, owner, isTyped: true, mailStamp)
+            : null;
     }
 
     /// <summary>Deletes the cookies, and then revokes a remembered browser, so that no copy of them works either.</summary>
@@ -89,6 +91,7 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
 
     // An older silo lists no browsers. A session then counts as an ordinary one, and the lasting cookie does not count.
     private static bool Stands(Cookie cookie, Session session, SubscriberInfo info) => info.Devices.Any(session.IsOf)
+        && info.SignIn?.HasMailStamp(session.MailStamp) is not false
         && (session.FindBrowser(info) is not null || (cookie == SessionCookie && (session.Browser is null || info.SignIn is null)));
 
     private static async Task<SubscriberInfo?> FindInfoAsync(SubscriberClient subscriber, CancellationToken cancellationToken)
@@ -103,17 +106,18 @@ internal sealed class Sessions(PimClient client, PageSupplies supplies)
         }
     }
 
-    private async Task<Visit?> BeginAsync(Guest guest, SubscriberInfo info, DeviceInfo device, bool isTyped)
+    private async Task<Visit?> BeginAsync(Guest guest, SubscriberInfo info, DeviceInfo device, bool isTyped, long mailStamp = 0)
     {
         var subscriber = client.Subscriber(info.Id);
         var remembered = ReadUnexpired(guest, BrowserCookie);
         var session = new Session(info.Id.Value, device.Id.Value, device.CreatedAt, device.Stamp, guest.Words.Now, isTyped)
         {
+            MailStamp = mailStamp,
             Language = Language.Find(guest.Query("lang"))?.Code ?? Read(guest)?.Language,
             Zone = (await ReaderZone.FindAsync(subscriber, info, guest.Cancellation))?.Id,
             Browser = remembered is not null && remembered.Subscriber == info.Id.Value && Stands(BrowserCookie, remembered, info) ? remembered.Browser : null,
         };
-        if (guest.Field(RememberField).Length > 0 && info.SignIn is not null)
+        if (guest.Field(RememberField).Length > 0 && info.SignIn is { IsRememberingOff: false })
         {
             // Two clicks remember one browser, and another device's password cannot bring a revoked id back.
             var browser = ItemWriter.IntentionOf(guest.Request, FormattableString.Invariant($"browser {device.Stamp}"));
@@ -175,12 +179,18 @@ internal sealed record Session(string Subscriber, string Device, DateTimeOffset 
     /// <summary>The id of the remembered browser, whose revocation ends this session too.</summary>
     public Guid? Browser { get; init; }
 
+    /// <inheritdoc cref="CallerCredential.MailStamp"/>
+    public long MailStamp { get; init; }
+
     /// <summary>When it ends, unless the browser is remembered.</summary>
     [JsonIgnore]
     public DateTimeOffset Until => Since + Sessions.Lifetime;
 
-    public CallerCredential ToCredential() =>
-        new(SubscriberId.Parse(Subscriber), new DeviceId(Device), Stamp) { Browser = Browser is { } browser ? new RequestId(browser) : null };
+    public CallerCredential ToCredential() => new(SubscriberId.Parse(Subscriber), new DeviceId(Device), Stamp)
+    {
+        Browser = Browser is { } browser ? new RequestId(browser) : null,
+        MailStamp = MailStamp,
+    };
 
     public RememberedBrowser? FindBrowser(SubscriberInfo info) => info.SignIn?.Browsers.FirstOrDefault(browser => browser.Id.Value == Browser);
 

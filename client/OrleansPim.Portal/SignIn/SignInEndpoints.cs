@@ -5,13 +5,13 @@ using OrleansPim.Portal.Frame;
 namespace OrleansPim.Portal.SignIn;
 
 /// <summary>Signing in, by a password or a recovery code, and out.</summary>
-internal sealed class SignInEndpoints(PimClient client, SignInGate gate, Sessions sessions, DenialThrottle throttle) : IPortalArea
+internal sealed class SignInEndpoints(Redemptions redemptions, SignInGate gate, Sessions sessions, DenialThrottle throttle) : IPortalArea
 {
     public void Map(PortalRoutes routes)
     {
         routes.GetOpen("/sign-in", guest => Task.FromResult(guest.Show<SignInPage>(new SignInForm(SignInReason.First, string.Empty))));
         routes.PostOpen("/sign-in", guest => gate.SignInAsync(
-            guest, new SignInForm(SignInReason.First, guest.Field("user")), _ => Task.FromResult<IResult>(new SeeOther($"/signed-in{guest.Http.Request.QueryString}"))));
+            guest, new SignInForm(SignInReason.First, guest.Field("user")), visit => Task.FromResult(GoOn(visit))));
         routes.GetOpen("/signed-in", guest => Task.FromResult(Arrive(guest)));
         routes.PostOpen("/sign-out", async guest =>
         {
@@ -21,6 +21,11 @@ internal sealed class SignInEndpoints(PimClient client, SignInGate gate, Session
         routes.GetOpen("/recover", guest => Task.FromResult(guest.Show<RecoveryPage>(new RecoveryForm(string.Empty, null))));
         routes.PostOpen("/recover", RecoverAsync);
     }
+
+    /// <summary>The redirect after a sign-in. It reports a browser that could not be remembered.</summary>
+    public static IResult GoOn(Visit visit) => visit.Field(Sessions.RememberField).Length > 0 && visit.Info.SignIn is { IsRememberingOff: true }
+        ? visit.Tell("/", new Notice(visit.Words["sign-in.not-remembered"], visit.Words["sign-in.not-remembered.text"], null) { Kind = "wrong" })
+        : new SeeOther($"/signed-in{visit.Http.Request.QueryString}");
 
     // One step on the way, which finds out whether the browser kept the cookie: otherwise the form would come again without a word.
     private IResult Arrive(Guest guest) => sessions.Read(guest) is null
@@ -34,10 +39,10 @@ internal sealed class SignInEndpoints(PimClient client, SignInGate gate, Session
             return Refuse("recover.wrong", StatusCodes.Status403Forbidden);
         if (!throttle.TryEnter(address, user))
             return Refuse("sign-in.paused", StatusCodes.Status429TooManyRequests);
-        if ((await client.Subscriber(id).Access.RedeemAsync(guest.Field("code"), guest.Request, guest.Cancellation)).Credential is { } credential
-            && await sessions.BeginAsync(guest, id, credential.Password) is { } visit)
+        if ((await redemptions.RedeemAsync(guest, id, guest.Field("code"))).Credential is { } credential
+            && await redemptions.ShowAsync(guest, id, credential) is { } page)
         {
-            return visit.Show<NewPasswordPage>(credential);
+            return page;
         }
 
         throttle.Add(address, user);

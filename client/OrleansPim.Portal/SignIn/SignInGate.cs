@@ -17,6 +17,9 @@ internal enum Need
 
     /// <summary>The same, with a password that owns the account.</summary>
     Owner,
+
+    /// <summary>The same, and not by a sign-in link. A subscriber without a password would be locked out when the session ends with the old address.</summary>
+    OwnerPassword,
 }
 
 /// <summary>Stands before every page of an account, and asks for a password where one is needed.</summary>
@@ -59,7 +62,8 @@ internal sealed class SignInGate(BasicAuthenticator authenticator, Sessions sess
 
     /// <summary>The page that asks for what is lacking, and then goes on with the form; <see langword="null"/> if nothing is.</summary>
     public static IResult? Demand(Visit visit, Need need) =>
-        need == Need.Owner && !visit.DeviceInfo.OwnsAccount ? Ask(visit, SignInReason.Owner, visit.Session.Subscriber)
+        need >= Need.Owner && !visit.DeviceInfo.OwnsAccount ? Ask(visit, SignInReason.Owner, visit.Session.Subscriber)
+        : need == Need.OwnerPassword && visit.Session.MailStamp != 0 ? Ask(visit, SignInReason.Address, visit.Session.Subscriber)
         : need != Need.Session && !(visit.Session.IsTyped && visit.Words.Now - visit.Session.Since < Freshness) ? Ask(visit, SignInReason.Again, visit.Session.Subscriber)
         : null;
 
@@ -114,6 +118,7 @@ internal enum SignInReason
     Expired,
     Again,
     Owner,
+    Address,
 }
 
 /// <summary>What the sign-in form shows.</summary>

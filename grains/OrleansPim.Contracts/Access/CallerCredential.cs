@@ -23,6 +23,12 @@ public sealed record CallerCredential(SubscriberId Subscriber, DeviceId Device, 
     /// <summary>Gets the <see cref="RememberedBrowser.Id"/> whose revocation also ends this credential, or <see langword="null"/>.</summary>
     public RequestId? Browser { get; init; }
 
+    /// <summary>
+    /// Gets the <see cref="LinkSignIn.MailStamp"/> if a sign-in link began the session, and otherwise 0. The credential then ends with the confirmed address,
+    /// and so do the links, recovery codes and remembered browsers that it creates.
+    /// </summary>
+    public long MailStamp { get; init; }
+
     /// <summary>Gets a value indicating whether the current flow has a credential.</summary>
     public static bool IsAnnounced => RequestContext.Get(Key) is not null;
 
@@ -33,26 +39,28 @@ public sealed record CallerCredential(SubscriberId Subscriber, DeviceId Device, 
     public static InvalidException Revoked() => new(InvalidReason.CredentialRevoked, "This device or browser has been signed out. Sign in again.");
 
     /// <summary>Attaches the credential to all later calls of the calling <see langword="async"/> method, until that method returns.</summary>
-    public void Announce() =>
-        RequestContext.Set(Key, string.Create(CultureInfo.InvariantCulture, $"{Subscriber.Value}\n{Device.Value}\n{Stamp}\n{Browser?.Value:N}"));
+    public void Announce() => RequestContext.Set(
+        Key, string.Create(CultureInfo.InvariantCulture, $"{Subscriber.Value}\n{Device.Value}\n{Stamp}\n{Browser?.Value:N}\n{MailStamp}"));
 
     /// <summary>Determines whether this is the credential of a device, and not of an earlier device with the same label.</summary>
     public bool IsOf(DeviceInfo device) => device.Id == Device && (device.Stamp == Stamp || Stamp == 0 || device.Stamp == 0);
 
     /// <summary>Determines whether the credential is valid according to its subscriber's information.</summary>
     public bool IsValidIn(SubscriberInfo info) => info.Id == Subscriber && info.DeletedAt is null && info.Devices.Any(IsOf)
+        && info.SignIn?.HasMailStamp(MailStamp) is not false
         && (Browser is null || info.SignIn is null || info.SignIn.Browsers.Any(browser => browser.Id == Browser));
 
     // A later version may append fields.
     private static CallerCredential? Parse(string? text)
     {
-        if (text?.Split('\n') is not [var name, var device, var number, var browser, ..] || !SubscriberId.TryParse(name, out var subscriber)
-            || !long.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var stamp))
+        if (text?.Split('\n') is not [var name, var device, var number, var browser, .. var rest] || !SubscriberId.TryParse(name, out var subscriber)
+            || !long.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var stamp)
+            || !long.TryParse(rest.FirstOrDefault("0"), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var mailStamp))
         {
             return null;
         }
 
-        var credential = new CallerCredential(subscriber, new DeviceId(device), stamp);
+        var credential = new CallerCredential(subscriber, new DeviceId(device), stamp) { MailStamp = mailStamp };
         return browser.Length == 0 ? credential : Guid.TryParse(browser, out var id) ? credential with { Browser = new RequestId(id) } : null;
     }
 }

@@ -35,7 +35,8 @@ public sealed record LinkRequest([property: Id(0)] LinkPurpose Purpose, [propert
     public DeviceId? Replaces { get; init; }
 
     /// <summary>
-    /// Gets the address to which a link for <see cref="LinkPurpose.SignIn"/> or <see cref="LinkPurpose.ConfirmEmail"/> is sent. It must be the profile's.
+    /// Gets the address to which the link is mailed, which must be the profile's; required for <see cref="LinkPurpose.SignIn"/> and
+    /// <see cref="LinkPurpose.ConfirmEmail"/>. The link ends with the address. If that is staff-entered or unverified, the link counts as seen by staff.
     /// </summary>
     [Id(47)]
     public string? Email { get; init; }

@@ -13,6 +13,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
 
     public SignInFailures Failures { get; } = new(subscriber, changes);
 
+    private static long CallerMailStamp => CallerCredential.Announced?.MailStamp ?? 0;
+
     private DateTimeOffset Now => subscriber.Settings.Time.GetUtcNow();
 
     /// <inheritdoc cref="ISubscriberGrain.GetAccessAsync"/>
@@ -34,8 +36,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     public Task<LinkResult> MakeLinkAsync(LinkRequest request, CancellationToken cancellationToken)
     {
         LinkDecider.Check(request);
-        var link = NewLink(subscriber, request.Lifetime);
-        return RunAsync(NewRequest(), request.By, (state, time) => LinkDecider.Decide(state, request, link, time), cancellationToken);
+        var (link, mailStamp) = (NewLink(subscriber, request.Lifetime), CallerMailStamp);
+        return RunAsync(NewRequest(), request.By, (state, time) => LinkDecider.Decide(state, request, link, time, mailStamp), cancellationToken);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.ReissueLinkAsync"/>
@@ -81,7 +83,8 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
     public Task<IReadOnlyList<string>> MakeRecoveryCodesAsync(DeviceId by, RequestId attempt, CancellationToken cancellationToken)
     {
         ChangeRules.Check(attempt, by);
-        return RunAsync(RecoveryCodes.RequestOf(attempt), by, (state, _) => RecoveryCodes.Decide(state, by, attempt), cancellationToken);
+        var mailStamp = CallerMailStamp;
+        return RunAsync(RecoveryCodes.RequestOf(attempt), by, (state, _) => RecoveryCodes.Decide(state, by, attempt, mailStamp), cancellationToken);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.SignOutAsync"/>
@@ -116,7 +119,9 @@ internal sealed class AccountAccess(SubscriberLedger subscriber, SubscriberChang
         ChangeRules.Check(browser, device);
         if (name.Length > RememberedBrowser.MaximumNameLength || name.AsSpan().ContainsAnyExceptInRange(' ', '~'))
             throw new InvalidException(InvalidReason.DeviceId, $"A browser name must have at most {RememberedBrowser.MaximumNameLength} ASCII characters.");
-        return RunAsync(NewRequest(), device, (state, time) => PortalLinks.DecideRemember(state, browser, device, stamp, name, time), cancellationToken);
+        var mailStamp = CallerMailStamp;
+        return RunAsync(
+            NewRequest(), device, (state, time) => PortalLinks.DecideRemember(state, browser, device, stamp, name, time, mailStamp), cancellationToken);
     }
 
     /// <inheritdoc cref="ISubscriberGrain.ForgetBrowserAsync"/>

@@ -34,15 +34,23 @@ internal static class LinkDecider
             throw new InvalidException(InvalidReason.Limit, $"A link's lifetime must be positive and at most {LinkRequest.MaximumLifetime.TotalDays:0} days.");
     }
 
-    /// <summary>Makes a link.</summary>
-    public static Decision<LinkResult> Decide(SubscriberState state, LinkRequest request, OneTimeLink link, DateTimeOffset time)
+    /// <summary>Makes a link, which inherits the <see cref="CallerCredential.MailStamp"/> of the caller.</summary>
+    public static Decision<LinkResult> Decide(SubscriberState state, LinkRequest request, OneTimeLink link, DateTimeOffset time, long mailStamp = 0)
     {
         if (request.Purpose.IsMailed())
             return MailedLinks.Decide(state, request, link, time);
+        if (request.Email is not null)
+        {
+            if (request.Email != StoredProfiles.Of(state).Email)
+                return Decision<LinkResult>.Nothing(new LinkResult(null, RefusalReason.PreconditionFailed));
+            var isDoubtful = state.Stored.Profile.HasOwnEmail || MailedLinks.IsUnverified(state);
+            (request, mailStamp) = (request with { IsSeenByStaff = request.IsSeenByStaff || isDoubtful }, state.MailStamp());
+        }
+
         if (Refuse(state, request) is { } refusal)
             return Decision<LinkResult>.Nothing(new LinkResult(null, refusal));
         var stored = Store(request, link, state.Stored.Epoch);
-        stored.ByStamp = state.FindDevice(request.By)?.Stamp ?? 0;
+        (stored.ByStamp, stored.MailStamp) = (state.FindDevice(request.By)?.Stamp ?? 0, mailStamp);
         stored.Name = request.Replaces is { } replaced ? state.Devices[replaced.Value].Name : stored.Name;
         var open = Open(state, time).Append(stored).GroupBy(IsOfService).SelectMany(links => links.TakeLast(MaximumLinks)).ToList();
         return AccessEntry.Commit(state, new LinkResult(link, null), access =>
@@ -77,13 +85,11 @@ internal static class LinkDecider
     public static Decision<bool> DecideWithdrawal(SubscriberState state, bool withRecoveryCodes)
     {
         var hasCodes = withRecoveryCodes && state.Access().RecoveryCodes.Count > 0;
-        var browsers = state.Access().Links.Where(link => link.Purpose == PortalLinks.Browser).ToList();
-        if (state.Stored.Deletion is not null || (state.Access().Links.Count == browsers.Count && !hasCodes))
+        if (state.Stored.Deletion is not null || (state.Access().Links.All(link => link.Purpose == PortalLinks.Browser) && !hasCodes))
             return Decision<bool>.Nothing(true);
         return AccessEntry.Commit(state, true, access =>
         {
-            access.Links.Clear();
-            access.Links.AddRange(browsers);
+            AccessTable.End(access, AccessEvents.Withdrawal);
             if (hasCodes)
                 access.RecoveryCodes.Clear();
         });
@@ -95,9 +101,10 @@ internal static class LinkDecider
         !link.IsOfPortal() && link.IsCurrent(state, time)
         && (IsOfService(link) || state.FindDevice(new DeviceId(link.By)) is { } maker && maker.Stamp == link.ByStamp && MayAsk(maker, (LinkPurpose)link.Purpose)));
 
-    /// <summary>Whether neither its expiry, nor a new epoch, nor the deletion of the account has ended it.</summary>
+    /// <summary>Whether neither its expiry, a new epoch, the end of its mailbox nor the deletion of the account has ended it.</summary>
     public static bool IsCurrent(this StoredLink link, SubscriberState state, DateTimeOffset time) =>
-        state.Stored.Deletion is null && link.UntilUnixMs > time.ToUnixTimeMilliseconds() && link.Epoch == state.Stored.Epoch;
+        state.Stored.Deletion is null && link.UntilUnixMs > time.ToUnixTimeMilliseconds() && link.Epoch == state.Stored.Epoch
+        && state.HasMailStamp(link.MailStamp);
 
     /// <summary>The link that has this secret; <see langword="null"/> if none works.</summary>
     public static StoredLink? Find(SubscriberState state, string secret, DateTimeOffset time) =>
@@ -128,12 +135,12 @@ internal static class LinkDecider
 
         // With a phone's password in its place, the account might be left without an owner.
         if (request.Replaces is { } replaced)
-            return state.FindDevice(replaced) is not { } phone ? RefusalReason.ItemMissing : phone.OwnsAccount ? RefusalReason.NotAllowed : null;
+            return state.FindDevice(replaced) is not { } phone ? RefusalReason.ItemMissing : phone.Owns() ? RefusalReason.NotAllowed : null;
         var needsRoom = request.Purpose == LinkPurpose.Phone || request.IsSeenByStaff;
         return needsRoom && state.Devices.Count >= SubscriberLimits.Devices ? RefusalReason.LimitReached : null;
     }
 
-    private static bool MayAsk(DeviceInfo device, LinkPurpose purpose) => purpose == LinkPurpose.Phone || device.OwnsAccount;
+    private static bool MayAsk(DeviceInfo device, LinkPurpose purpose) => purpose == LinkPurpose.Phone || device.Owns();
 
     private static DeviceId CreatorOf(StoredLink link) => link.IsOfPortal() ? DeviceId.Administration : new DeviceId(link.By);
 

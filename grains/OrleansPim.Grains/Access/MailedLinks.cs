@@ -18,23 +18,18 @@ internal static class MailedLinks
     public static bool IsMailed(this LinkPurpose purpose) => purpose is LinkPurpose.SignIn or LinkPurpose.ConfirmEmail;
 
     /// <summary>The device that confirmed the profile's address; <see langword="null"/> if the address is not confirmed.</summary>
+    /// <remarks>That device must still own the account. So the first account password ends a confirmation, whichever version issues it.</remarks>
     public static StoredDevice? FindConfirmer(SubscriberState state) => state.Access().EmailConfirmation is { IsEmpty: false } confirmation
-        ? state.Devices.Values.FirstOrDefault(device => ConfirmationBy(state, device) == confirmation)
+        ? state.Devices.Values.FirstOrDefault(device => ConfirmationBy(state, device) == confirmation && state.Describe(device).Owns())
         : null;
+
+    /// <summary>Whether a device of the subscriber entered the profile's address, and it is not confirmed. It may then be mistyped, or a stranger's.</summary>
+    public static bool IsUnverified(SubscriberState state) =>
+        state.Access().TypedEmail is not 0 and var typed && EmailOf(state) is { } email && typed == AccessViews.Digest(email) && FindConfirmer(state) is null;
 
     /// <summary>What is stored when a device confirms the profile's address.</summary>
     public static ByteString ConfirmationBy(SubscriberState state, StoredDevice device) =>
         ByteString.CopyFrom(HMACSHA256.HashData(device.Salt.Span, Encoding.UTF8.GetBytes($"confirmed {EmailOf(state)}")), 0, HashLength);
-
-    /// <summary>Ends the confirmation and all mailed links. The links still count towards the limit until they expire.</summary>
-    public static void Reset(StoredAccess access)
-    {
-        access.EmailConfirmation = ByteString.Empty;
-        End(access, link => link.IsOfPortal() && link.Purpose != PortalLinks.Browser);
-    }
-
-    /// <summary>Ends the sign-in links.</summary>
-    public static void EndSignIns(StoredAccess access) => End(access, link => link.Purpose is (int)LinkPurpose.SignIn or PortalLinks.UsedSignIn);
 
     /// <summary>The links that work at a time.</summary>
     public static IEnumerable<StoredLink> Open(SubscriberState state, DateTimeOffset time) => PortalLinks.Current(state, time).Where(link => !link.Hash.IsEmpty
@@ -49,7 +44,7 @@ internal static class MailedLinks
     {
         var mayAsk = request.Purpose == LinkPurpose.SignIn
             ? request.By == DeviceId.Administration && FindConfirmer(state) is not null
-            : state.FindDevice(request.By) is { OwnsAccount: true };
+            : state.FindDevice(request.By).Owns();
         if (!mayAsk || request.IsSeenByStaff || request.Email is null || request.Email != EmailOf(state))
             return Decision<LinkResult>.Nothing(new LinkResult(null, RefusalReason.NotAllowed));
         var records = PortalLinks.Current(state, time).ToList();
@@ -65,8 +60,7 @@ internal static class MailedLinks
     {
         if (FindConfirmer(state) is not { } confirmer)
             return Decision<LinkSignIn?>.Nothing(null);
-        var owners = state.Devices.Values.OrderByDescending(device => device.Id == confirmer.Id).Select(state.Describe);
-        var result = new LinkSignIn(owners.FirstOrDefault(device => device.OwnsAccount && device.Id != DeviceId.Administration));
+        var result = new LinkSignIn(state.Describe(confirmer)) { MailStamp = state.MailStamp() };
         var used = PortalLinks.Create(state, PortalLinks.UsedSignIn, time + RedemptionDecider.RepeatWindow);
         used.Hash = Hash(state, $"{secret} {attempt}");
         var records = PortalLinks.Current(state, time).ToList();
@@ -81,22 +75,21 @@ internal static class MailedLinks
     /// <summary>Uses a confirmation link. It needs an owner too: otherwise the reader of a mistyped address could confirm it, and take the account.</summary>
     public static Decision<bool> DecideConfirmation(SubscriberState state, string secret, DeviceId by, DateTimeOffset time)
     {
-        if (state.FindDevice(by) is not { OwnsAccount: true } || Find(state, secret, time) is not { Purpose: (int)LinkPurpose.ConfirmEmail })
+        // A session of a device with that label would act with the rights of staff.
+        if (by == DeviceId.Administration || !state.FindDevice(by).Owns() || Find(state, secret, time) is not { Purpose: (int)LinkPurpose.ConfirmEmail })
             return Decision<bool>.Nothing(FindConfirmer(state) is not null);
         return AccessEntry.Commit(state, true, access =>
         {
+            // Credentials that derive from another device's confirmation must not pass to this one.
+            if (FindConfirmer(state) is { } former && former.Id != by.Value)
+                AccessTable.End(access, AccessEvents.None, endsConfirmation: true);
             access.EmailConfirmation = ConfirmationBy(state, state.Devices[by.Value]);
-            End(access, link => link.Purpose == (int)LinkPurpose.ConfirmEmail);
+            for (var index = 0; index < access.Links.Count; index++)
+            {
+                if (access.Links[index].Purpose == (int)LinkPurpose.ConfirmEmail)
+                    access.Links[index] = new StoredLink(access.Links[index]) { Hash = ByteString.Empty };
+            }
         });
-    }
-
-    private static void End(StoredAccess access, Func<StoredLink, bool> ends)
-    {
-        for (var index = 0; index < access.Links.Count; index++)
-        {
-            if (ends(access.Links[index]))
-                access.Links[index] = new StoredLink(access.Links[index]) { Hash = ByteString.Empty };
-        }
     }
 
     private static string? EmailOf(SubscriberState state) => StoredProfiles.Of(state).Email;

@@ -11,12 +11,16 @@ namespace OrleansPim.Grains.Access;
 internal static class PortalLinks
 {
     /// <summary>Stored purposes that are no <see cref="LinkPurpose"/>.</summary>
-    public const int Browser = AccessViews.BrowserPurpose, UsedSignIn = 65;
+    public const int Browser = AccessViews.BrowserPurpose, UsedSignIn = AccessViews.UsedSignInPurpose;
 
     public static SignInInfo Describe(SubscriberState state, DateTimeOffset time) => new(
         Current(state, time).Where(link => link.Purpose == Browser).Select(link => ToBrowser(state, link)).ToArray(),
         MailedLinks.FindConfirmer(state) is not null,
-        state.Access().IsWelcomeDismissed);
+        state.Access().IsWelcomeDismissed)
+    {
+        MailStamp = state.MailStamp(),
+        IsEmailUnverified = MailedLinks.IsUnverified(state),
+    };
 
     /// <summary>The records that have not ended, oldest first.</summary>
     public static IEnumerable<StoredLink> Current(SubscriberState state, DateTimeOffset time) => state.Access().Links.Where(link =>
@@ -35,14 +39,15 @@ internal static class PortalLinks
     }
 
     /// <summary>Remembers a browser, in place of the oldest one if there are too many.</summary>
-    public static Decision<bool> DecideRemember(SubscriberState state, RequestId browser, DeviceId device, long stamp, string name, DateTimeOffset time)
+    public static Decision<bool> DecideRemember(
+        SubscriberState state, RequestId browser, DeviceId device, long stamp, string name, DateTimeOffset time, long mailStamp = 0)
     {
         if (state.Stored.Deletion is not null || state.FindDevice(device)?.Stamp != stamp)
             return Decision<bool>.Nothing(false);
         if (Find(state, browser, time) is { } known)
             return Decision<bool>.Nothing(known.ByStamp == stamp);
         var added = Create(state, Browser, time + RememberedBrowser.Lifetime);
-        (added.Hash, added.ByStamp, added.Name) = (FormerEpochs.ToBytes(browser.Value), stamp, name);
+        (added.Hash, added.ByStamp, added.MailStamp, added.Name) = (FormerEpochs.ToBytes(browser.Value), stamp, mailStamp, name);
         var records = Current(state, time).Append(added).ToList();
         var oldest = records.Where(link => link.Purpose == Browser).SkipLast(RememberedBrowser.MaximumCount).ToList();
         return AccessEntry.Commit(state, true, access => Replace(access, records.Where(link => !oldest.Contains(link))));

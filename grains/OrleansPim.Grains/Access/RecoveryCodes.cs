@@ -27,9 +27,9 @@ internal static class RecoveryCodes
     /// They follow from the attempt and its entry. So a second click shows the same codes, and an attempt that the ledger has forgotten never revives any.
     /// </remarks>
     /// <exception cref="InvalidException">The attempt made codes that have ended since.</exception>
-    public static Decision<IReadOnlyList<string>> Decide(SubscriberState state, DeviceId by, RequestId attempt)
+    public static Decision<IReadOnlyList<string>> Decide(SubscriberState state, DeviceId by, RequestId attempt, long mailStamp = 0)
     {
-        if (state.FindDevice(by) is not { OwnsAccount: true })
+        if (!state.FindDevice(by).Owns())
             return Decision<IReadOnlyList<string>>.Nothing([]);
         var done = state.Requests.Find(RequestOf(attempt))?.Sequence;
         var origin = Encoding.ASCII.GetBytes(FormattableString.Invariant($"{attempt.Value:N}/{done ?? state.Sequence + 1}"));
@@ -46,16 +46,18 @@ internal static class RecoveryCodes
 
         return AccessEntry.Commit(state, printed, access =>
         {
-            (access.RecoverySalt, access.RecoveryMaker, access.RecoveryMakerSalt) = (salt, by.Value, salt);
+            (access.RecoverySalt, access.RecoveryMaker, access.RecoveryMakerSalt, access.RecoveryMailStamp) = (salt, by.Value, salt, mailStamp);
             access.RecoveryCodes.Clear();
             access.RecoveryCodes.AddRange(codes.Select(code => Hash(salt, code)));
         });
     }
 
     /// <summary>How many work.</summary>
-    /// <remarks>An older release revokes a device without removing its codes.</remarks>
+    /// <remarks>An older release revokes a device, or changes the address, without removing the codes that derive from it.</remarks>
     public static int Left(SubscriberState state) =>
-        MakerOf(state) is { } maker && !state.Devices.ContainsKey(maker.Value) ? 0 : state.Access().RecoveryCodes.Count;
+        (MakerOf(state) is { } maker && !state.Devices.ContainsKey(maker.Value)) || !state.HasMailStamp(state.Access().RecoveryMailStamp)
+            ? 0
+            : state.Access().RecoveryCodes.Count;
 
     /// <summary>The device that made them; <see langword="null"/> if there are none, or an older release made them.</summary>
     public static DeviceId? MakerOf(SubscriberState state) =>
@@ -63,7 +65,7 @@ internal static class RecoveryCodes
 
     /// <summary>Whether they are revoked with a device. If their maker is unknown, that is every device that has ever owned the account.</summary>
     public static bool EndWith(SubscriberState state, StoredDevice device) =>
-        MakerOf(state) is { } maker ? maker.Value == device.Id : device.ToInfo().OwnsAccount;
+        MakerOf(state) is { } maker ? maker.Value == device.Id : device.ToInfo().Owns();
 
     /// <summary>A code as it was made, from what somebody typed off paper: in any case, with any gaps, and with the letters that look like digits.</summary>
     public static string Read(string typed) =>

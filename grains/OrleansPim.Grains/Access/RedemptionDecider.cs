@@ -22,43 +22,41 @@ internal static class RedemptionDecider
         if (AppPassword.Find(state.Devices.Values, password.Text) is { } made && time - StateViews.ToTime(made.CreatedUnixMs) < RepeatWindow)
             return Decision<AddDeviceResult>.Nothing(Given(made, password));
         if (LinkDecider.Find(state, secret, time) is { } link)
-        {
-            var isByOwner = link.By != DeviceId.Administration.Value;
-            return link.OwnsAccount() ? GiveAccount(state, password, isByOwner, _ => { }) : GivePhone(state, link, password, time);
-        }
-
+            return link.OwnsAccount() ? GiveAccount(state, password, link, _ => { }) : GivePhone(state, link, password, time);
         return state.Stored.Deletion is null && RecoveryCodes.Find(state, secret) is { } code
-            ? GiveAccount(state, password, isByOwner: false, access => access.RecoveryCodes.Remove(code))
+            ? GiveAccount(state, password, link: null, access => access.RecoveryCodes.Remove(code))
             : Refuse(RefusalReason.ItemMissing);
     }
 
     // Also beyond the limit on devices, which whoever has a phone can reach. Other links to the account end: one password was wanted.
-    private static Decision<AddDeviceResult> GiveAccount(SubscriberState state, AppPassword password, bool isByOwner, Action<StoredAccess> useUp)
+    private static Decision<AddDeviceResult> GiveAccount(SubscriberState state, AppPassword password, StoredLink? link, Action<StoredAccess> useUp)
     {
         var replaced = state.Devices.Values.Where(device => device.Kind == (int)DeviceKind.Account).Select(device => device.Id).ToList();
         var label = replaced.FirstOrDefault() ?? FreeLabel(state, "account");
         var added = DeviceDecider.Add(new DeviceId(label), password);
         added.DeviceAdded.Device.Kind = (int)DeviceKind.Account;
         var others = replaced.Skip(1).Select(id => new Mutation { DeviceRevoked = new DeviceRevoked { Id = id } });
-        return AccessEntry.Commit(state, Given(added.DeviceAdded.Device, password), Change, [added, .. others]);
+        var isFirst = state.Devices.Count == 0 && state.Access() is { HasOwnPassword: false, SignedOut.Count: 0 };
+        var notified = isFirst || MailedLinks.IsUnverified(state) ? null : StoredProfiles.Of(state).Email;
+        return AccessEntry.Commit(state, Given(added.DeviceAdded.Device, password) with { NoticeEmail = notified }, Change, [added, .. others]);
 
         void Change(StoredAccess access)
         {
             useUp(access);
             access.HasOwnPassword = true;
 
-            // A subscriber who needs a recovery code or the support desk may have lost the account to the reader of the confirmed address.
-            MailedLinks.EndSignIns(access);
-            if (isByOwner && MailedLinks.FindConfirmer(state) is not null)
+            // A subscriber who needs a recovery code or the support desk may have lost the account to the reader of the confirmed address. An initial password
+            // may be on a lost phone. So only the account password, or the mailbox itself, passes the confirmation on.
+            var isRecovery = link is null || link.By == DeviceId.Administration.Value;
+            var confirmer = MailedLinks.FindConfirmer(state);
+            var passesOn = !isRecovery && confirmer is not null && (replaced.Contains(confirmer.Id) || link!.MailStamp != 0);
+            AccessTable.End(access, AccessEvents.NewAccountPassword | (isRecovery ? AccessEvents.Recovery : AccessEvents.None), endsConfirmation: !passesOn);
+            if (passesOn)
                 access.EmailConfirmation = MailedLinks.ConfirmationBy(state, added.DeviceAdded.Device);
-            else
-                MailedLinks.Reset(access);
 
             // Replacing the own password is what the codes are for, so the rest of them stay.
             if (replaced.Contains(access.RecoveryMaker))
                 access.RecoveryMaker = label;
-            foreach (var link in access.Links.Where(link => link.Purpose == (int)LinkPurpose.Account).ToList())
-                access.Links.Remove(link);
             foreach (var former in access.SignedOut.Where(former => former.Device.Kind == (int)DeviceKind.Account).ToList())
                 access.SignedOut.Remove(former);
         }
@@ -66,7 +64,7 @@ internal static class RedemptionDecider
 
     private static Decision<AddDeviceResult> GivePhone(SubscriberState state, StoredLink link, AppPassword password, DateTimeOffset time)
     {
-        var replaces = state.FindDevice(new DeviceId(link.Replaces)) is { OwnsAccount: false };
+        var replaces = state.FindDevice(new DeviceId(link.Replaces)) is { } phone && !phone.Owns();
         if (!replaces && state.Devices.Count >= SubscriberLimits.Devices)
             return Refuse(RefusalReason.LimitReached);
         var label = replaces ? link.Replaces : FreeLabel(state, Label(link.Name) ?? (link.Purpose == (int)LinkPurpose.Account ? "browser" : "phone"));

@@ -47,7 +47,7 @@ internal sealed class Revocation
             if (_devices.Exists(device => RecoveryCodes.EndWith(_state, device)))
                 access.RecoveryCodes.Clear();
             if (MailedLinks.FindConfirmer(_state) is { } confirmer && _devices.Contains(confirmer))
-                MailedLinks.Reset(access);
+                AccessTable.End(access, AccessEvents.None, endsConfirmation: true);
             foreach (var link in access.Links.Where(IsRevoked).ToList())
                 access.Links.Remove(link);
             foreach (var link in subscriber.CalendarLinks.Where(IsRevoked).ToList())

@@ -41,7 +41,7 @@ internal static class RollbackNotice
     /// <summary>Removes the notice. Only an owner may: a phone may be the very device that the rollback has let in again.</summary>
     public static Decision<bool> DecideDismissal(SubscriberState state, Guid epoch, DeviceId by)
     {
-        if (state.FindDevice(by) is not { OwnsAccount: true })
+        if (!state.FindDevice(by).Owns())
             return Decision<bool>.Nothing(false);
         return state.Stored.Rollback is null || state.Epoch != epoch
             ? Decision<bool>.Nothing(true)

@@ -17,7 +17,7 @@ internal static class SignOutDecider
             return Decision<RefusalReason?>.Nothing(null);
         if (state.FindDevice(device) is not { } found)
             return Decision<RefusalReason?>.Nothing(RefusalReason.ItemMissing);
-        if (state.FindDevice(by) is not { } asker || found.Kind == DeviceKind.Account || (found.OwnsAccount && !asker.OwnsAccount))
+        if (state.FindDevice(by) is not { } asker || found.Kind == DeviceKind.Account || (found.Owns() && !asker.Owns()))
             return Decision<RefusalReason?>.Nothing(RefusalReason.NotAllowed);
         return AccessEntry.Commit<RefusalReason?>(null, new Revocation(state, state.Devices[device.Value], by, time).SignOut());
     }

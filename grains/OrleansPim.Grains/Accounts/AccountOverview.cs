@@ -25,7 +25,10 @@ internal static class AccountOverview
             PushDevices = StoredPush.Devices(state, subscriber.Settings.Time.GetUtcNow()),
             Feeds = links.Describe(state),
             Rollback = RollbackNotice.Find(state, subscriber.Settings.Time.GetUtcNow()),
-            SignIn = PortalLinks.Describe(state, subscriber.Settings.Time.GetUtcNow()),
+            SignIn = PortalLinks.Describe(state, subscriber.Settings.Time.GetUtcNow()) with
+            {
+                IsRememberingOff = !subscriber.Settings.Regions.IsUpgradeFinalized,
+            },
         };
     }
 }

@@ -1,4 +1,3 @@
-using OrleansPim.Grains.Access;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 
@@ -31,8 +30,15 @@ internal static class ProfileDecider
 
         // Links to the account password are mailed to the address.
         var changesAddress = (subscriber.Profile?.Email ?? string.Empty) != former.Email;
-        if (subscriber.Access is { } access && changesAddress)
-            MailedLinks.Reset(access);
+        if (changesAddress)
+        {
+            var access = subscriber.Access ??= new StoredAccess();
+            AccessTable.End(access, AccessEvents.AddressChange);
+            if (device != DeviceId.Administration)
+                access.TypedEmail = AccessViews.Digest(subscriber.Profile?.Email ?? string.Empty);
+            AccountRecord.TrimAccess(access);
+        }
+
         return Decision<bool>.Commit(AccountRecord.ToEntry(subscriber, RequestKind.Profile), _ => true) with { NeedsOwner = changesAddress ? true : null };
     }
 }

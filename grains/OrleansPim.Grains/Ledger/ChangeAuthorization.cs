@@ -77,7 +77,7 @@ internal readonly struct ChangeAuthorization
     // A recipient has no device in this state, and writes only in its own name.
     private static bool HasRight(CallerCredential credential, DeviceInfo? device, DeviceId author, bool? needsOwner) => device is null
         ? author == DeviceId.OfPerson(credential.Subscriber) && needsOwner is not true
-        : device.OwnsAccount || !(needsOwner ?? (author == DeviceId.Administration && author != device.Id));
+        : device.Owns() || !(needsOwner ?? (author == DeviceId.Administration && author != device.Id));
 
     private static Decision<TResult> Refuse<TResult>(PimException refusal) => new(null, _ => throw refusal);
 }

@@ -37,6 +37,7 @@ internal sealed class HeldRevocations(
     {
         // The operator makes this change, not the caller whose request is waiting.
         CallerCredential.Withdraw();
+        CallPurposes.Announce(CallPurpose.Revocation);
         var (id, device) = (new RequestId(Guid.Parse(revocation.RequestId)), new DeviceId(revocation.Device));
         _committing.Add(id);
         try

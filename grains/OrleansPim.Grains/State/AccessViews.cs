@@ -1,3 +1,6 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using OrleansPim.Grains.State.Format;
 
 namespace OrleansPim.Grains.State;
@@ -5,8 +8,8 @@ namespace OrleansPim.Grains.State;
 /// <summary>What a state says of who may get into the account, and with which rights. Pure.</summary>
 internal static class AccessViews
 {
-    /// <summary>The stored purpose of a link that stands for a remembered browser.</summary>
-    public const int BrowserPurpose = 64;
+    /// <summary>The stored purposes of links that stand for a remembered browser, and for a sign-in link that was just used.</summary>
+    public const int BrowserPurpose = 64, UsedSignInPurpose = 65;
 
     private static readonly StoredAccess Nothing = new();
 
@@ -22,7 +25,7 @@ internal static class AccessViews
     /// <summary>The device of one of this subscriber's credentials; <see langword="null"/> if the credential is revoked.</summary>
     public static DeviceInfo? FindDevice(this SubscriberState state, CallerCredential credential) =>
         state.Stored.Deletion is null && state.FindDevice(credential.Device) is { } device && credential.IsOf(device)
-        && (credential.Browser is not { } browser || IsRemembered(state, browser))
+        && state.HasMailStamp(credential.MailStamp) && (credential.Browser is not { } browser || IsRemembered(state, browser))
             ? device
             : null;
 
@@ -34,6 +37,17 @@ internal static class AccessViews
     public static long? StaffOrigin(this StoredDevice device) =>
         !device.IsByStaff ? null : device.StaffOriginUnixMs > 0 ? device.StaffOriginUnixMs : device.CreatedUnixMs;
 
+    /// <summary>A value that changes when the profile's address changes or its confirmation ends; never 0.</summary>
+    public static long MailStamp(this SubscriberState state) =>
+        Digest(FormattableString.Invariant($"{state.Access().MailGeneration} {state.Stored.Profile?.Email}"));
+
+    /// <summary>Whether a credential with this mail stamp still works. One that does not derive from the mailbox has the stamp 0.</summary>
+    public static bool HasMailStamp(this SubscriberState state, long stamp) => stamp == 0 || stamp == state.MailStamp();
+
+    /// <summary>A short hash; never 0.</summary>
+    public static long Digest(string text) => BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))) | 1;
+
     private static bool IsRemembered(SubscriberState state, RequestId browser) => state.Access().Links.Any(link =>
-        link.IsOfPortal() && link.Purpose == BrowserPurpose && link.Epoch == state.Stored.Epoch && link.Hash == FormerEpochs.ToBytes(browser.Value));
+        link.IsOfPortal() && link.Purpose == BrowserPurpose && link.Epoch == state.Stored.Epoch && link.Hash == FormerEpochs.ToBytes(browser.Value)
+        && state.HasMailStamp(link.MailStamp));
 }

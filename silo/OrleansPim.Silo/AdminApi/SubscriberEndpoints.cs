@@ -7,7 +7,6 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.State;
-using OrleansPim.Replication;
 using OrleansPim.Silo.Security.Actions;
 using OrleansPim.Silo.Security.Audit;
 using OrleansPim.Silo.Security.Roles;
@@ -57,10 +56,10 @@ internal static class SubscriberEndpoints
         });
 
     private static Task<IResult> SetProfileAsync(
-        string id, SubscriberProfile profile, PimClient client, IIdSource ids, AdminRequest admin, CancellationToken cancellationToken) =>
+        string id, SubscriberProfile profile, PimClient client, StaffProfileChange change, AdminRequest admin, CancellationToken cancellationToken) =>
         admin.RunAsync(AccountActions.Profile, [id], async () =>
         {
-            await client.Subscriber(SubscriberId.Parse(id)).SetProfileAsync(new RequestId(ids.NextId()), DeviceId.Administration, profile, cancellationToken);
+            await change.RunAsync(client.Subscriber(SubscriberId.Parse(id)), profile, cancellationToken);
             return TypedResults.NoContent();
         });
 

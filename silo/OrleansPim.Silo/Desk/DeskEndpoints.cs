@@ -23,8 +23,9 @@ internal static class DeskEndpoints
 
     public static void AddDesk(this IServiceCollection services, SharedServices shared)
     {
-        shared.Share<MailQueue>().Share<IOptions<MailOptions>>();
+        shared.Share<MailQueue>().Share<AccountMail>().Share<IOptions<MailOptions>>();
         services.AddSingleton(new Vocabulary(typeof(DeskEndpoints).Assembly));
+        services.AddSingleton<StaffProfileChange>();
         services.AddSingleton<DeskCookie>();
         services.AddSingleton<LastPresses>();
         services.AddSingleton<DeskActions>();

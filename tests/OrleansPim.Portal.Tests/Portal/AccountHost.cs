@@ -59,15 +59,18 @@ public sealed class AccountHost : IAsyncLifetime
 
     public SubscriberClient Of(Phone phone) => Gateway.Client.Subscriber(phone.Subscriber);
 
-    /// <summary>Waits for the next mail that has no link for signing in or confirming: other tests leave those unread.</summary>
-    internal Task<MimeMessage> ReadNoticeAsync() => ReadMailAsync(mail =>
-        !mail.TextBody!.Contains(LinkMail.ConfirmationPath, StringComparison.Ordinal)
+    /// <summary>Waits for the next mail about a mass deletion or a rollback: other tests leave links and security notices unread.</summary>
+    internal Task<MimeMessage> ReadNoticeAsync() => ReadMailAsync(mail => mail.TextBody!.Contains("http", StringComparison.Ordinal)
+        && !mail.TextBody.Contains(LinkMail.ConfirmationPath, StringComparison.Ordinal)
         && !mail.TextBody.Contains(LinkMail.SignInPath, StringComparison.Ordinal));
+
+    /// <summary>Waits for the next mail to an address.</summary>
+    internal Task<MimeMessage> ReadMailToAsync(string to) => ReadMailAsync(one => one.To.Mailboxes.Single().Address == to);
 
     /// <summary>Waits for the next mail to an address, and returns the path of its link, which must start with the configured URL.</summary>
     internal async Task<string> ReadLinkAsync(string to)
     {
-        var mail = await ReadMailAsync(one => one.To.Mailboxes.Single().Address == to);
+        var mail = await ReadMailToAsync(to);
         var link = new Uri(mail.TextBody!.Split('\n', StringSplitOptions.TrimEntries).Single(line => line.StartsWith("http", StringComparison.Ordinal)));
         Assert.Equal("https://pim.example.org", link.GetLeftPart(UriPartial.Authority));
         return link.PathAndQuery;

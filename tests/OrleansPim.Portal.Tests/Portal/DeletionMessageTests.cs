@@ -33,8 +33,8 @@ public sealed class DeletionMessageTests(AccountHost host)
 
         await WipeAsync(old, CollectionId.Contacts);
         var mail = await host.ReadNoticeAsync();
-        Assert.Equal(("ann@example.org", "„Altes Telefon“ hat 25 Kontakte gelöscht"), (mail.To.Mailboxes.Single().Address, mail.Subject));
-        Assert.Contains("25 in „Kontakte“.", mail.TextBody, StringComparison.Ordinal);
+        Assert.Equal(("ann@example.org", "Ein Gerät hat 25 Kontakte gelöscht"), (mail.To.Mailboxes.Single().Address, mail.Subject));
+        Assert.DoesNotContain("Altes Telefon", mail.TextBody, StringComparison.Ordinal);
         Assert.Contains("https://pim.example.org/", mail.TextBody, StringComparison.Ordinal);
         Assert.DoesNotContain("Ann Example", mail.TextBody, StringComparison.Ordinal);
 
@@ -55,11 +55,11 @@ public sealed class DeletionMessageTests(AccountHost host)
 
         await WipeAsync(phone, CollectionId.Contacts);
 
-        Assert.Equal("“phone” deleted 25 contacts", (await host.ReadNoticeAsync()).Subject);
+        Assert.Equal("A device deleted 25 contacts", (await host.ReadNoticeAsync()).Subject);
     }
 
     [Fact]
-    public async Task Owner_hears_by_name_of_somebody_who_wipes_what_is_shared()
+    public async Task Owner_hears_of_somebody_who_wipes_what_is_shared()
     {
         var owner = await NewPhoneAsync(new SubscriberProfile { Email = "owner@example.org" }, CollectionId.Contacts, Many);
         var family = await new Family(host.Gateway, owner, await host.Gateway.NewPhoneAsync(), CollectionId.Contacts).ShareAsync("read-write");
@@ -68,7 +68,7 @@ public sealed class DeletionMessageTests(AccountHost host)
         await family.Other.SendAsync("POST", Family.Api(family.Other) + "/changes", JsonSerializer.Serialize(new { requestId = new RequestIdSource().Next().Value, changes }), Family.Json);
 
         var mail = await host.ReadNoticeAsync();
-        Assert.Equal(("owner@example.org", $"“{family.Other.Subscriber}” deleted 25 contacts"), (mail.To.Mailboxes.Single().Address, mail.Subject));
+        Assert.Equal(("owner@example.org", "A device deleted 25 contacts"), (mail.To.Mailboxes.Single().Address, mail.Subject));
     }
 
     [Theory, InlineData(null), InlineData(MailServer.Unknown), InlineData(MailServer.Busy)]
@@ -85,6 +85,18 @@ public sealed class DeletionMessageTests(AccountHost host)
         var deletion = Assert.Single((await host.Of(phone).GetInfoAsync(ReadConsistency.Bounded, Stop)).MassDeletions);
         var restore = new RestoreRequest { Sequence = deletion.Before, Collection = deletion.Collection, OnlyMissing = true };
         Assert.Equal(Many, (await host.Of(phone).RestoreAsync(restore, Stop)).Restored);
+    }
+
+    [Fact]
+    public async Task Address_that_the_subscriber_entered_and_never_confirmed_gets_no_mail()
+    {
+        var phone = await NewPhoneAsync(SubscriberProfile.Empty, CollectionId.Contacts, Many);
+        await host.Of(phone).SetProfileAsync(new RequestIdSource().Next(), new DeviceId("phone"), new() { Email = "stranger@example.org" }, Stop);
+
+        await WipeAsync(phone, CollectionId.Contacts);
+
+        Assert.Equal("“phone” deleted 25 contacts", (await WaitForAsync(phone, CollectionId.Calendar)).Fields.Title);
+        await PassTurnsAsync();
     }
 
     [Fact]

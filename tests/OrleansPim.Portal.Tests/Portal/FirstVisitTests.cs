@@ -1,4 +1,6 @@
 using System.Globalization;
+using OrleansPim.Client;
+using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
@@ -148,6 +150,7 @@ public sealed class FirstVisitTests(AccountHost host, SharedChromium chromium) :
         await OpenAsync("/devices", "devices", "Other remembered browsers");
         await user.PressAsync("Sign out");
         await ShownAsync("The browser is signed out");
+        await CheckMailSessionAsync(user, subscriber, ShownAsync, InspectAsync);
 
         Task ShownAsync(string text) => user.Page.Locator("main").GetByText(text).First.WaitForAsync();
 
@@ -160,6 +163,24 @@ public sealed class FirstVisitTests(AccountHost host, SharedChromium chromium) :
 
         // An inspection covers both sizes, so one run is enough.
         async Task InspectAsync(string name) => Assert.Empty(screen.HasTouch ? [] : await user.Page.InspectAsync(name));
+    }
+
+    private async Task CheckMailSessionAsync(PointerUser user, SubscriberClient subscriber, Func<string, Task> shown, Func<string, Task> inspect)
+    {
+        await user.GoAsync(new Uri(host.Gateway.Address, "/settings"));
+        await user.PressAsync("Make codes");
+        await shown("these codes end if your e-mail address changes");
+        await inspect("codes-by-mail");
+        await user.GoAsync(new Uri(host.Gateway.Address, "/settings"));
+        await user.Page.Locator("input[name=mail]").FillAsync("new@example.org");
+        await user.PressAsync("Save");
+        await shown("Changing the address needs");
+        await inspect("address-needs-password");
+        var renewal = await subscriber.Access.MakeLinkAsync(new LinkRequest(LinkPurpose.Account, new DeviceId("account")), Stop);
+        await user.GoAsync(new Uri(host.Gateway.Address, renewal.Link!.Path));
+        await user.PressAsync("Show my new password");
+        await shown("10 earlier recovery codes still work");
+        await inspect("new-password");
     }
 
     private static ProvisionRequest NewInvitation() => new()

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Portal.SignIn;
@@ -48,15 +47,77 @@ public sealed class MailSignInTests
     public async Task Subscriber_who_forgot_the_password_gets_a_new_one_and_the_address_stays_confirmed()
     {
         var phone = await ConfirmedAsync();
-        var forgotten = await _host.AddAsync(phone, "Own", LinkPurpose.Account);
         using var browser = NewBrowser();
-        await RequestAsync(browser, phone.Subscriber.Value);
+        var passwords = new List<Phone>();
 
-        var form = await browser.PressAsync(await browser.GetAsync(await _host.ReadLinkAsync(AddressOf(phone))), "Get a new password");
-        var renewed = phone.With(AccountPages.PasswordOn(await browser.PressAsync(form, "Show my new password")));
+        for (var round = 0; round < 2; round++)
+        {
+            await RequestAsync(browser, phone.Subscriber.Value);
+            var form = await browser.PressAsync(await browser.GetAsync(await _host.ReadLinkAsync(AddressOf(phone))), "Get a new password");
+            var page = await browser.PressAsync(form, "Show my new password");
+            passwords.Add(phone.With(AccountPages.PasswordOn(page)));
+            Assert.Contains($"{AddressOf(phone)} is confirmed", page.Text, StringComparison.Ordinal);
+            Assert.Equal("Your account has a new password", (await _host.ReadMailToAsync(AddressOf(phone))).Subject);
+        }
 
-        Assert.Equal((true, false), (await AccountPages.WorksAsync(renewed), await AccountPages.WorksAsync(forgotten)));
-        Assert.Contains($"{AddressOf(phone)} is confirmed", (await browser.GetAsync("/settings")).Text, StringComparison.Ordinal);
+        Assert.Equal((false, true), (await AccountPages.WorksAsync(passwords[0]), await AccountPages.WorksAsync(passwords[1])));
+    }
+
+    [Fact]
+    public async Task First_account_password_ends_the_confirmation_of_the_initial_one_and_its_page_names_what_still_works()
+    {
+        var phone = await ConfirmedAsync();
+        using var browser = await _host.Gateway.SignInAsync(phone);
+        await browser.PressAsync(await browser.GetAsync("/settings"), "Make codes");
+
+        var page = await browser.PressAsync(await browser.PostAsync("/settings/password", ("request", new string('b', 32))), "Show my new password");
+
+        Assert.Contains($"{AddressOf(phone)} gets no sign-in links", page.Text, StringComparison.Ordinal);
+        Assert.Contains("10 earlier recovery codes still work", page.Text, StringComparison.Ordinal);
+        Assert.Equal("Your account has a new password", (await _host.ReadMailToAsync(AddressOf(phone))).Subject);
+        Assert.False((await InfoAsync(phone)).SignIn!.IsEmailConfirmed);
+    }
+
+    [Fact]
+    public async Task Change_of_the_address_takes_a_password_ends_the_sessions_of_the_old_one_and_is_mailed_to_it()
+    {
+        var phone = await ConfirmedAsync();
+        using FormClient reader = NewBrowser(), owner = NewBrowser();
+        foreach (var browser in (FormClient[])[reader, owner])
+        {
+            await RequestAsync(browser, phone.Subscriber.Value);
+            await browser.PressAsync(await browser.GetAsync(await _host.ReadLinkAsync(AddressOf(phone))), "Sign in", ("remember", "on"));
+        }
+
+        await reader.PressAsync(await reader.GetAsync("/settings"), "Make codes");
+        var asked = await owner.PressAsync(await owner.GetAsync("/settings"), "Save", ("mail", $"new.{AddressOf(phone)}"));
+        Assert.StartsWith("Changing the address needs your account’s own password", asked.Text, StringComparison.Ordinal);
+        await owner.PressAsync(asked, "Sign in and go on", ("password", phone.Password));
+
+        Assert.Equal("The e-mail address of your account was changed", (await _host.ReadMailToAsync(AddressOf(phone))).Subject);
+        Assert.StartsWith("/settings/confirm/", await _host.ReadLinkAsync($"new.{AddressOf(phone)}"), StringComparison.Ordinal);
+        Assert.StartsWith("/sign-in", (await reader.GetAsync("/")).Address, StringComparison.Ordinal);
+        Assert.Equal((0, 0), ((await InfoAsync(phone)).SignIn!.Browsers.Count, (await _host.Of(phone).Access.GetAsync(Stop)).RecoveryCodes));
+    }
+
+    [Fact]
+    public async Task Browser_is_not_remembered_while_a_rollback_to_a_version_that_cannot_forget_it_is_possible()
+    {
+        var phone = await _host.Gateway.NewPhoneAsync();
+        using var browser = NewBrowser();
+        _host.Gateway.Cluster.Regions.IsUpgradeFinalized = false;
+        try
+        {
+            var page = await browser.PressAsync(
+                await browser.GetAsync("/sign-in"), "Sign in", ("user", phone.Subscriber.Value), ("password", phone.Password), ("remember", "on"));
+
+            Assert.Contains("This browser was not remembered", page.Text, StringComparison.Ordinal);
+            Assert.Empty((await InfoAsync(phone)).SignIn!.Browsers);
+        }
+        finally
+        {
+            _host.Gateway.Cluster.Regions.IsUpgradeFinalized = true;
+        }
     }
 
     [Fact]

@@ -81,15 +81,16 @@ internal static class AccessOrders
     {
         var (visit, words) = (press.Visit, press.Words);
 
-        // The address and who typed it were read together, so nobody changes one of them in between.
+        // The grain checks the address again. A silo before 0.5.0 relies on this check.
         var request = new LinkRequest(purpose, DeviceId.Administration)
         {
             Lifetime = purpose == LinkPurpose.Account ? AccountLifetime : PhoneLifetime,
-            IsSeenByStaff = to is null || press.Customer.Info.IsEmailByStaff,
+            IsSeenByStaff = to is null || press.Customer.Info is { IsEmailByStaff: true } or { SignIn.IsEmailUnverified: true },
+            Email = to,
         };
         var result = await visit.Subscriber.Access.MakeLinkAsync(request, visit.Stop);
         if (result.Link is not { } link)
-            return Refuse(visit, result.Refusal);
+            return result.Refusal == RefusalReason.PreconditionFailed ? visit.Show(Trouble.Conflict("no-mail")) : Refuse(visit, result.Refusal);
         var address = FindPages(visit) is { } pages ? new Uri(pages, link.Path).AbsoluteUri : null;
         var text = words[request.IsSeenByStaff ? "desk.link.until.staff" : "desk.link.until", words.Moment(link.Until)];
         var done = new Done(words[address is null ? "desk.link.path" : "desk.link.shown"], text) { Link = address ?? link.Path };

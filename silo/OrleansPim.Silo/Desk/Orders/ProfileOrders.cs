@@ -1,7 +1,5 @@
-using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Pages;
-using OrleansPim.Replication;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.Desk.Frame;
 
@@ -36,7 +34,7 @@ internal static class ProfileOrders
             return new Plan(null, visit.Show<ProfilePage>(press.Customer, new ProfileForm(Counts.NameOf(wrong)), StatusCodes.Status400BadRequest));
         return new Plan(async () =>
         {
-            await visit.Subscriber.SetProfileAsync(new RequestId(visit.Get<IIdSource>().NextId()), DeviceId.Administration, next, visit.Stop);
+            await visit.Get<StaffProfileChange>().RunAsync(visit.Subscriber, next, visit.Stop);
             return press.Tell(new Done(press.Words["desk.profile.done"])
             {
                 Undo = visit.Http.Request.Path,

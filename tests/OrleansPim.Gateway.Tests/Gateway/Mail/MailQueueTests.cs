@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway.Mail;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Metering;
@@ -30,6 +31,30 @@ public sealed class MailQueueTests : IDisposable
         Assert.Equal((0, 0, 0), Counts);
         Assert.True(await SendAsync(queue));
         Assert.Equal((1, 0, 0), Counts);
+    }
+
+    [Fact]
+    public async Task One_subscriber_gets_only_its_share_and_a_flood_of_alerts_stops_no_sign_in_link()
+    {
+        await using var relay = new ScriptedRelay();
+        using var queue = NewQueue(relay.NewOptions());
+        var mail = new AccountMail(queue, _clock, NullLogger<AccountMail>.Instance);
+        var (share, total) = AccountMail.LimitsOf(MailKind.Alert);
+
+        for (var count = 0; count < 2 * total; count++)
+            await TryAsync(MailKind.Alert, "eve");
+        Assert.Equal(share, Counts.Sent);
+        for (var count = 0; count < total; count++)
+            await TryAsync(MailKind.Alert, $"ann{count}");
+
+        Assert.Equal(total, Counts.Sent);
+        Assert.Null(await TryAsync(MailKind.SignInLink, "eve"));
+        _clock.Advance(TimeSpan.FromHours(1));
+        Assert.Null(await TryAsync(MailKind.Alert, "bob"));
+        Assert.IsType<MailException>(await TryAsync(MailKind.Alert, "eve"));
+
+        async Task<Exception?> TryAsync(MailKind kind, string id) =>
+            await Record.ExceptionAsync(() => mail.SendAsync(kind, SubscriberId.Parse(id), "ann@example.org", "Subject", "Text", Stop));
     }
 
     [Theory]

@@ -82,7 +82,7 @@ public sealed class PortalLinkTests
     [InlineData("address changed and changed back", false, true)]
     [InlineData("device revoked and reinstated", false, false)]
     [InlineData("recovery code", false, true)]
-    [InlineData("new password by the owner", true, true)]
+    [InlineData("first account password", false, true)]
     public Task Sign_in_link_ends(string cause, bool staysConfirmed, bool staysRemembered) => RunAsync(async () =>
     {
         await ConfirmAsync();
@@ -104,6 +104,16 @@ public sealed class PortalLinkTests
         await CommitAsync((state, _) => AccessEntry.Commit(true, [AccessEntry.Replace(state, record => record.Profile.Email = "other@example.org")]));
 
         Assert.False(await _world.Access.ConfirmEmailAsync(secret, AccessWorld.First, CancellationToken.None));
+    });
+
+    [Fact]
+    public Task Confirmation_ends_when_an_older_version_issues_the_first_account_password() => RunAsync(async () =>
+    {
+        await ConfirmAsync();
+
+        await CommitAsync((state, _) => AccessEntry.Commit(state, true, access => access.HasOwnPassword = true));
+
+        Assert.Equal(RefusalReason.NotAllowed, (await _world.AskAsync(SignIn)).Refusal);
     });
 
     private async Task CauseAsync(string cause)

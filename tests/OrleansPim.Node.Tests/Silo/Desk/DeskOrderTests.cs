@@ -152,6 +152,18 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
     }
 
     [Fact]
+    public async Task Link_to_an_address_that_the_subscriber_never_confirmed_counts_as_a_password_that_staff_made()
+    {
+        var customer = await desk.NewCustomerAsync("mistyping");
+        await customer.Subscriber.SetProfileAsync(NewRequest(), new DeviceId("phone"), new() { Email = "stranger@example.org" }, Stop);
+        using var browser = await desk.SignInAsync();
+
+        await browser.PostAsync($"{customer.Page}/links/account/mail", ("request", "1"), ("reason", "Forgot it"));
+
+        Assert.True(await RedeemAsync(customer, (await desk.ReadMailAsync("stranger@example.org")).TextBody!) is { IsByStaff: true, OwnsAccount: false });
+    }
+
+    [Fact]
     public async Task Link_to_an_address_that_staff_typed_counts_as_a_password_that_staff_made()
     {
         var customer = await desk.NewCustomerAsync("redirected");
@@ -159,6 +171,7 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         using var colleague = await desk.SignInAsync();
 
         await browser.PressAsync(await browser.GetAsync($"{customer.Page}/profile"), "Save", ("email", "typed@example.org"), Why);
+        Assert.Equal("The e-mail address of your account was changed", (await desk.ReadMailAsync("redirected@example.org")).Subject);
         await colleague.PostAsync($"{customer.Page}/links/account/mail", ("request", "1"), ("reason", "Forgot it"));
 
         Assert.True(await RedeemAsync(customer, (await desk.ReadMailAsync("typed@example.org")).TextBody!) is { IsByStaff: true, OwnsAccount: false });
@@ -196,7 +209,9 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         Assert.Equal((400, 0), (wrong.Status, (await customer.ReadOrdersAsync()).Count));
         var done = await browser.PressAsync(wrong, "Save", ("email", "nora@example.org"));
         Assert.Equal(own with { Name = "Nora Lindgren", Email = "nora@example.org" }, await customer.Subscriber.GetProfileAsync(Stop));
+        await desk.ReadMailAsync("corrected@example.org");
         await browser.PressAsync(done, "Undo", Why);
+        await desk.ReadMailAsync("nora@example.org");
 
         var info = await customer.Subscriber.GetInfoAsync(ReadConsistency.Bounded, Stop);
         Assert.Equal((own, false), (info.Profile, info.IsEmailByStaff));
