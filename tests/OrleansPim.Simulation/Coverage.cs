@@ -1,3 +1,4 @@
+using OrleansPim.Simulation.Crowded;
 using OrleansPim.Simulation.Directed;
 using OrleansPim.TestKit.Simulation;
 
@@ -6,6 +7,12 @@ namespace OrleansPim.Simulation;
 /// <summary>What all runs together met.</summary>
 internal sealed class Coverage
 {
+    private static readonly string[] RequiredStates =
+    [
+        .. CrowdedPaths.All, "subscriber: loaded from a packed snapshot", "subscriber: summary checked", "garbage: deleted", "garbage: deletions land late",
+        "busy gc: collected and truncated", "busy gc: collected and truncated after a clock jump",
+    ];
+
     private readonly long[] _faults = new long[Enum.GetValues<FaultKind>().Length];
     private readonly SortedDictionary<string, long> _states = new(StringComparer.Ordinal);
 
@@ -17,6 +24,9 @@ internal sealed class Coverage
 
     /// <summary>Directed scenarios that no run played to their end with the answers of their transcripts.</summary>
     public IEnumerable<string> Unplayed => DirectedCatalog.All.Select(scenario => scenario.Name).Where(name => !_states.ContainsKey($"directed: {name}"));
+
+    /// <summary>Required states that no run reached.</summary>
+    public IEnumerable<string> Unreached => RequiredStates.Where(state => !_states.ContainsKey(state));
 
     /// <summary>Adds one run.</summary>
     public void Add(SeedResult result)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using OrleansPim.Simulation.Background;
 using OrleansPim.Simulation.Backups;
+using OrleansPim.Simulation.Crowded;
 
 namespace OrleansPim.Simulation;
 
@@ -12,7 +13,8 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     /// <summary>The first seed of each kind of added run, and for how many ordinary seeds one such run is added.</summary>
     private static readonly (ulong FirstSeed, int Interval)[] AddedRuns =
     [
-        (BackgroundScenario.FirstSeed, 100), (BusyRebuildScenario.FirstSeed, 200), (BusyGarbageScenario.FirstSeed, 200), (BackupScenario.FirstSeed, 50),
+        (BackgroundScenario.FirstSeed, 100), (BusyRebuildScenario.FirstSeed, 200), (BusyGarbageScenario.FirstSeed, 200),
+        (CrowdedScenario.FirstSeed, 125), (BackupScenario.FirstSeed, 50),
     ];
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
@@ -54,7 +56,11 @@ internal sealed class SeedLoop(RunSettings settings, TextWriter output)
     private bool MeetsAll()
     {
         List<string> unmet = IsOfOneKind || settings.Seeds < RunSettings.SeedsThatMeetAll ? [] :
-            [.. _coverage.Unmet.Select(kind => $"met no fault of the kind {kind}"), .. _coverage.Unplayed.Select(name => $"never went as the transcript of '{name}' says")];
+        [
+            .. _coverage.Unmet.Select(kind => $"met no fault of the kind {kind}"),
+            .. _coverage.Unplayed.Select(name => $"never went as the transcript of '{name}' says"),
+            .. _coverage.Unreached.Select(state => $"never reached the state '{state}'"),
+        ];
         foreach (var what in unmet)
             output.WriteLine($"FAILED: {settings.Seeds} seeds {what}.");
         return unmet.Count == 0;

@@ -1,6 +1,7 @@
 using OrleansPim.Simulation.Background;
 using OrleansPim.Simulation.Backups;
 using OrleansPim.Simulation.Checks;
+using OrleansPim.Simulation.Crowded;
 using OrleansPim.Simulation.Directed;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.Simulation.Scenarios;
@@ -24,13 +25,15 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// <remarks>
     /// From <see cref="BackgroundScenario.FirstSeed"/> on, seeds alternate between the scrub and the garbage collection. From
     /// <see cref="BusyRebuildScenario.FirstSeed"/> on, they rebuild a region beside a busy subscriber, and from
-    /// <see cref="BusyGarbageScenario.FirstSeed"/> on, they collect its garbage. From
+    /// <see cref="BusyGarbageScenario.FirstSeed"/> on, they collect its garbage. From <see cref="CrowdedScenario.FirstSeed"/> on, they play crowded silos. From
     /// <see cref="BackupScenario.FirstSeed"/> on, they play backups and a full restore.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
         if (seed >= BackupScenario.FirstSeed)
             return Run(seed, new BackupScenario(seed, isTraced));
+        if (seed >= CrowdedScenario.FirstSeed)
+            return Run(seed, new CrowdedScenario(seed, isTraced, limits));
         if (seed >= BusyGarbageScenario.FirstSeed)
             return Run(seed, new BusyGarbageScenario(seed, isTraced));
         if (seed >= BusyRebuildScenario.FirstSeed)

@@ -27,7 +27,7 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
     {
         var time = subscriber.Settings.Time;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var over = Task.Delay(patience ?? Timeout.InfiniteTimeSpan, time, stop.Token);
+        var over = DelayAsync(patience ?? Timeout.InfiniteTimeSpan, stop.Token);
         try
         {
             while (_newest is { Restore.IsCompleted: false } other && other.Identity.Id != identity.Id)
@@ -64,6 +64,9 @@ internal sealed class RestoreQueue(SubscriberLedger subscriber, HistoryRestore h
 
     /// <inheritdoc/>
     public void Dispose() => _end.Dispose();
+
+    // A cancelled delay would continue Task.WhenAny on the thread pool, which a seeded simulation cannot repeat.
+    private async Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) => await Task.Delay(delay, subscriber.Settings.Time, cancellationToken);
 
     private async Task<RestoreResult> FollowAsync(Run run, Func<CancellationToken, Task<RestoreResult>> restoreAsync)
     {

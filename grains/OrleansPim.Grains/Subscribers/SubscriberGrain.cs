@@ -134,10 +134,9 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
             _ledger.Residency?.Touch();
 
             // The evidence behind a hold may exist only in this activation.
-            if (_ledger.Hold is { IsProven: true })
-                DelayDeactivation(Hold.KeepAlive);
-            else if (wasHeld)
-                DelayDeactivation(TimeSpan.Zero);
+            var isProven = _ledger.Hold is { IsProven: true };
+            if ((isProven || wasHeld) && GrainContext is not null)
+                DelayDeactivation(isProven ? Hold.KeepAlive : TimeSpan.Zero);
         }
     }
 

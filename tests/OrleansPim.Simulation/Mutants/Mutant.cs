@@ -26,6 +26,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on garbage collections beside a busy subscriber.</summary>
     public bool IsOfBusyGarbage { get; init; }
 
+    /// <summary>Whether it is tried on runs of crowded silos.</summary>
+    public bool IsOfCrowdedSilos { get; init; }
+
     /// <summary>Whether it is tried on runs of backups and a full restore.</summary>
     public bool IsOfBackups { get; init; }
 }
@@ -43,6 +46,6 @@ internal static class MutantCatalog
     public static IReadOnlyList<Mutant> All { get; } =
     [
         .. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All,
-        .. OrderMutants.All, .. SubscriberMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. BackupMutants.All,
+        .. OrderMutants.All, .. SubscriberMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. CrowdedMutants.All, .. BackupMutants.All,
     ];
 }

@@ -3,6 +3,7 @@ using System.Reflection;
 using OrleansPim.Replication.Register;
 using OrleansPim.Simulation.Background;
 using OrleansPim.Simulation.Backups;
+using OrleansPim.Simulation.Crowded;
 using OrleansPim.Simulation.Directed;
 using OrleansPim.Simulation.Registers;
 
@@ -50,6 +51,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
     {
         if (mutant.IsOfBackups)
             return SeedResult.Run(BackupScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfCrowdedSilos)
+            return SeedResult.Run(CrowdedScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyGarbage)
             return SeedResult.Run(BusyGarbageScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyRebuilds)

@@ -88,6 +88,7 @@ internal sealed class RunProfile
         // Who does not seal believes whoever writes there.
         HasStrangeRegion = random.Chance(0.5) && IsSealed && !limits.Without.Contains(FaultKind.StrangeBlob);
         StrangeSeed = random.NextBits();
+        StartsUnfinalized = limits.StartsUnfinalized;
         Duration = TimeSpan.FromSeconds(Math.Min(Duration.TotalSeconds, limits.Seconds));
     }
 
@@ -98,6 +99,9 @@ internal sealed class RunProfile
 
     /// <summary>Stores that are no region and stand by: with one, the first region is replaced by it in the middle of everything.</summary>
     public int Spares { get; }
+
+    /// <inheritdoc cref="RunLimits.StartsUnfinalized"/>
+    public bool StartsUnfinalized { get; }
 
     public int Registers { get; }
 
@@ -165,6 +169,9 @@ internal sealed record RunLimits(IReadOnlyList<FaultKind> Without, double Second
 
     /// <summary>Whether every run deals with photos most of the time and collects garbage often: for faults that nothing else meets.</summary>
     public bool HasMuchGarbage { get; init; }
+
+    /// <summary>Whether the deployment starts like one whose upgrade is not finalized yet.</summary>
+    public bool StartsUnfinalized { get; init; }
 
     /// <summary>So many registers there are at least.</summary>
     public int FewestRegisters { get; init; }

@@ -29,7 +29,8 @@ internal sealed class SimulatedProcess
         }).ToList();
         IsNew = isNew;
         Regions = new RegionSet(named is not null ? [.. named.Select(index => stores[index])] : [isNew ? stores[^1] : stores[0], .. stores.Skip(1).Take(world.Profile.Regions - 1)]);
-        Supervisor = new RegionSupervisor(Regions, world.Ids, Clock, Options, new SupervisorOptions { WitnessInterval = world.Profile.WitnessInterval }, Logger);
+        var supervision = new SupervisorOptions { WitnessInterval = world.Profile.WitnessInterval, FormsFinalized = !world.Profile.StartsUnfinalized };
+        Supervisor = new RegionSupervisor(Regions, world.Ids, Clock, Options, supervision, Logger);
         Replacer = new RegionReplacer(
             Regions, Supervisor, isNew || world.Profile.Spares == 0 ? null : stores[^1], world.Ids, Clock, Options, Logger, CancellationToken.None);
         Recoverer = new RegionRecoverer(Regions, Supervisor, world.Ids, Clock, Options, Logger, CancellationToken.None);

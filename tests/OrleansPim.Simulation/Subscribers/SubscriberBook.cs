@@ -1,4 +1,5 @@
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.Capacity;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.Metering;
 using OrleansPim.Grains.Subscribers;
@@ -46,8 +47,8 @@ internal sealed class SubscriberBook(RegisterWorld world)
     public static SubscriberGrain NewGrain(SimulatedProcess process, int index) => NewGrain(process, IdOf(index));
 
     /// <summary>One activation more.</summary>
-    public static SubscriberGrain NewGrain(SimulatedProcess process, SubscriberId id, LedgerOptions? options = null) =>
-        new(id, process.NewLedgerSettings(options ?? Options), Instruments, new NoWitness(), new MembershipWatch(process.Clock));
+    public static SubscriberGrain NewGrain(SimulatedProcess process, SubscriberId id, LedgerOptions? options = null, SiloCapacity? capacity = null) =>
+        new(id, process.NewLedgerSettings(options ?? Options), Instruments, new NoWitness(), new MembershipWatch(process.Clock), capacity);
 
     /// <summary>What a grain stands on, without the grain.</summary>
     public static SubscriberLedger NewLedger(SimulatedProcess process, SubscriberId id) =>

@@ -21,20 +21,27 @@ namespace OrleansPim.Simulation.Subscribers;
 /// </remarks>
 internal sealed class SubscriberCheck(SubscriberBook book, SubscriberHistory history, SimulatedProcess healer)
 {
+    /// <summary>Returns all entries up to a head, from the first one.</summary>
+    public Func<LedgerBlobs, LedgerHead, Task<List<Entry>>> ReadEntriesAsync { get; init; } = ReadAsync;
+
+    /// <summary>Sees each entry first, and returns whether it has added the entry to the model.</summary>
+    public Func<Entry, SubscriberModel, bool> TryFold { get; init; } = static (_, _) => false;
+
     /// <summary>Runs it.</summary>
+    /// <returns>The contacts after each entry; <see langword="null"/> if the subscriber does not exist.</returns>
     /// <exception cref="Violation">Somebody was told what is not so.</exception>
-    public async Task RunAsync()
+    public async Task<SubscriberModel?> RunAsync()
     {
         await using var subscriber = SubscriberBook.NewLedger(healer, history.Id);
         if (await subscriber.TryOpenAsync(CancellationToken.None) is null)
         {
             if (history.IsAcknowledged)
                 throw new Violation("existence", $"{history.Id} is said never to have been.");
-            return;
+            return null;
         }
 
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, CancellationToken.None);
-        var entries = await ReadAsync(subscriber.Blobs, ledger.Head);
+        var entries = await ReadEntriesAsync(subscriber.Blobs, ledger.Head);
         var model = Fold(entries);
         foreach (var change in history.Changes.Values)
             Check(change, entries);
@@ -43,11 +50,12 @@ internal sealed class SubscriberCheck(SubscriberBook book, SubscriberHistory his
             Check(view, model);
         CheckState(model, ledger.Committed, "now");
         CheckSummary(model, ledger);
-        for (var sequence = 1L; sequence < model.Sequence; sequence += 7)
+        for (var sequence = ledger.Head.Beginning?.Sequence ?? 1; sequence < model.Sequence; sequence += 7)
             CheckState(model, await ledger.ReplayAsync(sequence, CancellationToken.None), $"replayed to {sequence}");
         await CheckPhotosAsync(subscriber, ledger.Committed);
         await SnapshotCheck.RunAsync(book.World, subscriber.Settings, subscriber.Blobs, ledger.Head, entries);
         book.World.Reach($"subscriber: checked with {(ledger.Head.Snapshots.Count > 0 ? "snapshots" : ledger.Head.Segments.Count > 0 ? "segments" : "a tail")}");
+        return model;
     }
 
     /// <summary>All entries of a ledger.</summary>
@@ -87,6 +95,8 @@ internal sealed class SubscriberCheck(SubscriberBook book, SubscriberHistory his
         var seen = new HashSet<Guid>();
         foreach (var entry in entries)
         {
+            if (TryFold(entry, model))
+                continue;
             if (!seen.Add(entry.RequestId))
                 throw new Violation("idempotence", $"One request has two entries of {history.Id}, the second is {entry.Sequence}.");
             if (IsRefusal(entry))

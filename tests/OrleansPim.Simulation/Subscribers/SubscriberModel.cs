@@ -20,6 +20,9 @@ internal sealed class SubscriberModel
     /// <summary>The next entry changes no contacts.</summary>
     public void Skip() => _contents.Add(_contents[^1]);
 
+    /// <summary>The next entry leads to these contacts.</summary>
+    public void Add(ImmutableDictionary<string, string> contents) => _contents.Add(contents);
+
     /// <summary>The next entry makes these changes.</summary>
     /// <exception cref="Violation">A change may not have been committed there.</exception>
     public void Apply(DeviceChange change)
@@ -45,7 +48,8 @@ internal sealed class SubscriberModel
         return part is PutItem { Body: { } body } ? contents.SetItem(name, ItemTag.Of(body).ToETag().Value) : contents.Remove(name);
     }
 
-    private static string NameOf(Change part) => part switch
+    /// <summary>The contact that a change names.</summary>
+    public static string NameOf(Change part) => part switch
     {
         PutItem put => put.Name.Value,
         DeleteItem delete => delete.Name.Value,

@@ -1,0 +1,47 @@
+using OrleansPim.Simulation.Crowded;
+
+namespace OrleansPim.Simulation.Mutants;
+
+/// <summary>Bugs of authorization, the summary, the memory budget, undo, truncation and packed snapshots.</summary>
+internal static class CrowdedMutants
+{
+    private const string Grains = "../OrleansPim.Grains/";
+
+    /// <summary>All of them. They are tried on the seeds from <see cref="CrowdedScenario.FirstSeed"/> on.</summary>
+    public static IReadOnlyList<Mutant> All { get; } =
+    [
+        Of("rule L6: credential checked without the pending entries", Grains + "Ledger/SubscriberChanges.cs",
+            "authorization.Decide(before, now, requestId, device, decide);",
+            "authorization.Decide(MUTANT ? ledger.Committed : before, now, requestId, device, (_, at) => decide(before, at));"),
+        Of("rule L6: credential not checked again after a fenced commit", Grains + "Ledger/SubscriberChanges.cs",
+            "CommitAsync(ledger, authorization, arrivedAt, ",
+            "CommitAsync(ledger, MUTANT && attempt > 1 ? default : authorization, arrivedAt, "),
+        Of("rule S1: summary of an earlier entry is served", "Ledger/LedgerHead.cs",
+            "summary.Sequence == _record.Sequence && summary.LastHash == _record.LastHash ?",
+            "(MUTANT || (summary.Sequence == _record.Sequence && summary.LastHash == _record.LastHash)) ?"),
+        new("crowded: eviction does not see running calls",
+            new MutantEdit(Grains + "Subscribers/SubscriberGrain.cs", "_calls++;", "_calls += MUTANT ? 0 : 1;"),
+            new MutantEdit(Grains + "Subscribers/SubscriberGrain.cs", "_calls--;", "_calls -= MUTANT ? 0 : 1;")) { IsOfCrowdedSilos = true },
+        Of("background load keeps its place in the admission queue", Grains + "Capacity/Admission.cs",
+            "        Reserved = 0;",
+            "        Reserved = 0;\n        if (MUTANT && _priority == OpenPriority.Background)\n            return;"),
+        Of("ended activation stays charged", Grains + "Capacity/Residency.cs",
+            "EndEviction(_account, 0);",
+            "EndEviction(_account, MUTANT ? _account.Bytes : 0);"),
+        Of("undo overwrites a later change", Grains + "History/UndoTrace.cs",
+            "open.Where(note => request.Overwrites || ",
+            "open.Where(note => MUTANT || request.Overwrites || "),
+        Of("truncation drops one entry too many", "Garbage/HistoryCut.cs",
+            "Math.Min(beginning.Sequence + 1, ",
+            "Math.Min(beginning.Sequence + (MUTANT ? 2 : 1), "),
+        Of("packed bodies of later blocks have wrong offsets", Grains + "State/Packing/ItemPacker.cs",
+            "_bodiesStart += _bodies.WrittenCount;",
+            "_bodiesStart += MUTANT ? 0 : _bodies.WrittenCount;"),
+        Of("packed snapshot omits items with non-ASCII names", Grains + "State/Packing/ItemPacker.cs",
+            "                yield return PackedRecord.Plain(",
+            "                if (!MUTANT || IsShortAscii(item.Name))\n                    yield return PackedRecord.Plain("),
+    ];
+
+    private static Mutant Of(string name, string file, string original, string changed) =>
+        new($"crowded: {name}", new MutantEdit(file, original, changed)) { IsOfCrowdedSilos = true };
+}
