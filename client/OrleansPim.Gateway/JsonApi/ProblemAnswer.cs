@@ -17,7 +17,7 @@ internal sealed class ProblemAnswer(FailureAnswer failures)
     public IResult Answer(HttpContext http, Exception exception)
     {
         failures.Report(http, exception);
-        if (http.RequestAborted.IsCancellationRequested || http.Response.HasStarted)
+        if (FailureAnswer.IsDisconnected(exception, http) || http.Response.HasStarted)
         {
             http.Abort();
             return Results.Empty;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Options;
 using Microsoft.Net.Http.Headers;
 
@@ -18,7 +19,11 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
     /// <summary>Whether this failure is one that has an answer; anything else is a mistake of ours and goes to the host.</summary>
     public static bool CanAnswer(Exception exception, HttpContext http) =>
         exception is HttpRefusal or PimException or BadHttpRequestException or OutOfMemoryException
-        || IsBadFraming(exception) || http.RequestAborted.IsCancellationRequested;
+        || IsBadFraming(exception) || IsDisconnected(exception, http);
+
+    /// <summary>Whether the client is gone. When the gateway closes a connection, reading the body fails before the request's token is cancelled.</summary>
+    public static bool IsDisconnected(Exception exception, HttpContext http) =>
+        http.RequestAborted.IsCancellationRequested || exception is ConnectionAbortedException or { InnerException: ConnectionAbortedException };
 
     /// <summary>What a refusal by the grain means to an HTTP client.</summary>
     public static HttpRefusal Translate(InvalidException invalid) => invalid.Reason switch
@@ -59,7 +64,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, IL
     public Task WriteAsync(HttpContext http, Exception exception, bool hasBegunAnswer)
     {
         Report(http, exception);
-        if (http.RequestAborted.IsCancellationRequested || hasBegunAnswer || http.Response.HasStarted)
+        if (IsDisconnected(exception, http) || hasBegunAnswer || http.Response.HasStarted)
         {
             http.Abort();
             return Task.CompletedTask;

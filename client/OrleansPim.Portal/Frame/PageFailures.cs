@@ -20,7 +20,7 @@ internal sealed class PageFailures(FailureAnswer failures)
     public IResult Answer(Guest guest, Exception exception)
     {
         failures.Report(guest.Http, exception);
-        if (guest.Http.RequestAborted.IsCancellationRequested || guest.Http.Response.HasStarted)
+        if (FailureAnswer.IsDisconnected(exception, guest.Http) || guest.Http.Response.HasStarted)
         {
             guest.Http.Abort();
             return Results.Empty;

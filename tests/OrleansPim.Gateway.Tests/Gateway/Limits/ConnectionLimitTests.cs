@@ -1,7 +1,10 @@
 using System.Net;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway;
 using OrleansPim.Gateway.Limits;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
@@ -36,6 +39,15 @@ public sealed class ConnectionLimitTests
         Assert.Equal((isProxy ? 200 : 0, 200), (oldest.Status, known.Status));
         Assert.Equal(isProxy ? 0 : 1, host.Meters.Read("pim.limit.refusals", "limit=anonymous_connections", "exceeded=share"));
         await AskAsync(client, signedIn);
+    }
+
+    [Fact]
+    public void Request_on_an_evicted_connection_is_no_error_although_its_token_is_not_yet_cancelled()
+    {
+        var http = new DefaultHttpContext();
+
+        Assert.True(FailureAnswer.CanAnswer(new TaskCanceledException("The request was aborted", new ConnectionAbortedException()), http));
+        Assert.False(FailureAnswer.CanAnswer(new TaskCanceledException(), http));
     }
 
     [Fact]
