@@ -41,7 +41,11 @@ internal sealed class AccessPlay(int seed)
         var request = new ProvisionRequest { RequestId = _world.NewRequest(), Device = AccessWorld.First, Profile = new() { Email = Provisioned } };
         var created = await _world.Subscriber.Provisioning.RunAsync(request, Stop);
         await IssueAsync(Password(InitialPassword, created.Credential!.Password, []), Rights.Owner);
+
+        // A phone beside an initial password that still owns the account: random steps soon end that state.
+        await IssueAsync(Password(PhonePassword, (await _world.AddAsync()).Password, []), Rights.Owner);
         _state = await _world.StateAsync();
+        await SignInAsync(Model.All[^1]);
         (int Weight, Func<Task> Run)[] actions =
         [
             (5, () => SignInAsync(Pick(Passwords))), (5, () => RedeemAsync(Pick(_random.Pick([PhoneLink, AccountLink, AccountLink, RecoveryCode])))),
