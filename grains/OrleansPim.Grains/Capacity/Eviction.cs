@@ -9,7 +9,7 @@ internal enum Eviction
     /// <summary>Memory is short.</summary>
     Shortage,
 
-    /// <summary>The activation must end in spite of its <see cref="Pin"/>.</summary>
+    /// <summary>The activation must end in spite of a long poll or a <see cref="Pin.Hold"/>.</summary>
     Forced,
 }
 
@@ -22,6 +22,9 @@ internal enum Pin
     /// <summary>An event stream or another long poll is waiting for a change.</summary>
     LongPoll,
 
-    /// <summary>The activation has the evidence of a hold.</summary>
+    /// <summary>The activation has a hold that the next activation would place again.</summary>
     Hold,
+
+    /// <summary>The activation has a hold, and the only copy of a high-water mark. Not even a forced eviction ends it (rule L2).</summary>
+    Mark,
 }

@@ -12,10 +12,13 @@ namespace OrleansPim.Grains.Capacity;
 /// <code>
 /// group                             share   beyond the share
 /// subscribers above SmallBytes      3/4     their reservations wait, and their excess does not count against small subscribers
-/// activations kept by a hold        1/8     the oldest is ended
+/// activations kept by a hold        1/8     the oldest is ended, unless it has the only copy of a mark
 /// activations kept by long polls    1/2     the newest polls are closed; any are closed for a reservation that has waited
 /// </code>
-/// <para>So an eighth of the budget is always available to small subscribers.</para>
+/// <para>
+/// So an eighth of the budget is available to small subscribers. Activations with a mark may exceed their share by twice the budget, which is taken from the
+/// rest of the heap. Any further ones count in full: the silo then refuses to load subscribers rather than forget a rollback.
+/// </para>
 /// </remarks>
 /// <param name="limit">The budget, in bytes.</param>
 /// <param name="time">The clock.</param>
@@ -39,7 +42,7 @@ internal sealed class MemoryBudget(long limit, TimeProvider time)
     private readonly Lock _gate = new();
 
     // All least recently used first, and without the accounts that were asked to leave.
-    private readonly LinkedList<Account> _summaries = [], _small = [], _large = [], _polled = [], _held = [];
+    private readonly LinkedList<Account> _summaries = [], _small = [], _large = [], _polled = [], _held = [], _marked = [];
     private Usage _charged;
     private Usage _leaving;
     private Account? _overdraft;
@@ -63,6 +66,9 @@ internal sealed class MemoryBudget(long limit, TimeProvider time)
                 return _charged.Small + _charged.Large;
         }
     }
+
+    // What activations with a mark are charged beyond the share of holds.
+    private long MarkExcess => Math.Max(0, ((long)_marked.Count * ActivationBytes) - (limit / 8));
 
     /// <summary>Sets what a subscriber is charged for memory that it already has, and makes it the most recently used.</summary>
     public void Charge(Account account, long bytes, Pin pin = Pin.None)
@@ -148,7 +154,7 @@ internal sealed class MemoryBudget(long limit, TimeProvider time)
                 ClosePolls(deficit);
             if (!isInShare || deficit > 0)
             {
-                if (priority != OpenPriority.Revocation || (_overdraft ?? account) != account)
+                if (!MayOverdraw(account, priority) || (_overdraft ?? account) != account)
                     return (_released ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
                 _overdraft = account;
             }
@@ -157,6 +163,10 @@ internal sealed class MemoryBudget(long limit, TimeProvider time)
             return null;
         }
     }
+
+    // If marks fill the budget, only an operator's examination of a hold can lead to free memory.
+    private bool MayOverdraw(Account account, OpenPriority priority) =>
+        priority == OpenPriority.Revocation || (priority == OpenPriority.Background && account.Pin == Pin.Mark && MarkExcess > 2 * limit);
 
     private void Set(Account account, long bytes, Pin pin)
     {
@@ -179,12 +189,13 @@ internal sealed class MemoryBudget(long limit, TimeProvider time)
     {
         Pin.LongPoll => _polled,
         Pin.Hold => _held,
+        Pin.Mark => _marked,
         _ => _summaries,
     };
 
     private Usage UsageOf(long bytes) => bytes > SmallBytes ? new Usage(0, bytes) : new Usage(bytes, 0);
 
-    private long Count(Usage usage) => usage.Small + Math.Min(usage.Large, LargeShare);
+    private long Count(Usage usage) => usage.Small - Math.Min(MarkExcess, 2 * limit) + Math.Min(usage.Large, LargeShare);
 
     // The usage once the requested evictions have succeeded, and the asking account has so many bytes.
     private Usage Expect(Account asking, long bytes) => _charged - _leaving - UsageOf(asking.IsLeaving ? 0 : asking.Bytes) + UsageOf(bytes);
@@ -193,7 +204,7 @@ internal sealed class MemoryBudget(long limit, TimeProvider time)
     {
         while ((long)_polled.Count * ActivationBytes > limit / 2)
             Evict(_polled.Last!.Value, Eviction.Forced);
-        while ((long)_held.Count * ActivationBytes > limit / 8)
+        while (_held.Count > 0 && (long)(_held.Count + _marked.Count) * ActivationBytes > limit / 8)
             Evict(_held.First!.Value, Eviction.Forced);
     }
 

@@ -52,12 +52,16 @@ internal sealed class HighWaterMarks(SubscriberId id, ILedgerWitness witness, Ch
         signal.Raise();
     }
 
-    /// <summary>Records the mark of a hold in the witness, so that the next activation on this node places the hold again.</summary>
-    /// <remarks>A hold without a mark needs no record: every opening finds its cause.</remarks>
-    public void RecordHold(Hold hold)
+    /// <summary>Whether a mark would be lost if the activation of this hold ended, because the witness does not have it.</summary>
+    /// <remarks>A subscriber that waits for a full restore needs no mark: the restore starts a new epoch, which passes the marks of the old one.</remarks>
+    public bool HasOnlyCopy(Hold hold)
     {
-        if (hold is { Epoch: { } epoch, Witnessed: > 0 })
-            witness.Note(id, new LedgerSighting(epoch, hold.Witnessed));
+        if (hold is { Reason: HeldReason.Recovering, Sequence: null })
+            return false;
+        var witnessed = witness.Recall(id);
+        return IsMissing(ReadLocal()) || (hold.Epoch is { } epoch && IsMissing(new LedgerSighting(epoch, hold.Witnessed)));
+
+        bool IsMissing(LedgerSighting? mark) => mark is { } own && !(witnessed is { } kept && kept.Epoch == own.Epoch && kept.Sequence >= own.Sequence);
     }
 
     /// <summary>Records the position of a summary that passed its check. A repeated position does not raise the signal again.</summary>

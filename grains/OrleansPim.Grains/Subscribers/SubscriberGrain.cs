@@ -105,7 +105,9 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         set => _changes.FindSubscriber = value;
     }
 
-    private Pin Pin => _ledger.Hold is { IsProven: true } ? Pin.Hold : _wait.Waiting > 0 ? Pin.LongPoll : Pin.None;
+    private Pin Pin => _ledger.Hold is { IsProven: true } hold
+        ? (_ledger.Marks.HasOnlyCopy(hold) ? Pin.Mark : Pin.Hold)
+        : (_wait.Waiting > 0 ? Pin.LongPoll : Pin.None);
 
     private LinkReaders LinkReaders => field ??= new LinkReaders(_ledger, _changes);
 
@@ -140,20 +142,17 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         }
     }
 
-    /// <summary>Drops the ledger from memory, and also ends the activation unless it is pinned. A forced eviction removes the pin first.</summary>
+    /// <summary>Drops the ledger from memory, and also ends the activation unless it is pinned. A forced eviction respects only a mark.</summary>
     /// <returns>Whether the activation ends.</returns>
     internal async Task<bool> EvictAsync(Eviction cause = Eviction.Shortage)
     {
-        var endsHold = cause == Eviction.Forced && Pin == Pin.Hold;
         if (cause == Eviction.Forced)
             _wait.Close();
         if (!await _ledger.Loader.TryUnloadAsync(() => _calls > _wait.Waiting, FlushTimeout))
             return false;
         _history.Forget();
-        if (_calls > 0 || (Pin != Pin.None && !endsHold))
+        if (_calls > 0 || (Pin, cause) is not ((Pin.None, _) or (Pin.Hold, Eviction.Forced)))
             return false;
-        if (_ledger.Hold is { IsProven: true } hold)
-            _ledger.Marks.RecordHold(hold);
         if (GrainContext is not null)
             DeactivateOnIdle();
         return true;

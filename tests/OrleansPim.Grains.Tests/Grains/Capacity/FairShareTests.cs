@@ -42,13 +42,42 @@ public sealed class FairShareTests
     public Task Holds_beyond_their_share_end_and_are_placed_again_from_the_nodes_marks() => GrainScheduler.RunAsync(async () =>
     {
         var silo = new SiloWorld(_cluster, Budget) { Witness = new RememberingWitness() };
-        await PlaceHoldsAsync(silo, count: 60, contacts: 30);
+        await PlaceHoldsAsync(silo, count: 60, contacts: 30, isWitnessed: true);
         await _filler.FillAsync("healthy", contacts: 330);
 
         Assert.Equal(330, await _cluster.DriveAsync(SiloWorld.CountAsync(silo.Activate("healthy"))));
 
+        Assert.InRange(silo.Capacity.Memory.Charged, 0, Budget);
         Assert.Equal(1_000, (await silo.Activate("held-0").GetStandingAsync(Never)).Hold?.Witnessed);
     });
+
+    // A silo of a cluster has no witness, and the next activation may be on any silo.
+    [Theory, InlineData(false), InlineData(true)]
+    public Task No_device_writes_past_a_mark_that_only_a_hold_beyond_the_share_has(bool hasWitness) => GrainScheduler.RunAsync(async () =>
+    {
+        var silo = new SiloWorld(_cluster, Budget) { Witness = hasWitness ? new RememberingWitness() : new NoWitness() };
+        var held = await PlaceHoldsAsync(silo, count: 60, contacts: 30);
+        await _filler.FillAsync("healthy", contacts: 330);
+
+        Assert.Equal(330, await _cluster.DriveAsync(SiloWorld.CountAsync(silo.Activate("healthy"))));
+
+        var grain = await held[0].EvictAsync(Eviction.Forced) ? new SiloWorld(_cluster, Budget).Activate("held-0") : held[0];
+        var refusal = await Assert.ThrowsAsync<UnavailableException>(() => _cluster.DriveAsync(silo.ChangeAsync(grain, SiloWorld.NewContact(500))));
+        Assert.Contains("on hold", refusal.Message, StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void Marks_beyond_their_limit_stop_other_loads_but_not_the_examination_of_a_hold()
+    {
+        var (budget, evicted) = (new MemoryBudget(Budget, _cluster.Time), 0);
+        var held = Enumerable.Range(0, (int)(3 * Budget / MemoryBudget.ActivationBytes)).Select(_ => new MemoryBudget.Account(_ => evicted++)).ToList();
+        held.ForEach(account => budget.Charge(account, MemoryBudget.ActivationBytes, Pin.Mark));
+
+        Assert.False(budget.TryReserve(new MemoryBudget.Account(_ => { }), 50_000, OpenPriority.Write));
+        Assert.False(budget.TryReserve(held[0], 100_000, OpenPriority.Read));
+        Assert.True(budget.TryReserve(held[0], 100_000, OpenPriority.Background));
+        Assert.Equal(0, evicted);
+    }
 
     [Fact]
     public Task Subscriber_above_half_of_the_budget_is_served_beside_an_event_stream() => GrainScheduler.RunAsync(async () =>
@@ -178,12 +207,14 @@ public sealed class FairShareTests
     public void Default_open_capacity_follows_the_processors_only_as_far_as_the_budget_carries(long mebibytes, int processors, int units) =>
         Assert.Equal(units, SiloCapacity.DefaultOpenCapacity(mebibytes << 20, processors));
 
-    private async Task<List<SubscriberGrain>> PlaceHoldsAsync(SiloWorld silo, int count, int contacts)
+    private async Task<List<SubscriberGrain>> PlaceHoldsAsync(SiloWorld silo, int count, int contacts, bool isWitnessed = false)
     {
         var grains = new List<SubscriberGrain>();
         for (var number = 0; number < count; number++)
         {
             var (_, unchanged) = await _filler.FillAsync($"held-{number}", contacts);
+            if (isWitnessed)
+                silo.Witness.Note(SubscriberId.Parse($"held-{number}"), new LedgerSighting(unchanged.Epoch!.Value, 1_000));
             grains.Add(silo.Activate($"held-{number}"));
             var poll = grains[^1].SyncAsync(unchanged with { Since = 1_000 }, Never);
             Assert.Contains("on hold", (await Assert.ThrowsAsync<UnavailableException>(() => _cluster.DriveAsync(poll))).Message, StringComparison.Ordinal);
