@@ -45,9 +45,11 @@ internal static class StateReads
         request.Epoch is { } epoch && (epoch != state.Epoch || Math.Max(request.Since, request.AtLeast) > state.Sequence);
 
     /// <summary>Whether a token is of this epoch and its collection has not changed since, so that a summary can answer.</summary>
+    /// <remarks>A changed subfolder is reported with its properties, which an outline lacks.</remarks>
     public static bool IsUnchanged(SubscriberState state, SyncRequest request) =>
         request.Epoch == state.Epoch && !request.IsUnproven && !IsAhead(state, request)
-        && state.FindCollection(request.Collection) is { } collection && !collection.MayHaveChangedSince(request.Since);
+        && state.FindCollection(request.Collection) is { } collection && !collection.MayHaveChangedSince(request.Since)
+        && !(state.IsOutline && FolderTree.SequenceOf(state, collection) > request.Since);
 
     /// <summary>What changed in a collection; <see langword="null"/> if there is none.</summary>
     /// <remarks>

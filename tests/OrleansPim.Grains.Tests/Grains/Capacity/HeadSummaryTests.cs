@@ -182,6 +182,31 @@ public sealed class HeadSummaryTests
         Assert.Equal((areDistinct, areDistinct ? 1 : 0), (_silo.Reads - before > 3, _silo.Meters.Read("pim.summary_misses")));
     });
 
+    [Fact]
+    public Task Sync_of_a_folder_reports_a_changed_subfolder_with_the_properties_that_an_outline_lacks() => GrainScheduler.RunAsync(async () =>
+    {
+        await _silo.FillAsync(contacts: 0);
+        var (writer, values) = (_silo.Activate(), new List<string>());
+        var first = (await writer.SyncAsync(new SyncRequest { Collection = CollectionId.Photos, Since = 0 }, Never))!;
+        for (var number = 0; number < 12; number++)
+        {
+            values.Add(Convert.ToBase64String(SiloWorld.NewContact(number).Body!));
+            var properties = new Dictionary<string, string> { ["{x}note"] = values[^1] };
+            var folder = new CollectionId(CollectionKind.Photos, $"{number}");
+            await _silo.ChangeAsync(writer, new CreateCollection { Collection = folder, Properties = properties });
+        }
+
+        await writer.OnDeactivateAsync(default, Never);
+        var request = new SyncRequest { Collection = CollectionId.Photos, Epoch = first.Epoch, Since = first.Sequence };
+
+        var page = (await _silo.Activate().SyncAsync(request, Never))!;
+
+        Assert.Equal(values, page.Folders!.Select(folder => folder.Info!.Properties.GetValueOrDefault("{x}note")));
+        var before = _silo.Reads;
+        Assert.Empty((await _silo.Activate().SyncAsync(request with { Since = page.Sequence }, Never))!.Folders!);
+        Assert.Equal(3, _silo.Reads - before);
+    });
+
     [Theory, InlineData(2_000, false), InlineData(1_000, true)]
     public void Compressed_summary_and_outline_equal_their_projection(int maximumLength, bool isOutline)
     {
