@@ -23,6 +23,9 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
     /// <summary>The most bytes of bodies in one commit: leaves room for what else an entry says about them.</summary>
     public const int MaximumBytes = 16 * 1024;
 
+    /// <summary>A batch is committed once it names this many uploaded bytes, because a silo limits a device's uploads that no commit names.</summary>
+    public const int MaximumUploadedBytes = 16 * 1024 * 1024;
+
     /// <summary>Whether it is only told what would be stored: nothing is uploaded then.</summary>
     public bool IsPreview => isPreview;
 
@@ -67,6 +70,8 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
             await FlushAsync();
         _waiting.Add(new Waiting(path, put, properties));
         _bytes += length;
+        if (put.Content is not null && _waiting.Sum(item => item.Put.Content?.Length ?? 0) >= MaximumUploadedBytes)
+            await FlushAsync();
     }
 
     /// <summary>Whether an item of that name waits to be stored: whoever asks the subscriber does not see it yet.</summary>

@@ -3,6 +3,7 @@ using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Gateway;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
@@ -106,6 +107,18 @@ public sealed class OverloadTests
         Assert.Equal(201, (await phone.PutCardAsync("a.vcf", Samples.Card("a"))).Code);
         var tablet = await host.NewDeviceAsync(phone, "tablet");
         Assert.Equal(201, (await tablet.SendAsync("PUT", $"{phone.Photos}b.jpg", new ByteArrayContent(body, 0, 20_000))).Code);
+    }
+
+    [Fact]
+    public async Task Import_of_more_photos_than_the_upload_allowance_stores_them_all()
+    {
+        await using var host = new GatewayHost { Configure = services => services.Configure<GatewayOptions>(options => options.SubscriberQuota = 1L << 30) };
+        await host.InitializeAsync();
+        var (phone, photo) = (await host.NewPhoneAsync(), new string('x', 3 * 1024 * 1024));
+
+        var answer = await phone.ImportAsync(Imports.Archive([.. Enumerable.Range(0, 45).Select(number => ($"IMG_{number}.jpg", photo))]));
+
+        Assert.Equal((45, 0, 0), answer.Tally());
     }
 
     [Fact]
