@@ -3,15 +3,15 @@ namespace OrleansPim.Grains.Capacity;
 /// <summary>Limits the uploaded bytes that no commit has named. They count for no quota, and stay in the regions until garbage is collected.</summary>
 /// <remarks>
 /// Each device has a leaky bucket, and each account has one that is <see cref="AccountFactor"/> times as large. A chunk fills both, and a commit that
-/// names it empties them again. A full bucket refuses new uploads. The largest uploads in progress are not counted, and an upload that has begun may
-/// finish, so the limit is independent of the size of a file. The buckets belong to the silo, so an eviction does not empty them. Thread-safe.
+/// names it empties them again. A full bucket refuses new uploads. The largest uploads, running or interrupted, are not counted, and an upload that has
+/// begun may finish. So the limit is independent of the size of a file. The buckets belong to the silo, so an eviction does not empty them. Thread-safe.
 /// </remarks>
 internal sealed class UploadAllowance(TimeProvider time)
 {
     /// <summary>The size of a device's bucket, and how much it leaks in an hour: 96 MiB.</summary>
     public const long DeviceBytes = 96 * 1024 * 1024;
 
-    /// <summary>How many uploads in progress of one device are not counted.</summary>
+    /// <summary>How many unfinished uploads of one device are not counted.</summary>
     public const int DeviceUploads = 4;
 
     /// <summary>An account has the allowance of so many devices.</summary>
@@ -19,9 +19,6 @@ internal sealed class UploadAllowance(TimeProvider time)
 
     /// <summary>The most buckets. Beyond it, the emptiest quarter is dropped.</summary>
     public const int MaximumBuckets = 16_384;
-
-    /// <summary>An upload is in progress for this long after its last chunk.</summary>
-    public static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(SubscriberId Subscriber, DeviceId? Device), Bucket> _buckets = [];
@@ -75,8 +72,8 @@ internal sealed class UploadAllowance(TimeProvider time)
 
     private sealed class Bucket(int factor, TimeProvider time)
     {
-        // The largest uploads in progress.
-        private readonly List<(ChunkId First, long Bytes, long At)> _uploads = [];
+        // The largest uploads since the bucket was last empty. An interrupted upload and its retry are two elements, because both have filled the bucket.
+        private readonly List<(ChunkId First, long Bytes)> _uploads = [];
         private long _changedAt;
 
         public double Bytes
@@ -87,9 +84,10 @@ internal sealed class UploadAllowance(TimeProvider time)
 
         public bool Allows(UploadPosition? position)
         {
-            _uploads.RemoveAll(upload => time.GetElapsedTime(upload.At) > UploadTimeout);
-            var inProgress = position is null ? _uploads.Sum(upload => upload.Bytes) : factor * DeviceUploads * ContentReference.MaximumLength;
-            return Bytes - inProgress < factor * DeviceBytes;
+            if (Bytes == 0)
+                _uploads.Clear();
+            var uncounted = position is null ? _uploads.Sum(upload => upload.Bytes) : factor * DeviceUploads * ContentReference.MaximumLength;
+            return Bytes - uncounted < factor * DeviceBytes;
         }
 
         public void Add(long length, UploadPosition? position)
@@ -97,8 +95,8 @@ internal sealed class UploadAllowance(TimeProvider time)
             Bytes += length;
             if (position is null)
                 return;
-            _uploads.RemoveAll(upload => upload.First == position.First);
-            _uploads.Add((position.First, position.Offset + length, time.GetTimestamp()));
+            _uploads.Remove((position.First, position.Offset));
+            _uploads.Add((position.First, position.Offset + length));
             if (_uploads.Count > factor * DeviceUploads)
                 _uploads.Remove(_uploads.MinBy(upload => upload.Bytes));
         }
@@ -106,7 +104,8 @@ internal sealed class UploadAllowance(TimeProvider time)
         // Returns what is left.
         public double Release(IReadOnlyList<ContentReference> contents)
         {
-            _uploads.RemoveAll(upload => contents.Any(content => content.Chunks is [var first, ..] && first == upload.First));
+            foreach (var content in contents.Where(content => content.Chunks.Count > 0))
+                _uploads.Remove((content.Chunks[0], content.Length));
             return Bytes = Math.Max(0, Bytes - contents.Sum(content => content.Length));
         }
     }

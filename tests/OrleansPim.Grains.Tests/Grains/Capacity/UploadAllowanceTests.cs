@@ -52,6 +52,20 @@ public sealed class UploadAllowanceTests
         Assert.NotNull(Upload(Phone, 7));
     }
 
+    [Theory, InlineData(0), InlineData(5)]
+    public void Interrupted_video_stops_neither_its_retry_nor_later_uploads(int minutes)
+    {
+        Upload(Phone, 600);
+        _cluster.Time.Advance(TimeSpan.FromMinutes(minutes));
+
+        // The retry begins with the same chunk.
+        _uploads--;
+        _allowance.Release(Phone, [Assert.IsType<ContentReference>(Upload(Phone, 900))]);
+
+        Assert.NotNull(Upload(Phone, 3));
+        Assert.NotNull(Upload(Phone with { Device = new DeviceId("tablet") }, 3));
+    }
+
     [Fact]
     public void New_devices_do_not_raise_the_limit_of_their_account()
     {
