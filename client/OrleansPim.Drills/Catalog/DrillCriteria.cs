@@ -11,6 +11,7 @@ namespace OrleansPim.Drills.Catalog;
 /// <param name="RepairsDamage">Whether every damaged blob has to be repaired before the fault ends.</param>
 /// <param name="ServedAgainWithinSeconds">So long after the injection 99 % of the requests are answered again, although nothing was healed.</param>
 /// <param name="SaysWhenToRetry">Whether every 503 during the fault has to have a Retry-After.</param>
+/// <param name="PhoneP99Factor">For neighbour, how many times its quiet value the phones' p99 latency may be.</param>
 internal sealed record DrillCriteria(
     int RecoveredWithinSeconds,
     int EqualWithinSeconds,
@@ -21,4 +22,5 @@ internal sealed record DrillCriteria(
     bool BeginsNewLife = false,
     bool RepairsDamage = false,
     bool SaysWhenToRetry = false,
-    int? ServedAgainWithinSeconds = null);
+    int? ServedAgainWithinSeconds = null,
+    double? PhoneP99Factor = null);

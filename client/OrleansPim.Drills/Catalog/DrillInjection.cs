@@ -12,7 +12,7 @@ namespace OrleansPim.Drills.Catalog;
 /// <param name="Blobs">For corruption and release, how many contacts are there to be damaged.</param>
 /// <param name="AgeSeconds">For rollback, how old the copy is.</param>
 /// <param name="OffsetsSeconds">For clock, how far it is set wrong each time.</param>
-/// <param name="Subscribers">For heap and overload, the size of the crowd. For total and forged, the number of realistic subscribers.</param>
+/// <param name="Subscribers">For heap, overload and neighbour, the size of the crowd. For total and forged, the number of realistic subscribers.</param>
 /// <param name="Shards">For total and forged, the number of processes that share the restore. The last one is killed and run again.</param>
 internal sealed record DrillInjection(
     string Fault,
@@ -44,7 +44,7 @@ internal sealed record DrillInjection(
     public bool IsTotalLoss => Fault is "total" or "forged";
 
     /// <summary>Whether it needs a node of its own with little memory.</summary>
-    public bool NeedsSmallNode => Fault is "heap" or "overload";
+    public bool NeedsSmallNode => Fault is "heap" or "overload" or "neighbour";
 
     /// <summary>Whether it needs a cluster of its own with regions at several providers.</summary>
     public bool NeedsProviders => Fault is "provider";
@@ -53,6 +53,7 @@ internal sealed record DrillInjection(
     public IReadOnlyList<(string Name, string Value)> NodeSettings() => Fault switch
     {
         "heap" => [("DOTNET_GCHeapHardLimit", "0x8000000")],
+        "neighbour" => [("DOTNET_GCHeapHardLimit", "0x20000000")],
         "overload" => [("Pim__Silo__MemoryBudgetBytes", "4194304"), ("Pim__Silo__OpenCapacity", "2")],
 
         // Low enough for an insider to reach. In other drills, provisioning would exceed it and raise a ticket.

@@ -12,7 +12,7 @@ internal static class DrillRules
     private static readonly string[] Faults =
     [
         "latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival",
-        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "provider",
+        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "neighbour", "provider",
     ];
 
     /// <summary>Finds what is wrong with a drill.</summary>

@@ -31,6 +31,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         {
             return target.Node is null
                 ? throw new DrillRefusedException($"{drill.Name} needs a dedicated node with little memory; pim drill run starts one.")
+                : Injection.Fault == "neighbour" ? (workload, _, say) => new NeighbourInjection(drill, target, workload.History, say, time)
                 : (workload, _, _) => new CrowdInjection(Injection, [.. report.Regions.Select(region => region.Name)], target, workload.History, time);
         }
 

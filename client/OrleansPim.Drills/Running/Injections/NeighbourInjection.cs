@@ -1,0 +1,153 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using OrleansPim.Drills.Catalog;
+using OrleansPim.Drills.Reports;
+using OrleansPim.Drills.Running.Alerts;
+using OrleansPim.Drills.Targets;
+using OrleansPim.Drills.Workload;
+using OrleansPim.Drills.Workload.Noise;
+using OrleansPim.Drills.Workload.Phones;
+
+namespace OrleansPim.Drills.Running.Injections;
+
+/// <summary>Lets ordinary phones sync with the drill's own node, first undisturbed and then beside a <see cref="NoisyNeighbour"/>.</summary>
+internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget target, WorkloadHistory history, Action<string> say, TimeProvider time)
+    : IInjection
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2), Timeout = TimeSpan.FromSeconds(60);
+
+    private readonly ConcurrentQueue<(bool IsNoisy, PhoneTurn Turn, PhoneRequest Request)> _turns = new();
+    private readonly NoiseTally _tally = new();
+    private Task _running = Task.CompletedTask;
+    private Func<Task>? _stop;
+    private MetricSamples? _metrics;
+    private volatile bool _isNoisy;
+
+    public IReadOnlyList<string> Targets => [target.Silos.All[0].Name];
+
+    public InjectionFindings Findings => new(0, 0, false, [.. CheckNode(), .. CheckPhones(), .. _tally.Describe()]);
+
+    public IEnumerable<PhoneRequest> PhoneRequests => _turns.Select(turn => turn.Request);
+
+    public async Task BreakAsync(int pulse, CancellationToken cancellationToken)
+    {
+        var begun = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _running = RunAsync(begun, cancellationToken);
+        await (await Task.WhenAny(begun.Task, _running).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
+    public async Task<bool> IsOverAsync(CancellationToken cancellationToken)
+    {
+        if (_running.IsCompleted)
+            await _running.ConfigureAwait(false);
+        return false;
+    }
+
+    public async Task InspectAsync(CancellationToken cancellationToken)
+    {
+        using var http = new HttpClient { Timeout = Timeout };
+        try
+        {
+            _metrics = await MetricSamples.ReadAsync(http, target.Node!.Administration, time, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            say($"the node's metrics cannot be read: {exception.Message}");
+        }
+    }
+
+    public async Task HealAsync(Action<string> say)
+    {
+        if (!_running.IsCompleted && _stop is { } stop)
+            await stop().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private static double P99(IEnumerable<PhoneTurn> turns) =>
+        turns.Select(turn => turn.Duration.TotalMilliseconds).Order().ToList() is { Count: > 0 } sorted ? sorted[(sorted.Count - 1) * 99 / 100] : double.NaN;
+
+    private async Task RunAsync(TaskCompletionSource begun, CancellationToken cancellationToken)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        _stop = end.CancelAsync;
+        using var http = new HttpClient { BaseAddress = target.Gateways[0], Timeout = Timeout };
+        var prefix = $"drill-{SampleItems.NewUid()[..8]}";
+        var account = await target.Silos.AskAsync(silo => silo.AddSubscriberAsync($"{prefix}-noisy", device: null, end.Token)).ConfigureAwait(false);
+        using var client = new NoiseClient(target.Gateways[0], account, _tally);
+        var neighbour = new NoisyNeighbour(client, time);
+        var phones = new List<PollingPhone>();
+        try
+        {
+            await neighbour.PrepareAsync(end.Token).ConfigureAwait(false);
+            while (phones.Count < drill.Injection.Subscribers)
+            {
+                var added = await target.Silos.AskAsync(silo => silo.AddSubscriberAsync($"{prefix}-{phones.Count}", null, end.Token)).ConfigureAwait(false);
+                phones.Add(new PollingPhone(http, added, time));
+                await phones[^1].FillAsync(new SubscriberShape(Contacts: 50, Events: 100, Changes: 0), end.Token).ConfigureAwait(false);
+            }
+        }
+        catch (PhoneException failure)
+        {
+            throw new DrillRefusedException($"Could not create the drill's data: {failure.Message}");
+        }
+
+        // One unmeasured round warms the code up.
+        var syncing = Task.WhenAll(phones.Select((phone, index) => SyncAsync(phone, Pause * index / phones.Count, end.Token)));
+        var duration = TimeSpan.FromSeconds(drill.Injection.Seconds);
+        say($"measuring {phones.Count} phones without noise");
+        await Task.Delay((duration / 3) + (2 * Pause), time, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _isNoisy = true;
+        begun.SetResult();
+        await Task.WhenAll(syncing, neighbour.RunAsync(duration, end.Token)).ConfigureAwait(false);
+    }
+
+    private async Task SyncAsync(PollingPhone phone, TimeSpan offset, CancellationToken cancellationToken)
+    {
+        await Task.Delay(offset, time, cancellationToken).ConfigureAwait(false);
+        for (var round = 0; ; round++)
+        {
+            var at = history.Now;
+
+            // A task that is under way when the noise ends is finished and counted, so that a hanging one shows.
+            Func<Task> task = (round % 4) switch
+            {
+                1 => () => phone.PutAsync(CancellationToken.None),
+                3 => () => phone.GetAsync(CancellationToken.None),
+                _ => () => phone.PollAsync(CancellationToken.None),
+            };
+            var turn = await PhoneTurn.RunAsync(task, time).ConfigureAwait(false);
+            if (round > 0)
+                _turns.Enqueue((_isNoisy, turn, new PhoneRequest(phone.Subscriber, at, history.Now, turn.IsServed)));
+            await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private DrillCheck[] CheckNode()
+    {
+        var (refusals, full) = (_metrics?.Sum("pim_limit_refusals_total") ?? 0, _metrics?.Sum("dotnet_exceptions_total", "OutOfMemoryException") ?? 0);
+        return
+        [
+            new("the process survives", _metrics is not null, _metrics is null ? "no metrics" : $"{full} failed allocations"),
+            new("no request of the neighbour gets 500", _tally.Count(500) == 0, $"{_tally.Count(500)} responses with 500"),
+            new("the limits refuse the neighbour", refusals > 0 && _tally.Count(429) > 0, $"{_tally.Count(429)} responses with 429, {refusals} in the metric"),
+        ];
+    }
+
+    private DrillCheck[] CheckPhones()
+    {
+        var turns = _turns.ToLookup(turn => turn.IsNoisy, turn => turn.Turn);
+        var failed = _turns.Select(turn => turn.Turn).Where(turn => !turn.IsServed).ToList();
+        var (quiet, noisy) = (P99(turns[false]), P99(turns[true]));
+        return
+        [
+            new(
+                "ordinary phones get no refusal or error",
+                failed.Count == 0 && turns[true].Any(),
+                $"{failed.Count} of {_turns.Count} tasks failed. {failed.FirstOrDefault()?.Failure!.Message}".TrimEnd()),
+            new(
+                "the p99 latency of ordinary phones stays within the allowed factor",
+                drill.Criteria.PhoneP99Factor is { } factor ? noisy <= factor * quiet : null,
+                string.Create(CultureInfo.InvariantCulture, $"{noisy:0} ms with noise, {quiet:0} ms without: {noisy / quiet:0.0} times")),
+        ];
+    }
+}
