@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using OrleansPim.Client.Administration;
@@ -12,7 +13,10 @@ internal sealed class NoiseClient(Uri gateway, SubscriberAdded account, NoiseTal
 {
     private static readonly byte[] Filler = [.. Enumerable.Repeat((byte)'x', 64 * 1024)];
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false })
+    /// <summary>The phones use 127.0.0.1. On Linux the noise has an address of its own; other systems lack a second loopback address.</summary>
+    private static readonly IPEndPoint Source = new(OperatingSystem.IsLinux() ? IPAddress.Parse("127.0.0.2") : IPAddress.Loopback, 0);
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, ConnectCallback = ConnectAsync })
     {
         BaseAddress = gateway,
         Timeout = Timeout.InfiniteTimeSpan,
@@ -70,7 +74,7 @@ internal sealed class NoiseClient(Uri gateway, SubscriberAdded account, NoiseTal
     /// <param name="cancellationToken">Stops it.</param>
     public async Task StallAsync(string kind, NoiseRequest request, int length, int sent, CancellationToken cancellationToken)
     {
-        var connection = new TcpClient { ReceiveBufferSize = 4_096 };
+        var connection = new TcpClient(Source) { ReceiveBufferSize = 4_096 };
         _stalled.Add(connection);
         var status = NoiseTally.Closed;
         try
@@ -105,6 +109,22 @@ internal sealed class NoiseClient(Uri gateway, SubscriberAdded account, NoiseTal
         _http.Dispose();
         foreach (var connection in _stalled)
             connection.Dispose();
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(Source.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            socket.Bind(Source);
+            await socket.ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 
     private (string Name, string Value)[] HeadersOf(NoiseRequest request) =>
