@@ -57,10 +57,10 @@ internal sealed class AccountDevices(
                 requestId, DeviceId.Administration, (state, time) => SignOutDecider.DecideRevocation(state, requestId, device, time), cancellationToken);
         }
         catch (Exception exception) when (exception is UnavailableException or CorruptReplicasException
-            && subscriber is { Hold: not null, Revocations: { } revocations } && !CallerCredential.IsAnnounced)
+            && subscriber is { Hold: { } hold, Revocations: { } revocations } && !CallerCredential.IsAnnounced)
         {
             // A state on hold can vouch for no credential, and may lack a device that returns with the lost data.
-            await revocations.AddAsync(device, cancellationToken);
+            await revocations.AddAsync(device, hold, cancellationToken);
             return true;
         }
     }

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Microsoft.Extensions.Hosting;
 using OrleansPim.Grains.Holds.Format;
 using OrleansPim.Grains.Metering;
+using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Register;
@@ -17,7 +18,7 @@ namespace OrleansPim.Grains.Holds;
 /// </remarks>
 internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
 {
-    /// <summary>The most pending revocations. With the longest ids they fill a third of a register.</summary>
+    /// <summary>The most pending revocations. With the longest ids they fill less than half of a register.</summary>
     public const int MaximumRevocations = 2_000;
 
     /// <summary>How long another silo may miss a revocation: as long as it may miss a commit.</summary>
@@ -62,12 +63,14 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
             : [];
     }
 
-    /// <summary>Stores a revocation on a quorum, in place of an earlier one of the same device.</summary>
+    /// <summary>Stores a revocation and the mark of its hold on a quorum, in place of an earlier one of the same device.</summary>
     /// <exception cref="UnavailableException">Too many revocations are pending.</exception>
     /// <exception cref="ReplicationException">It may or may not be stored; repeat the call.</exception>
-    public Task AddRevocationAsync(SubscriberId subscriber, DeviceId device, CancellationToken cancellationToken)
+    public Task AddRevocationAsync(SubscriberId subscriber, DeviceId device, Hold hold, CancellationToken cancellationToken)
     {
         var added = new PendingRevocation { Subscriber = subscriber.Value, Device = device.Value, RequestId = settings.Ids.NextId().ToString("N") };
+        if (hold.Epoch is { } epoch)
+            (added.MarkEpoch, added.MarkSequence) = (FormerEpochs.ToBytes(epoch), hold.Witnessed);
         return ChangeAsync(Add, acceptsLoss: true, cancellationToken);
 
         void Add(HoldRecord record)

@@ -1,6 +1,7 @@
 using OrleansPim.Grains.Holds;
 using OrleansPim.Grains.Holds.Format;
 using OrleansPim.Grains.State;
+using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 
 namespace OrleansPim.Grains.Ledger;
@@ -9,17 +10,28 @@ namespace OrleansPim.Grains.Ledger;
 /// <remarks>
 /// A ledger on hold takes no entry, because that entry could outrank data that may still return. So the revocation waits in the <see cref="HoldRegister"/>.
 /// A hold can end in many ways, even with its activation. Every read and every change therefore calls <see cref="ApplyAsync"/> first, and fails if that does.
+/// The entry must not reuse a sequence that a device has seen, or that device's token would no longer show the loss. So while the ledger is behind the
+/// hold's mark in the same epoch, the hold is placed again instead.
 /// Not thread-safe: all calls on the grain's scheduler.
 /// </remarks>
 internal sealed class HeldRevocations(
-    SubscriberId subscriber, SubscriberChanges changes, HoldRegister register,
+    SubscriberLedger subscriber, SubscriberChanges changes, HoldRegister register,
     Func<SubscriberState, RequestId, DeviceId, DateTimeOffset, Decision<bool>> decideRevocation)
 {
     // One element for each call of CommitAsync that is in progress.
     private readonly List<RequestId> _committing = [];
 
     /// <inheritdoc cref="HoldRegister.AddRevocationAsync"/>
-    public Task AddAsync(DeviceId device, CancellationToken cancellationToken) => register.AddRevocationAsync(subscriber, device, cancellationToken);
+    public Task AddAsync(DeviceId device, Hold hold, CancellationToken cancellationToken) =>
+        register.AddRevocationAsync(subscriber.Id, device, hold, cancellationToken);
+
+    /// <summary>Places the hold again if a state is behind the mark of a pending revocation. Commits nothing.</summary>
+    /// <exception cref="UnavailableException">The subscriber is now on hold.</exception>
+    public async ValueTask CheckMarksAsync(SubscriberState state, CancellationToken cancellationToken)
+    {
+        foreach (var revocation in await register.FindRevocationsAsync(subscriber.Id, cancellationToken))
+            CheckMark(state, revocation);
+    }
 
     /// <summary>Commits the pending revocations of this subscriber. Without any, it makes no request.</summary>
     /// <param name="request">The change that is about to be decided, which may be one of these revocations; <see langword="null"/> for a read.</param>
@@ -29,8 +41,17 @@ internal sealed class HeldRevocations(
     {
         if (request is { } id && _committing.Contains(id))
             return;
-        foreach (var revocation in await register.FindRevocationsAsync(subscriber, cancellationToken))
+        foreach (var revocation in await register.FindRevocationsAsync(subscriber.Id, cancellationToken))
             await CommitAsync(revocation, cancellationToken);
+    }
+
+    private static bool IsBehind(SubscriberState state, PendingRevocation revocation) =>
+        state.Sequence < revocation.MarkSequence && state.Stored.Epoch == revocation.MarkEpoch;
+
+    private void CheckMark(SubscriberState state, PendingRevocation revocation)
+    {
+        if (IsBehind(state, revocation))
+            subscriber.Holds.CheckDeviceMark(state, new LedgerSighting(state.Epoch, revocation.MarkSequence), null);
     }
 
     private async Task CommitAsync(PendingRevocation revocation, CancellationToken cancellationToken)
@@ -39,6 +60,7 @@ internal sealed class HeldRevocations(
         CallerCredential.Withdraw();
         CallPurposes.Announce(CallPurpose.Revocation);
         var (id, device) = (new RequestId(Guid.Parse(revocation.RequestId)), new DeviceId(revocation.Device));
+        var decidedOn = SubscriberState.Empty;
         _committing.Add(id);
         try
         {
@@ -58,9 +80,14 @@ internal sealed class HeldRevocations(
             _committing.Remove(id);
         }
 
+        // A decision without an entry has been confirmed by a quorum (rule L5), so this state is not stale.
+        CheckMark(decidedOn, revocation);
         register.NoteApplied(revocation);
 
-        Decision<bool> Decide(SubscriberState state, DateTimeOffset time) =>
-            state.Sequence == 0 ? Decision<bool>.Nothing(false) : decideRevocation(state, id, device, time);
+        Decision<bool> Decide(SubscriberState state, DateTimeOffset time)
+        {
+            decidedOn = state;
+            return state.Sequence == 0 || IsBehind(state, revocation) ? Decision<bool>.Nothing(false) : decideRevocation(state, id, device, time);
+        }
     }
 }

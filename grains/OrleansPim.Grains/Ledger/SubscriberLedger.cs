@@ -163,6 +163,8 @@ internal sealed class SubscriberLedger : IAsyncDisposable
         try
         {
             var ledger = await Loader.TryGetCompleteAsync(OpenPriority.Background, cancellationToken);
+            if (ledger is not null && Revocations is not null)
+                await Revocations.CheckMarksAsync(ledger.Committed, cancellationToken);
             return new SubscriberStanding(ledger is not null, ledger?.Committed.Sequence, null)
             {
                 IsLeaving = ledger?.Committed is { Stored.Deletion: not null, ItemCount: > 0 },

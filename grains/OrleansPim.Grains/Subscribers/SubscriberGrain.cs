@@ -92,7 +92,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         _access = new AccountAccess(_ledger, _changes, _logins);
         _devices = new AccountDevices(_ledger, _changes, _logins, _access.Failures, _offload, _history);
         _syncs = new SyncAnswers(_ledger, holds);
-        _ledger.Revocations = holds is null ? null : new HeldRevocations(id, _changes, holds, SignOutDecider.DecideRevocation);
+        _ledger.Revocations = holds is null ? null : new HeldRevocations(_ledger, _changes, holds, SignOutDecider.DecideRevocation);
         _wait = new ChangeWait(_ledger, CancellationToken.None);
         if (capacity is not null)
             _ledger.Residency = new Residency(capacity, () => _ledger.Loader.EstimatedMemory + _history.EstimatedMemory, () => Pin, EvictAsync);

@@ -71,6 +71,25 @@ public sealed class HoldRegisterTests : IDisposable
         });
 
     [Theory]
+    [InlineData(true), InlineData(false)]
+    public Task Pending_revocation_does_not_hide_a_rollback_after_a_restart(bool phoneIsFirst) => GrainScheduler.RunAsync(async () =>
+    {
+        var (grain, _, info) = await ProvisionAsync(NewSilo());
+        var ahead = new SyncRequest { Collection = CollectionId.Contacts, Since = info.Sequence + 1, Epoch = info.Epoch, Device = Phone };
+        await Assert.ThrowsAsync<UnavailableException>(() => grain.SyncAsync(ahead, Stop));
+        await grain.RevokeDeviceAsync(NewId(), Tablet, Stop);
+        var restarted = NewGrain(NewSilo());
+
+        if (phoneIsFirst)
+            await Assert.ThrowsAsync<UnavailableException>(() => restarted.SyncAsync(ahead, Stop));
+        var hold = (await restarted.GetStandingAsync(Stop)).Hold;
+
+        Assert.Equal((info.Sequence, info.Sequence + 1), (hold?.Sequence, hold?.Witnessed));
+        await restarted.AcceptLossAsync(Stop);
+        Assert.Equal([Phone], (await restarted.GetInfoAsync(ReadConsistency.Linearizable, Stop)).Devices.Select(device => device.Id));
+    });
+
+    [Theory]
     [InlineData("accepted"), InlineData("restart"), InlineData("other cluster"), InlineData("change first")]
     public Task Device_that_is_revoked_during_a_hold_stays_refused_however_the_hold_ends(string end) => GrainScheduler.RunAsync(async () =>
     {
@@ -78,7 +97,9 @@ public sealed class HoldRegisterTests : IDisposable
         var (grain, password, info) = await ProvisionAsync(silo);
         var elsewhere = NewGrain(other);
         var credential = new CallerCredential(Ann, Phone, (await elsewhere.AuthenticateAsync(password, Stop)).Stamp);
-        await HoldAsync(grain, info);
+
+        // A hold for later entries of the same epoch would not end with the activation.
+        await HoldAsync(grain, end == "accepted" ? info : info with { Epoch = _cluster.Ids.NextId() });
 
         Assert.True(await grain.RevokeDeviceAsync(NewId(), Phone, Stop));
         Assert.Equal(info.Sequence, (await Settings.ReadHeadAsync(new LedgerId(Ann.Value), Stop))!.Sequence);
