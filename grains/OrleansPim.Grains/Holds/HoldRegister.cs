@@ -39,7 +39,10 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
     // The request ids of revocations that are in their ledgers, until the next refresh removes them from the register.
     private readonly ConcurrentDictionary<string, bool> _applied = new();
 
+    private readonly long _startedUnixMs = settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
     private Copy? _copy;
+    private bool? _wasFirstTokenUnproven;
     private long _unrecordedKey;
     private bool _isFailing;
 
@@ -90,6 +93,17 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
     {
         if (key != 0 && key != _copy?.Record.TokenKey)
             Volatile.Write(ref _unrecordedKey, key);
+    }
+
+    /// <summary>Notes a token of a ledger's current epoch. The first one decides whether the first recorded key counts as a change.</summary>
+    /// <remarks>
+    /// Regions that were rolled back to a time before version 0.5.0 have no fingerprint, like those that were just upgraded. After an upgrade the phones'
+    /// tokens are valid, and after a loss of the key none is. A ledger that is younger than this process has no such past.
+    /// </remarks>
+    public void NoteToken(SubscriberState state, bool isUnproven)
+    {
+        if (_wasFirstTokenUnproven is null && state.BornUnixMs < _startedUnixMs)
+            _wasFirstTokenUnproven = isUnproven;
     }
 
     /// <summary>Whether a gateway's key has replaced another one within <see cref="KeyChangePeriod"/>, by a linearizable read.</summary>
@@ -169,8 +183,9 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
 
     private void SetKey(HoldRecord record, long key)
     {
+        var isChange = record.TokenKey != 0 || _wasFirstTokenUnproven is true;
         if (key != 0 && key != record.TokenKey)
-            (record.TokenKey, record.TokenKeyChangedUnixMs) = (key, record.TokenKey == 0 ? 0 : settings.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            (record.TokenKey, record.TokenKeyChangedUnixMs) = (key, isChange ? settings.Time.GetUtcNow().ToUnixTimeMilliseconds() : 0);
     }
 
     private async Task<HoldRecord> ReadAsync(CancellationToken cancellationToken)

@@ -36,7 +36,7 @@ internal static partial class SubscriberLog
 
     [LoggerMessage(3017, LogLevel.Warning,
         "A device of subscriber {Subscriber} presented an unverifiable sync token for data that is not here. "
-        + "If the deployment was created anew after a total loss, set Pim:Gateway:AfterTotalLoss")]
+        + "If both data and the sync token key were lost, set Pim:Gateway:AfterTotalLoss")]
     public static partial void UnprovenToken(ILogger logger, LedgerId subscriber);
 
     [LoggerMessage(3018, LogLevel.Warning,

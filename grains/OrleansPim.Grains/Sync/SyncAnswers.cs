@@ -35,8 +35,10 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
     /// </remarks>
     public async Task<SyncPage?> AnswerAsync(SyncRequest request, CancellationToken cancellationToken)
     {
-        holds?.NoteKey(request.TokenKey);
         var state = await ReadStateAsync(request, cancellationToken);
+        if (request.TokenKey != 0 && request.Epoch == state.Epoch)
+            holds?.NoteToken(state, request.IsUnproven);
+        holds?.NoteKey(request.TokenKey);
         if (request.Epoch is { } epoch && (request.IsUnproven || FormerEpochs.IsFurtherUnrelated(state, epoch)))
             return await AnswerUnprovenAsync(state, request, cancellationToken);
         if (StateReads.IsAhead(state, FormerEpochs.Translate(state, request)))
@@ -84,11 +86,14 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
         var verdict = UnprovenToken.Evaluate(state, mark);
         if (verdict == TokenVerdict.Refuse)
             return StateReads.Refuse(state, request);
+        if (verdict == TokenVerdict.Hold && !_hasLoggedUnproven)
+        {
+            SubscriberLog.UnprovenToken(subscriber.Settings.Logger, new LedgerId(subscriber.Id.Value));
+            _hasLoggedUnproven = true;
+        }
+
         if (verdict == TokenVerdict.SendAll || (mark.Epoch == state.Epoch && state.FindCollection(request.Collection) is not null))
             return StateReads.Sync(state, request with { Epoch = null, Since = 0, AtLeast = 0 });
-        if (!_hasLoggedUnproven)
-            SubscriberLog.UnprovenToken(subscriber.Settings.Logger, new LedgerId(subscriber.Id.Value));
-        _hasLoggedUnproven = true;
         throw new UnavailableException("The sync token cannot be verified, and claims data that the service does not have.");
     }
 

@@ -72,6 +72,24 @@ public sealed class HoldRegisterTests : IDisposable
 
     [Theory]
     [InlineData(true), InlineData(false)]
+    public Task Rollback_to_regions_without_a_fingerprint_holds_if_the_first_token_shows_a_lost_key(bool isKeyLost) => GrainScheduler.RunAsync(async () =>
+    {
+        var (_, _, info) = await ProvisionAsync(null);
+        _cluster.Time.Advance(TimeSpan.FromDays(1));
+        var silo = NewSilo();
+        var upToDate = Unproven(info.Epoch, info.Sequence, Key) with { IsUnproven = isKeyLost };
+        await NewGrain(silo).SyncAsync(upToDate, Stop);
+        await NewGrain(silo).SyncAsync(upToDate with { IsUnproven = !isKeyLost }, Stop);
+        await silo.RefreshAsync(Stop);
+
+        var grain = NewGrain(NewSilo());
+        var refusal = await Record.ExceptionAsync(() => grain.SyncAsync(Unproven(info.Epoch, info.Sequence + 1, Key), Stop));
+
+        Assert.Equal((isKeyLost, isKeyLost), (refusal is UnavailableException, (await grain.GetStandingAsync(Stop)).Hold is not null));
+    });
+
+    [Theory]
+    [InlineData(true), InlineData(false)]
     public Task Pending_revocation_does_not_hide_a_rollback_after_a_restart(bool phoneIsFirst) => GrainScheduler.RunAsync(async () =>
     {
         var (grain, _, info) = await ProvisionAsync(NewSilo());
