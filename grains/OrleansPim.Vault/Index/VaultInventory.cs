@@ -32,9 +32,17 @@ internal static class VaultInventory
         var unsealed = packs.Select(name => $"{PackName.Folder}/{name}").ToList();
         foreach (var folder in Folders)
         {
-            if (store is LockedVault vault)
-                unsealed.AddRange(await vault.FindOthersAsync(folder, cancellationToken));
-            foreach (var group in VaultFile.InGroups(await store.ListAsync(folder, cancellationToken), ReadLength))
+            var listing = await store.ListAsync(folder, cancellationToken);
+            foreach (var other in store is LockedVault vault ? await vault.FindOthersAsync(folder, cancellationToken) : [])
+            {
+                // The inventory names the files of a former recovery key. They are obsolete once the current key locks the folder.
+                if (seals.Lists(other.Name))
+                    files[other.Name] = string.Empty;
+                if (!seals.Lists(other.Name) || LockedVault.IsOutdated(store, folder))
+                    unsealed.Add($"{other}");
+            }
+
+            foreach (var group in VaultFile.InGroups(listing, ReadLength))
             {
                 foreach (var (file, counts) in group.Zip(await Task.WhenAll(group.Select(file => TryProveAsync(reads, seals, file, cancellationToken)))))
                 {

@@ -119,9 +119,8 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
 
     /// <summary>The names of files in a folder that are locked with none of the keys.</summary>
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
-    public async Task<IReadOnlyList<string>> FindOthersAsync(string folder, CancellationToken cancellationToken) =>
-        [.. (await ListOwnAsync(folder, cancellationToken)).Select(file => file.Name)
-            .Where(name => LockedName.TryParse(name) is { } locked && !Knows(locked.KeyId))];
+    public async Task<IReadOnlyList<LockedName>> FindOthersAsync(string folder, CancellationToken cancellationToken) =>
+        [.. (await ListOwnAsync(folder, cancellationToken)).Select(file => LockedName.TryParse(file.Name)).OfType<LockedName>().Where(name => !Knows(name.KeyId))];
 
     /// <summary>Whether a recovery key is among those that were given.</summary>
     public bool Knows(string keyId) => _keys.Any(key => key.Id == keyId);
@@ -187,7 +186,7 @@ internal sealed class LockedVault(IPrunableVault vault, IReadOnlyList<RecoveryKe
     public VaultRefusedException Refuse(string keyId, string file) => new(
         $"The keys in the vault {vault.Place} are encrypted with the recovery key {keyId}, "
         + $"but {(Key is { } other ? $"the key provided is {other.Id}" : "no key was provided")}. Nothing was changed. "
-        + "Provide the correct key with --recovery-key FILE or in Pim__Vault__RecoveryKeys__0. "
+        + "Provide the correct key with --recovery-key FILE or in Pim__Vault__RecoveryKeys__0. If that key has been replaced since, provide the newest one. "
         + "If the key is permanently lost and the service is still running, keep this vault, and set another storage location in Pim:Vault: "
         + "the service starts a new vault there from the data in the regions. "
         + $"If no operator ever created that key, {file} is forged: "

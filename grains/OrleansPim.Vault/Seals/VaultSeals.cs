@@ -65,7 +65,7 @@ internal sealed class VaultSeals
         if (vault is not null)
         {
             if (newest.Ends.FirstOrDefault(end => !vault.Knows(end.Next!)) is { Next: { } missing })
-                throw vault.Refuse(missing, SealSheet.Folder);
+                throw vault.Refuse(missing, $"a file in {SealSheet.Folder}/");
 
             // Nobody who keeps the vault has made another key than those that are known here.
             vault.IgnoresOtherKeys = true;
@@ -124,6 +124,9 @@ internal sealed class VaultSeals
     /// <exception cref="VaultUnavailableException">The storage failed.</exception>
     public async ValueTask<string?> FindAsync(string pack, CancellationToken cancellationToken) =>
         _files.GetValueOrDefault(pack) ?? (_era is null ? null : await _era.Volumes.FindAsync(pack, cancellationToken));
+
+    /// <summary>Whether the inventory names a file that is not a pack.</summary>
+    public bool Lists(string name) => _files.ContainsKey(name);
 
     /// <summary>Whether <see cref="FindAsync"/> may find a pack.</summary>
     public bool MayList(string pack) => _files.ContainsKey(pack) || _era?.Volumes.MayList(pack) == true;

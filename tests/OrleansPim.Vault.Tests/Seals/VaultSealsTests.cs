@@ -138,6 +138,34 @@ public sealed class VaultSealsTests : IDisposable
         await KeepAsync([RecoveryKey.New(), .. keys], "eve");
     }
 
+    /// <summary>After a full restore, the node has only the newest recovery key.</summary>
+    [Fact]
+    public async Task Files_of_a_former_recovery_key_are_not_reported_as_forged()
+    {
+        var (first, second, third) = (RecoveryKey.New(), RecoveryKey.New(), RecoveryKey.New());
+        await KeepAsync([first]);
+        var forged = $"keys/20261202T120000000Z-{BlobHash.Of("forged"u8)}.json.1-{first.Id}.locked";
+
+        await KeepAsync([second, first], "bob");
+        Assert.Empty(await FindUnsealedAsync(second));
+        await KeepAsync([third, second], "cy");
+        await _vault.Store.TryCreateAsync(forged, ["forged"u8.ToArray()], Stop);
+
+        Assert.Equal([forged], await FindUnsealedAsync(third));
+    }
+
+    /// <summary>The seals have the new recovery key, but the subscribers' keys do not have it yet.</summary>
+    [Fact]
+    public async Task Files_of_a_former_recovery_key_are_reported_after_an_interrupted_rotation()
+    {
+        var (first, second) = (RecoveryKey.New(), RecoveryKey.New());
+        await KeepAsync([first]);
+
+        await new KeyRing(new LockedVault(_vault.Store, [second, first])).SealAsync(VaultSample.Noon, Stop);
+
+        Assert.Contains(await FindUnsealedAsync(second), name => name.EndsWith($"{first.Id}.locked", StringComparison.Ordinal));
+    }
+
     /// <summary>In a vault that a former release has locked, somebody puts seals before the first start of this one.</summary>
     [Fact]
     public async Task Seals_that_were_there_before_the_first_start_take_nothing_away_from_a_locked_vault()
@@ -224,6 +252,12 @@ public sealed class VaultSealsTests : IDisposable
 
     private async Task<IEnumerable<string>> ReadAsync(params RecoveryKey[] keys) =>
         (await AllFooters.ReadAsync(new LockedVault(_vault.Store, keys), Stop)).Subscribers.Keys.Order();
+
+    private async Task<IReadOnlyList<string>> FindUnsealedAsync(RecoveryKey key)
+    {
+        var store = new LockedVault(_vault.Store, [key]);
+        return await VaultInventory.FindUnsealedAsync(store, await VaultSeals.ReadAsync(store, Stop), [], Stop);
+    }
 
     private Task WriteSecretsAsync(VaultSeals seals, string token, DateTimeOffset time) =>
         ServiceSecrets.KeepAsync(_vault.Store, seals, new Dictionary<string, byte[]> { ["admin.token"] = Encoding.ASCII.GetBytes(token) }, time, Stop);
