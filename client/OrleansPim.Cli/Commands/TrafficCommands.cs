@@ -27,14 +27,14 @@ internal static class TrafficCommands
         context.SetAction(list, static (client, _, cancellationToken) => client.GetSuspensionsAsync(cancellationToken), PrintSuspensions);
         return new Command("suspension", "Suspend a device or subscriber that sends too many requests. Phones get status 429 and keep their data.")
         {
-            Change(context, "add", "Suspend a subscriber, or one of its devices.", TrafficCalls.SuspendAsync),
-            Change(context, "remove", "End the suspension that was added with the same arguments.", TrafficCalls.ResumeAsync),
+            Change(context, "add", "Suspend a subscriber, or one of its devices.", "Suspended", TrafficCalls.SuspendAsync),
+            Change(context, "remove", "End the suspension that was added with the same arguments.", "Still suspended", TrafficCalls.ResumeAsync),
             list,
         };
     }
 
     private static Command Change(
-        CommandContext context, string name, string description,
+        CommandContext context, string name, string description, string heading,
         Func<AdministrationClient, string, string?, CancellationToken, Task<IReadOnlyList<SuspensionEntry>>> call)
     {
         var id = new Argument<string>("id") { Description = "The subscriber's id." };
@@ -43,16 +43,16 @@ internal static class TrafficCommands
         context.SetAction(
             command,
             (client, parsed, cancellationToken) => call(client, parsed.GetRequiredValue(id), parsed.GetValue(device), cancellationToken),
-            static (printer, own) =>
+            (printer, own) =>
             {
                 foreach (var one in own)
                 {
-                    printer.Line($"Suspended: {(one.Device is null ? "all devices" : $"device {one.Device}")} of subscriber {one.Subscriber}.");
+                    printer.Line($"{heading}: {(one.Device is null ? "all devices" : $"device {one.Device}")} of subscriber {one.Subscriber}.");
                     printer.Hint($"To end it: pim suspension remove {one.Subscriber} {one.Device}".TrimEnd());
                 }
 
                 if (own.Count == 0)
-                    printer.Line("This subscriber has no suspension.");
+                    printer.Line("This subscriber now has no suspension.");
                 printer.Hint("Gateways apply a change within 5 seconds; those of another cluster within 70 seconds.");
             });
         return command;
