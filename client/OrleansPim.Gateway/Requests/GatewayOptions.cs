@@ -21,7 +21,7 @@ public sealed class GatewayOptions
     public string SyncTokenKey { get; set; } = string.Empty;
 
     /// <summary>
-    /// Gets or sets a value indicating whether the deployment was created anew after all data and the <see cref="SyncTokenKey"/> were lost. A sync token that
+    /// Gets or sets a value indicating whether the deployment was recreated after all data and the <see cref="SyncTokenKey"/> were lost. A sync token that
     /// cannot be verified may then put its subscriber on hold. The default is <see langword="false"/>.
     /// </summary>
     public bool AfterTotalLoss { get; set; }
