@@ -1,12 +1,13 @@
 using OrleansPim.Contracts.Feeds;
 using OrleansPim.Formats.Feeds;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Feeds;
 
 /// <summary>Makes a subscriber's birthdays from their own address books. Only cards that have changed are read again.</summary>
 /// <remarks>Thread-safe; one for a process.</remarks>
-internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
+internal sealed class BirthdayCalendars(FeedMemory memory, GatewayLimits limits, TimeProvider time)
 {
     /// <summary>The most dates in one calendar.</summary>
     public const int MaximumEvents = 50_000;
@@ -25,13 +26,15 @@ internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
             throw TooMany();
 
         var (cards, count) = (new Dictionary<Card, IReadOnlyList<MadeEvent>>(), 0);
+        using var reserved = new ListMemory(limits, info.Id);
         foreach (var book in books)
         {
-            await foreach (var item in ListAsync(subscriber, book, cancellationToken))
+            await foreach (var item in ListAsync(subscriber, book, reserved, cancellationToken))
             {
                 var card = new Card($"{book.Id.Name}\n{item.Info.Uid ?? item.Info.Name.Value}", item.Info.ETag, settings.ReminderDays);
                 cards[card] = known?.Cards.GetValueOrDefault(card)
                     ?? BirthdayEvents.Of(await ItemBody.ReadAsync(subscriber, item, cancellationToken), card.Identity, card.ReminderDays);
+                reserved.Growth += BytesOfCard * (1L + cards[card].Count);
                 if ((count += cards[card].Count) <= MaximumEvents)
                     continue;
                 memory.Keep(info.Id, info.Id.Value, new Overfull(state), state.Length * sizeof(char));
@@ -46,11 +49,15 @@ internal sealed class BirthdayCalendars(FeedMemory memory, TimeProvider time)
     private static UnavailableException TooMany() => new(
         $"The contacts have more than {MaximumEvents} dates. Exclude an address book from the birthday calendar.");
 
-    private static IAsyncEnumerable<Item> ListAsync(SubscriberClient subscriber, CollectionInfo book, CancellationToken cancellationToken) =>
+    private static IAsyncEnumerable<Item> ListAsync(
+        SubscriberClient subscriber, CollectionInfo book, ListMemory reserved, CancellationToken cancellationToken) =>
         subscriber.ListPagesAsync(new ListRequest { Collection = book.Id, WithBodies = true }, cancellationToken).SelectMany(page =>
-            page?.Collection.Sequence >= book.Sequence
-                ? page.Items
-                : throw new UnavailableException("An address book was removed while its birthdays were being read."));
+        {
+            if (page is null || page.Collection.Sequence < book.Sequence)
+                throw new UnavailableException("An address book was removed while its birthdays were being read.");
+            reserved.Reserve(page.Items.Sum(RequestBudget.BytesOf), page.Items.Select(item => item.Body is null ? item.Info.Length : 0).DefaultIfEmpty().Max());
+            return page.Items;
+        });
 
     private readonly record struct Card(string Identity, ETag Tag, int? ReminderDays);
 

@@ -57,7 +57,7 @@ internal sealed class BatchEndpoint(LockGuard locks, CollectionDirectory directo
     {
         var item = await call.Subscriber.GetItemAsync(move.Collection, move.Name, call.Cancellation);
         if (item is not null && (move.IfMatch ?? item.Info.ETag) == item.Info.ETag)
-            return await CrossTransfer.CommitAsync(call.Subscriber, receiver, item, move, request.RequestId, call.Device, call.Cancellation);
+            return await CrossTransfer.CommitAsync(call.Http, call.Subscriber, receiver, item, move, request.RequestId, call.Device, call.Cancellation);
 
         // This may be the retry of a finished move. A deletion whose condition cannot hold succeeds only if the grain has already committed this request id.
         var probe = new DeleteItem { Collection = move.Collection, Name = move.Name, IfMatch = NoItemsTag };

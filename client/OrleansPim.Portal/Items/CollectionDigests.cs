@@ -1,4 +1,5 @@
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Items;
@@ -45,9 +46,10 @@ internal sealed class CollectionDigests(
     /// <param name="visit">Who asks.</param>
     /// <param name="atLeast">How far the ledger is known to be.</param>
     /// <param name="room">The size beyond which items are omitted, in bytes.</param>
+    /// <param name="memory">Counts the growth.</param>
     /// <param name="cancellationToken">Stops it. It may outlive the visit's request.</param>
     /// <exception cref="PimException">The digests are not known to be true.</exception>
-    public async Task SyncAsync(Visit visit, long atLeast, long room, CancellationToken cancellationToken)
+    public async Task SyncAsync(Visit visit, long atLeast, long room, ListMemory memory, CancellationToken cancellationToken)
     {
         (_isWhole, _room) = (false, room);
         for (var retries = 0; retries <= MaximumRetries;)
@@ -69,8 +71,9 @@ internal sealed class CollectionDigests(
                 continue;
             }
 
-            Take(page);
-            await ReadWantedAsync(visit, cancellationToken);
+            memory.Reserve(page.Changes.Count * RequestBudget.BytesOf(null), longBodies: 0);
+            Take(page, memory);
+            await ReadWantedAsync(visit, memory, cancellationToken);
             _isWhole = !page.HasMore && _wanted.Count == 0;
             if (_isWhole)
                 return;
@@ -80,7 +83,7 @@ internal sealed class CollectionDigests(
         throw new UnavailableException("The collection changes faster than it can be listed.");
     }
 
-    private void Take(SyncPage page)
+    private void Take(SyncPage page, ListMemory memory)
     {
         foreach (var change in page.Changes)
         {
@@ -88,7 +91,7 @@ internal sealed class CollectionDigests(
                 Size -= former.Size;
             _wanted.Remove(change.Name);
             if (change.Info is not null && id.Kind == CollectionKind.Photos)
-                Add(change.Name, change.Info, default);
+                Add(change.Name, change.Info, default, memory);
             else if (change.Info is not null)
                 _wanted[change.Name] = change.Info.Sequence;
         }
@@ -96,28 +99,31 @@ internal sealed class CollectionDigests(
         _next = _next.After(page);
     }
 
-    private void Add(ItemName name, ItemInfo item, ReadOnlyMemory<byte> body)
+    private void Add(ItemName name, ItemInfo item, ReadOnlyMemory<byte> body, ListMemory memory)
     {
         var made = Size < _room ? digest(item, body) : omit(item);
         HasOmitted |= Size >= _room;
         (_digests[name], Size) = (made, Size + made.Size);
+        memory.Growth += made.Size;
     }
 
     /// <summary>What is missing, or older than sync has said, stays wanted: only a tombstone says that an item is gone.</summary>
-    private async Task ReadWantedAsync(Visit visit, CancellationToken cancellationToken)
+    private async Task ReadWantedAsync(Visit visit, ListMemory memory, CancellationToken cancellationToken)
     {
         for (var names = _wanted.Keys.ToArray(); names.Length > 0;)
         {
             var items = await visit.SubscriberOf(id).GetItemsAsync(id, [.. names.Take(ListRequest.MaximumLimit)], cancellationToken);
             names = names[items.Count..];
+            var pageBytes = items.Sum(RequestBudget.BytesOf);
             var arrived = items.OfType<Item>().Where(item => item.Info.Sequence >= _wanted[item.Info.Name]).Chunk(MaximumReads);
             foreach (var some in arrived.SelectMany(some => some.Sum(item => item.Info.Length) > MaximumReadBytes ? some.Chunk(1) : [some]))
             {
+                memory.Reserve(pageBytes, Size >= _room ? 0 : some.Sum(item => item.Body is null ? item.Info.Length : 0));
                 var bodies = Size >= _room ? new ReadOnlyMemory<byte>?[some.Length]
                     : await Task.WhenAll(some.Select(item => ItemBody.TryReadAsync(visit.SubscriberOf(id), item, cancellationToken).AsTask()));
                 foreach (var (item, body) in some.Zip(bodies))
                 {
-                    Add(item.Info.Name, item.Info, body.GetValueOrDefault());
+                    Add(item.Info.Name, item.Info, body.GetValueOrDefault(), memory);
                     _wanted.Remove(item.Info.Name);
                 }
             }

@@ -113,7 +113,8 @@ internal sealed partial class DigestCache(
         {
             lock (_lock)
                 _reading[key] = known;
-            await known.CatchUpAsync(visit, cancellationToken);
+            using var memory = new ListMemory(limits, visit.Subscriber.Id);
+            await known.CatchUpAsync(visit, memory, cancellationToken);
             return known.Arrange();
         }
         finally
@@ -193,7 +194,7 @@ internal sealed partial class DigestCache(
         /// <summary>Its size, if that has changed since it was last taken.</summary>
         public long? TakeSize() => Interlocked.Exchange(ref _isChanged, false) ? Size : null;
 
-        public async Task CatchUpAsync(Visit visit, CancellationToken cancellationToken)
+        public async Task CatchUpAsync(Visit visit, ListMemory memory, CancellationToken cancellationToken)
         {
             var info = visit.Info.Sequence >= _sequence ? visit.Info : await AskAgainAsync(visit, cancellationToken);
             _sequence = info.Sequence;
@@ -216,7 +217,8 @@ internal sealed partial class DigestCache(
                 if (digests.IsAt(collection.Sequence))
                     continue;
                 (List, _isChanged) = (null, true);
-                await digests.SyncAsync(visit, collection.Origin is null ? info.Sequence : 0, limits.ListBytes - (Size - digests.Size), cancellationToken);
+                var room = limits.ListBytes - (Size - digests.Size);
+                await digests.SyncAsync(visit, collection.Origin is null ? info.Sequence : 0, room, memory, cancellationToken);
             }
         }
 

@@ -70,6 +70,7 @@ internal sealed class AccountDevices(
     {
         ChangeRules.Check(requestId, device);
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);
         var revoked = await RevokedDevice.FindAsync(ledger, device, cancellationToken);
         return await changes.RunAsync(
             requestId, DeviceId.Administration, (state, _) => DeviceDecider.DecideReturn(state, requestId, device, revoked), cancellationToken);

@@ -41,6 +41,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         if (StateViews.ToTime(deletion.AtUnixMs) + Grace <= subscriber.Settings.Time.GetUtcNow())
             throw new InvalidException(
                 InvalidReason.HistoryLost, $"The account was deleted more than {Grace.TotalDays:0} days ago, and its data can no longer be restored.");
+        using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);
         var past = await HistoryGap.ExplainAsync(ledger, () => ledger.ReplayAsync(deletion.BeforeSequence, cancellationToken), cancellationToken);
         await historyRestore.RunAsync(new RestoreRequest { Sequence = deletion.BeforeSequence }, cancellationToken);
         await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => AccountDecider.DecideDeviceReturn(state, past), cancellationToken);

@@ -13,6 +13,7 @@ internal sealed class Residency : IDisposable
     // Completed by the budget, on any thread, with the cause. Replaced only while the budget cannot ask.
     private TaskCompletionSource<Eviction> _request = NewRequest();
     private Task? _listening;
+    private long _borrowed;
     private bool _isEnded;
 
     /// <param name="capacity">The silo's limits.</param>
@@ -28,7 +29,10 @@ internal sealed class Residency : IDisposable
     /// <summary>The silo's limits.</summary>
     public SiloCapacity Capacity => _capacity;
 
-    private long Bytes => _isEnded ? 0 : MemoryBudget.ActivationBytes + _measure();
+    /// <summary>The activation's replays of past states.</summary>
+    public ReplayQueue Replays => field ??= new ReplayQueue(this);
+
+    private long Bytes => _isEnded ? 0 : MemoryBudget.ActivationBytes + _measure() + _borrowed;
 
     /// <summary>Starts one read of a head or one opening.</summary>
     public Admission Admit(OpenPriority priority)
@@ -47,6 +51,18 @@ internal sealed class Residency : IDisposable
             Touch();
         if (!isReserved)
             throw _capacity.Refuse(OpenPriority.Write, SiloCapacity.BudgetIsFull);
+    }
+
+    /// <summary>Reserves memory until the result is disposed. Like a load, the subscriber takes at most the share of all large subscribers.</summary>
+    /// <exception cref="UnavailableException">The silo is overloaded.</exception>
+    public async Task<IDisposable> BorrowAsync(long bytes, OpenPriority priority)
+    {
+        Listen();
+        bytes = Math.Clamp(_capacity.Memory.LargeShare - Bytes, 0, bytes);
+        var isReserved = await _capacity.Memory.TryReserveAsync(_account, Bytes + bytes, () => priority);
+        _borrowed += isReserved ? bytes : 0;
+        Touch();
+        return isReserved ? new Loan(this, bytes) : throw _capacity.Refuse(priority, SiloCapacity.BudgetIsFull);
     }
 
     /// <summary>Charges what the activation holds now, and makes it the most recently used.</summary>
@@ -90,6 +106,17 @@ internal sealed class Residency : IDisposable
                 _request = NewRequest();
                 _capacity.Memory.EndEviction(_account, ends ? 0 : Bytes, _getPin());
             }
+        }
+    }
+
+    private sealed class Loan(Residency residency, long bytes) : IDisposable
+    {
+        private long _bytes = bytes;
+
+        public void Dispose()
+        {
+            (residency._borrowed, _bytes) = (residency._borrowed - _bytes, 0);
+            residency.Touch();
         }
     }
 }

@@ -28,6 +28,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         var condemnationsSeen = ledger.Head.Condemnations;
         BeganAfter = ledger.Committed.Sequence;
+        using var replay = await subscriber.StartRestoreAsync(ledger);
         return await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is var (past, scope)
             ? await BringBackAsync(ledger, past, scope, condemnationsSeen, RestoreIdentity.Of(request), cancellationToken)
             : new RestoreResult(ledger.Committed.Sequence, ledger.Committed.Sequence, 0, 0);
@@ -38,6 +39,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
     public async Task<RestoreResult> PreviewAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
+        using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);
         var condemnationsSeen = ledger.Head.Condemnations;
         var state = ledger.Committed;
         if (await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is not var (past, scope))
@@ -107,6 +109,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         var condemnationsSeen = ledger.Head.Condemnations;
         BeganAfter = ledger.Committed.Sequence;
+        using var replay = await subscriber.StartRestoreAsync(ledger);
         var (past, scope) = await HistoryGap.ExplainAsync(ledger, () => ReleaseHistory.FindDamageAsync(ledger, request, cancellationToken), cancellationToken);
         return await BringBackAsync(ledger, past, scope, condemnationsSeen, RestoreIdentity.New(subscriber.Settings.Ids), cancellationToken);
     }

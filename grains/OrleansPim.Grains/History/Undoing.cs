@@ -32,8 +32,8 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
             return new UndoResult([], 0, Span: null) { UnderWay = underWay };
         var told = _newest is { Result: { } planned } && _newest.Order == request.Order
             ? planned
-            : (await PlanAsync(await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken), request, share, cancellationToken))
-                .ToResult(withContents: false);
+            : await DescribeAsync(
+                await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken), request, share, withContents: false, cancellationToken);
         return result.Sequence > result.Before ? told with { Span = new ChangeSpan(result.Before + 1, result.Sequence, request.By) } : told with { Counts = [] };
     }
 
@@ -45,7 +45,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var (isCurrent, time) = (_offersAt == at, subscriber.Settings.Time.GetUtcNow());
         if (_offersAt.Epoch == at.Epoch && _offers.Find(offer => (isCurrent || offer.IsClosed) && AreSame(offer.Request, request)).Result is { } cached)
             return cached;
-        var result = (await PlanAsync(ledger, request, share, cancellationToken)).ToResult(request.WithContents);
+        var result = await DescribeAsync(ledger, request, share, request.WithContents, cancellationToken);
         if (request is { Deletions: not null, WithContents: false })
         {
             _offers.RemoveAll(offer => _offersAt != at && (_offersAt.Epoch != at.Epoch || !offer.IsClosed));
@@ -101,12 +101,20 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
     {
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         var condemnationsSeen = ledger.Head.Condemnations;
+        using var replay = await subscriber.StartRestoreAsync(ledger);
         var plan = await PlanAsync(ledger, request, identity.Share, cancellationToken);
 
         // A repeated request may have other revisions, made from the items as its first attempt left them.
         if (_newest.Order != request.Order || identity.FindEarlier(ledger.Committed, subscriber.Settings.Time.GetUtcNow()) is null)
             _newest = (request.Order, plan.ToResult(withContents: false));
         return await restore.BringBackAsync(ledger, plan.Past, plan.Scope, condemnationsSeen, identity, cancellationToken);
+    }
+
+    private async Task<UndoResult> DescribeAsync(
+        Ledger<SubscriberState> ledger, UndoRequest request, ShareScope? share, bool withContents, CancellationToken cancellationToken)
+    {
+        using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: share is not null, cancellationToken);
+        return (await PlanAsync(ledger, request, share, cancellationToken)).ToResult(withContents);
     }
 
     private async Task<UndoPlan> PlanAsync(Ledger<SubscriberState> ledger, UndoRequest request, ShareScope? share, CancellationToken cancellationToken)

@@ -95,6 +95,14 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <summary>Creates the error for a subscriber that does not exist.</summary>
     public static InvalidException Unknown() => new(InvalidReason.UnknownSubscriber, "No such subscriber was ever provisioned.");
 
+    /// <inheritdoc cref="ReplayQueue.StartReadAsync"/>
+    public async ValueTask<IDisposable?> StartReplayAsync(Ledger<SubscriberState> ledger, bool isRecipient, CancellationToken cancellationToken) =>
+        Residency is null ? null : await Residency.Replays.StartReadAsync(ledger.Head, isRecipient, cancellationToken);
+
+    /// <inheritdoc cref="ReplayQueue.StartRestoreAsync"/>
+    public async ValueTask<IDisposable?> StartRestoreAsync(Ledger<SubscriberState> ledger) =>
+        Residency is null ? null : await Residency.Replays.StartRestoreAsync(ledger.Head);
+
     /// <summary>Returns the ledger with all bodies. Its state may be stale.</summary>
     /// <returns><see langword="null"/> if the subscriber was never provisioned.</returns>
     /// <exception cref="UnavailableException">The subscriber is on hold, or the silo is overloaded.</exception>

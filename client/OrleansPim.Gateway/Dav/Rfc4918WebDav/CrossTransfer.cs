@@ -2,6 +2,7 @@ using OrleansPim.Gateway.Dav.Dispatch;
 using OrleansPim.Gateway.Dav.Resources;
 using OrleansPim.Gateway.Dav.Rfc9110Http;
 using OrleansPim.Gateway.Requests;
+using OrleansPim.Gateway.Requests.Limits;
 
 namespace OrleansPim.Gateway.Dav.Rfc4918WebDav;
 
@@ -34,7 +35,7 @@ internal sealed class CrossTransfer(PimClient client, CollectionDirectory direct
             Overwrite = destination.MayOverwrite,
             Copy = isCopy,
         };
-        var result = await CommitAsync(call.Subscriber, receiver, item, move, requestIds.Next(), call.Device, call.Cancellation);
+        var result = await CommitAsync(call.Http, call.Subscriber, receiver, item, move, requestIds.Next(), call.Device, call.Cancellation);
         return result.Refusal is { } refusal ? throw Refusals.Translate(refusal, source.Owner, target.Collection) : result.Outcomes[0].Created;
     }
 
@@ -42,8 +43,10 @@ internal sealed class CrossTransfer(PimClient client, CollectionDirectory direct
     /// <returns>The result of the put. For a move, it has the sequence number of the deletion.</returns>
     /// <exception cref="HttpRefusal">409: the source changed in the meantime, and was kept.</exception>
     public static async Task<ChangeResult> CommitAsync(
-        SubscriberClient sender, SubscriberClient receiver, Item item, MoveItem move, RequestId id, DeviceId device, CancellationToken cancellationToken)
+        HttpContext http, SubscriberClient sender, SubscriberClient receiver, Item item, MoveItem move, RequestId id, DeviceId device,
+        CancellationToken cancellationToken)
     {
+        RequestBudget.Of(http).ReserveItem(item.Info.Length);
         var request = new ChangeRequest { RequestId = id, Device = device, Changes = [await NewPutAsync(sender, receiver, item, move, cancellationToken)] };
         var stored = await receiver.ChangeAsync(request, cancellationToken);
         if (move.Copy || !stored.IsCommitted)

@@ -44,6 +44,7 @@ internal sealed class GatewayLimits
         Responses = new("responses", heap / 8, heap / 32);
         Pages = new("pages", total: 1_024, share: 32);
         ListBytes = Math.Max(heap / 8, CacheBudget.Of(options.Value, heap).Digests);
+        Lists = new("lists", total: 2 * ListBytes, share: ListBytes);
         Imports = new("imports", total: 16, share: 2);
         TemporaryFiles = new("temporary_files", total: 6 * GiB, share: 2 * GiB);
         Thumbnails = new("thumbnails", total: 1_024, share: 128);
@@ -95,8 +96,8 @@ internal sealed class GatewayLimits
     /// <summary>The memory at which a subscriber's list of contacts, events or photos in the portal stops growing, in bytes.</summary>
     public long ListBytes { get; }
 
-    /// <summary>The refusals of lists beyond <see cref="ListBytes"/>.</summary>
-    public RefusalCounter Lists { get; } = new("lists");
+    /// <summary>Bytes of memory for long lists while they are built (<see cref="ListMemory"/>).</summary>
+    public SharedLimit Lists { get; }
 
     /// <summary>The limit on open event streams.</summary>
     public RefusalCounter EventStreams { get; } = new("event_streams");
@@ -111,10 +112,10 @@ internal sealed class GatewayLimits
         refusals.Read("exceeded").Select(series => new Measurement<long>(series.Value, new("limit", name), series.Tags[0]));
 
     private IEnumerable<Measurement<long>> ReadRefusals() =>
-        new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Responses, Pages, Imports, TemporaryFiles, Thumbnails }
+        new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Responses, Pages, Lists, Imports, TemporaryFiles, Thumbnails }
             .SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions))
             .Concat(Read("anonymous_forms", OverflowForms.Evictions))
-            .Concat(new[] { DeviceRequests, EventStreams, Lists, Suspensions, Uploads }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
+            .Concat(new[] { DeviceRequests, EventStreams, Suspensions, Uploads }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
 }
 
 /// <summary>The name and the refusals of a limit that is not a <see cref="SharedLimit"/>.</summary>

@@ -40,6 +40,9 @@ internal sealed class RequestBudget : IDisposable
     /// <exception cref="InvalidOperationException">The route is not in a group of <see cref="RouteLimitExtensions.MapLimitedGroup"/>.</exception>
     public static RequestBudget Of(HttpContext http) => http.Features.GetRequiredFeature<RequestBudget>();
 
+    /// <summary>The memory of an item in a page of a listing, with its inline body.</summary>
+    public static long BytesOf(Item? item) => ListedItemBytes + (item?.Body?.Length ?? 0);
+
     /// <summary>Answers a request with a budget attached.</summary>
     public static async Task ServeAsync(HttpContext http, GatewayLimits limits, RouteLimits route, RequestDelegate answer)
     {
@@ -124,7 +127,7 @@ internal sealed class RequestBudget : IDisposable
         var (bytes, longest) = (more, 0L);
         foreach (var item in items)
         {
-            bytes += ListedItemBytes + (item?.Body?.Length ?? 0);
+            bytes += BytesOf(item);
             if (withBodies && item is { Body: null })
                 longest = Math.Max(longest, item.Info.Length);
         }

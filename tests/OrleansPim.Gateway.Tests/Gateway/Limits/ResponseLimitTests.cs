@@ -3,6 +3,9 @@ using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
 using OrleansPim.Tests.Gateway.EndToEnd;
+using OrleansPim.Tests.Gateway.Feeds;
+using OrleansPim.Tests.Gateway.Sharing;
+using OrleansPim.Tests.Portal;
 
 namespace OrleansPim.Tests.Gateway.Limits;
 
@@ -14,7 +17,9 @@ public sealed class ResponseLimitTests : IAsyncLifetime
 
     private GatewayHost _host = null!;
 
-    private SharedLimit Responses => _host.Services.GetRequiredService<GatewayLimits>().Responses;
+    private GatewayLimits Limits => _host.Services.GetRequiredService<GatewayLimits>();
+
+    private SharedLimit Responses => Limits.Responses;
 
     public async ValueTask InitializeAsync() => _host = await SlowClient.StartHostAsync();
 
@@ -51,6 +56,40 @@ public sealed class ResponseLimitTests : IAsyncLifetime
 
         Assert.Equal(207, answer.Code);
         Assert.Contains(new string('x', 500_000), answer.Text, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("/contacts", 100_000, "responses"), InlineData("/contacts", 1_500_000, "lists")]
+    [InlineData("birthdays", 100_000, "responses"), InlineData("birthdays", 1_500_000, "lists")]
+    public async Task List_that_is_being_built_needs_memory_and_is_refused_whole_without_it(string list, int length, string name)
+    {
+        var ann = await _host.NewPhoneAsync("ann");
+        using var browser = await _host.SignInAsync(ann);
+        await browser.PressAsync("Turn on: Birthdays");
+        await PutAsync(ann, "a", length);
+        var limit = name == "lists" ? Limits.Lists : Responses;
+
+        using (limit.Reserve(LimitHolder.Of(ann.Subscriber), limit.Share))
+            Assert.Equal(429, await StatusAsync());
+
+        Assert.InRange(await StatusAsync(), 200, 207);
+        await Eventually.HoldsAsync("finished lists release their memory", () => Responses.Used + Limits.Lists.Used == 0);
+
+        async Task<int> StatusAsync() =>
+            list == "birthdays" ? (await ann.SyncAsync($"{ann.Home()}feed-birthdays/", string.Empty)).Code : (await browser.GetAsync(list)).Status;
+    }
+
+    [Fact]
+    public async Task Copy_between_accounts_reserves_its_item()
+    {
+        var family = await Family.NewAsync(_host);
+        await family.PutAsync("long", $"DESCRIPTION:{new string('x', 500_000)}\r\n");
+
+        using (Limits.LargeBodies.Reserve(LimitHolder.Of(family.Other.Subscriber), Limits.LargeBodies.Share))
+            Assert.Equal("large_bodies", (await CopyAsync()).Headers["Pim-Limit"]);
+
+        Assert.Equal(201, (await CopyAsync()).Code);
+
+        Task<Answer> CopyAsync() => family.Other.SendAsync("COPY", family.Link + "long.ics", (string?)null, ("Destination", family.Other.Calendar + "a.ics"));
     }
 
     private static Task<Answer> ReadAsync(Phone phone, string kind) => kind switch

@@ -1,0 +1,61 @@
+using OrleansPim.Replication.Ledger;
+
+namespace OrleansPim.Grains.Capacity;
+
+/// <summary>Bounds the memory of one subscriber's past states, which history pages, previews, undos and restores replay beside the present state.</summary>
+/// <remarks>Reads take turns, so a subscriber has one read and one restore at a time. Not thread-safe: all calls on the grain's scheduler.</remarks>
+internal sealed class ReplayQueue(Residency residency)
+{
+    /// <summary>The most reads that run or wait. The recipients of shares get half, so they cannot lock out the owner.</summary>
+    public const int MaximumReads = 64;
+
+    private Task _last = Task.CompletedTask;
+    private int _reads;
+
+    /// <summary>Waits until the earlier reads have ended, and reserves a past state. Disposing the result ends the turn.</summary>
+    /// <exception cref="UnavailableException">Too many reads wait, or the silo is overloaded.</exception>
+    public async Task<IDisposable> StartReadAsync(LedgerHead head, bool isRecipient, CancellationToken cancellationToken)
+    {
+        if (_reads >= (isRecipient ? MaximumReads / 2 : MaximumReads))
+            throw residency.Capacity.Refuse(OpenPriority.Read, "Too many requests are waiting to read this account's history.");
+        var (before, turn) = (_last, new Turn(this));
+        (_last, _reads) = (turn.Ended, _reads + 1);
+        try
+        {
+            await before;
+            cancellationToken.ThrowIfCancellationRequested();
+            turn.Memory = await residency.BorrowAsync(MemoryOf(head), OpenPriority.Read);
+            return turn;
+        }
+        catch
+        {
+            turn.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Reserves the past state of a restore. The caller runs one restore at a time.</summary>
+    /// <exception cref="UnavailableException">The silo is overloaded.</exception>
+    public Task<IDisposable> StartRestoreAsync(LedgerHead head) => residency.BorrowAsync(MemoryOf(head), OpenPriority.Write);
+
+    // A past state may be far larger than the present one. A replay starts at a snapshot, and the next snapshot is due before the state has doubled.
+    private static long MemoryOf(LedgerHead head) =>
+        Admission.PeakFactor * head.Snapshots.Concat(head.Moments).Select(snapshot => snapshot.Length).Append(head.LoadLength).Max();
+
+    private sealed class Turn(ReplayQueue queue) : IDisposable
+    {
+        private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task Ended => _ended.Task;
+
+        public IDisposable? Memory { get; set; }
+
+        public void Dispose()
+        {
+            if (!_ended.TrySetResult())
+                return;
+            Memory?.Dispose();
+            queue._reads--;
+        }
+    }
+}
