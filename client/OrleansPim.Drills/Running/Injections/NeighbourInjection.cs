@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
 using OrleansPim.Drills.Running.Alerts;
@@ -21,6 +22,8 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
     private Task _running = Task.CompletedTask;
     private Func<Task>? _stop;
     private MetricSamples? _metrics;
+    private SubscriberAdded? _account;
+    private string? _revocationFailure = "not tried";
     private volatile bool _isNoisy;
 
     public IReadOnlyList<string> Targets => [target.Silos.All[0].Name];
@@ -45,14 +48,15 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
 
     public async Task InspectAsync(CancellationToken cancellationToken)
     {
-        using var http = new HttpClient { Timeout = Timeout };
+        using var http = new HttpClient { BaseAddress = target.Gateways[0], Timeout = Timeout };
         try
         {
             _metrics = await MetricSamples.ReadAsync(http, target.Node!.Administration, time, cancellationToken).ConfigureAwait(false);
+            _revocationFailure = await RevokeAsync(http, _account!, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            say($"the node's metrics cannot be read: {exception.Message}");
+            say($"the node does not answer: {exception.Message}");
         }
     }
 
@@ -66,15 +70,31 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
     private static double P99(IEnumerable<PhoneTurn> turns) =>
         turns.Select(turn => turn.Duration.TotalMilliseconds).Order().ToList() is { Count: > 0 } sorted ? sorted[(sorted.Count - 1) * 99 / 100] : double.NaN;
 
+    // The noise still runs, the account is full, and its device has sent forged sync tokens.
+    private async Task<string?> RevokeAsync(HttpClient http, SubscriberAdded account, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await target.Silos.TellOneAsync(silo => silo.RevokeDeviceAsync(account.Id, account.Device, cancellationToken)).ConfigureAwait(false);
+        }
+        catch (AdministrationException failure)
+        {
+            return failure.Message;
+        }
+
+        var write = await PhoneTurn.RunAsync(() => new PollingPhone(http, account, time).PutAsync(cancellationToken), time).ConfigureAwait(false);
+        return write.IsServed ? "the revoked device could still write" : null;
+    }
+
     private async Task RunAsync(TaskCompletionSource begun, CancellationToken cancellationToken)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _stop = end.CancelAsync;
         using var http = new HttpClient { BaseAddress = target.Gateways[0], Timeout = Timeout };
         var prefix = $"drill-{SampleItems.NewUid()[..8]}";
-        var account = await target.Silos.AskAsync(silo => silo.AddSubscriberAsync($"{prefix}-noisy", device: null, end.Token)).ConfigureAwait(false);
+        var account = _account = await target.Silos.AskAsync(silo => silo.AddSubscriberAsync($"{prefix}-noisy", device: null, end.Token)).ConfigureAwait(false);
         using var client = new NoiseClient(target.Gateways[0], account, _tally);
-        var neighbour = new NoisyNeighbour(client, time);
+        var neighbour = new NoisyNeighbour(client, _tally, time);
         var phones = new List<PollingPhone>();
         try
         {
@@ -83,7 +103,7 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
             {
                 var added = await target.Silos.AskAsync(silo => silo.AddSubscriberAsync($"{prefix}-{phones.Count}", null, end.Token)).ConfigureAwait(false);
                 phones.Add(new PollingPhone(http, added, time));
-                await phones[^1].FillAsync(new SubscriberShape(Contacts: 50, Events: 100, Changes: 0), end.Token).ConfigureAwait(false);
+                await phones[^1].FillAsync(new SubscriberShape(Changes: 365), end.Token).ConfigureAwait(false);
             }
         }
         catch (PhoneException failure)
@@ -131,6 +151,8 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
             new("the heap is never full", _metrics?.Sum("dotnet_exceptions_total") > 0 && full == 0, $"{full} failed allocations"),
             new("no request of the neighbour gets 500", _tally.Count(500) == 0, $"{_tally.Count(500)} responses with 500"),
             new("the limits refuse the neighbour", refusals > 0 && _tally.Count(429) > 0, $"{_tally.Count(429)} responses with 429, {refusals} in the metric"),
+            new("every kind of noise gets responses", _tally.Unanswered is [], $"without any: {string.Join(", ", _tally.Unanswered.DefaultIfEmpty("none"))}"),
+            new("the neighbour's device can be revoked during the noise", _revocationFailure is null, _revocationFailure ?? "revoked"),
         ];
     }
 

@@ -13,6 +13,12 @@ internal sealed class NoiseTally
     public const int Closed = 0;
 
     private readonly ConcurrentDictionary<(string Kind, int Status), int> _counts = new();
+    private readonly ConcurrentBag<string> _expected = [];
+
+    /// <summary>The kinds that were started, but never got an outcome.</summary>
+    public IReadOnlyList<string> Unanswered => [.. _expected.Except(_counts.Keys.Select(key => key.Kind)).Order(StringComparer.Ordinal)];
+
+    public void Expect(string kind) => _expected.Add(kind);
 
     public void Add(string kind, int status) => _counts.AddOrUpdate((kind, status), 1, (_, count) => count + 1);
 

@@ -7,7 +7,7 @@ using OrleansPim.Drills.Workload.Phones;
 namespace OrleansPim.Drills.Workload.Noise;
 
 /// <summary>One subscriber and one anonymous client that exceed the limits all at once, and ignore <c>Retry-After</c>.</summary>
-internal sealed class NoisyNeighbour(NoiseClient client, TimeProvider time)
+internal sealed class NoisyNeighbour(NoiseClient client, NoiseTally tally, TimeProvider time)
 {
     private const int Photos = 1_500;
     private const string Form = "application/x-www-form-urlencoded", Portrait = "/contacts/contacts/portrait.vcf/portrait";
@@ -89,6 +89,9 @@ internal sealed class NoisyNeighbour(NoiseClient client, TimeProvider time)
             SendAsync("pages of 10,000 series", int.MaxValue, 10, number => pages[number % pages.Length]),
             SendAsync("copies of 3,000 events", 1_000, 1, _ => Copy("events", "copy")),
             SendAsync("history pages and undo previews", int.MaxValue, 2, number => history[number % history.Length]),
+            AfterAsync(duration * 3 / 5, () => SendAsync(
+                "details of 200 changes at once", 1_000, 200, number => new("GET", $"{Api}/history/changes?first={500 + number}&last={500 + number}"))),
+            AfterAsync(duration * 4 / 5, () => SendAsync("copies until the account is full", 100, 1, number => Copy("events", $"full-{number}"))),
 
             // If these put the subscriber on hold, all its further requests would be refused at no cost. So they come last.
             AfterAsync(duration * 9 / 10, () => SendAsync(
@@ -103,16 +106,20 @@ internal sealed class NoisyNeighbour(NoiseClient client, TimeProvider time)
         }
 
         Task StallAsync(string kind, int count, NoiseRequest request, int length, int sent) =>
-            RepeatAsync(count, 4, _ => client.StallAsync(kind, request, length, sent, cancellationToken));
+            RepeatAsync(kind, count, 4, _ => client.StallAsync(kind, request, length, sent, cancellationToken));
 
-        Task SendAsync(string kind, int count, int parallel, Func<int, NoiseRequest> request) => RepeatAsync(count, parallel, async number =>
+        Task SendAsync(string kind, int count, int parallel, Func<int, NoiseRequest> request) => RepeatAsync(kind, count, parallel, async number =>
         {
             await client.SendAsync(kind, request(number), cancellationToken).ConfigureAwait(false);
             await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
         });
 
-        Task RepeatAsync(int count, int parallel, Func<int, Task> one) => Parallel.ForAsync(
-            0, count, new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = cancellationToken }, (number, _) => new(one(number)));
+        Task RepeatAsync(string kind, int count, int parallel, Func<int, Task> one)
+        {
+            tally.Expect(kind);
+            var options = new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = cancellationToken };
+            return Parallel.ForAsync(0, count, options, (number, _) => new(one(number)));
+        }
     }
 
     private string PhotoPath(int number) => $"/dav/photos/{client.Subscriber}/{number}.png";
