@@ -47,6 +47,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
             Limit = GatewayLimits.UploadsName,
             RetryAfter = DeviceTraffic.LongestWait,
         },
+        InvalidReason.HistoryReadLimit => new HttpRefusal(StatusCodes.Status429TooManyRequests, invalid.Message) { Limit = GatewayLimits.HistoryReadsName },
         InvalidReason.MemoryLimit => new HttpRefusal(StatusCodes.Status507InsufficientStorage, invalid.Message),
         InvalidReason.ContentMissing => new HttpRefusal(StatusCodes.Status503ServiceUnavailable, invalid.Message),
         _ => HttpRefusal.BadRequest(invalid.Message),
@@ -64,6 +65,8 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
             LogOutOfMemory(http.Request.Method, exception);
         if (exception is InvalidException { Reason: InvalidReason.UploadLimit })
             limits.Uploads.Refusals.Add(Exceeded.Share);
+        if (exception is InvalidException { Reason: InvalidReason.HistoryReadLimit })
+            limits.HistoryReads.Refusals.Add(Exceeded.Share);
 
         // Refusals of an overloaded silo are counted there; a log line for each would add to the load.
         if (exception is not PimException or InvalidException || CallPolicy.RetryAfterOf(exception) is not null)

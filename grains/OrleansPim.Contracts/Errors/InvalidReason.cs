@@ -100,4 +100,7 @@ public enum InvalidReason
 
     /// <summary>The call's <see cref="CallerCredential"/> is valid, but lacks the right to make this change.</summary>
     NotAuthorized = 81,
+
+    /// <summary>Too many calls are waiting to read the subscriber's history. This reason is transient: retry later.</summary>
+    HistoryReadLimit = 90,
 }

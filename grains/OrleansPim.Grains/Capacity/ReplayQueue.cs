@@ -12,19 +12,25 @@ internal sealed class ReplayQueue(Residency residency)
     private Task _last = Task.CompletedTask;
     private int _reads;
 
+    /// <summary>The memory of a ledger's largest past state, in bytes. It may be far larger than the present one.</summary>
+    /// <remarks>A replay starts at a snapshot, and the next snapshot is due before the state has doubled.</remarks>
+    public static long MemoryOf(LedgerHead head) =>
+        Admission.PeakFactor * head.Snapshots.Concat(head.Moments).Select(snapshot => snapshot.Length).Append(head.LoadLength).Max();
+
     /// <summary>Waits until the earlier reads have ended, and reserves a past state. Disposing the result ends the turn.</summary>
-    /// <exception cref="UnavailableException">Too many reads wait, or the silo is overloaded.</exception>
-    public async Task<IDisposable> StartReadAsync(LedgerHead head, bool isRecipient, CancellationToken cancellationToken)
+    /// <exception cref="InvalidException">Too many reads wait.</exception>
+    /// <exception cref="UnavailableException">The silo is overloaded.</exception>
+    public async Task<IDisposable> StartReadAsync(long bytes, bool isRecipient, CancellationToken cancellationToken)
     {
         if (_reads >= (isRecipient ? MaximumReads / 2 : MaximumReads))
-            throw residency.Capacity.Refuse(OpenPriority.Read, "Too many requests are waiting to read this account's history.");
+            throw new InvalidException(InvalidReason.HistoryReadLimit, "Too many requests are waiting to read this account's history. Try again later.");
         var (before, turn) = (_last, new Turn(this));
         (_last, _reads) = (turn.Ended, _reads + 1);
         try
         {
             await before;
             cancellationToken.ThrowIfCancellationRequested();
-            turn.Memory = await residency.BorrowAsync(MemoryOf(head), OpenPriority.Read);
+            turn.Memory = await residency.BorrowAsync(bytes, OpenPriority.Read);
             return turn;
         }
         catch
@@ -33,14 +39,6 @@ internal sealed class ReplayQueue(Residency residency)
             throw;
         }
     }
-
-    /// <summary>Reserves the past state of a restore. The caller runs one restore at a time.</summary>
-    /// <exception cref="UnavailableException">The silo is overloaded.</exception>
-    public Task<IDisposable> StartRestoreAsync(LedgerHead head) => residency.BorrowAsync(MemoryOf(head), OpenPriority.Write);
-
-    // A past state may be far larger than the present one. A replay starts at a snapshot, and the next snapshot is due before the state has doubled.
-    private static long MemoryOf(LedgerHead head) =>
-        Admission.PeakFactor * head.Snapshots.Concat(head.Moments).Select(snapshot => snapshot.Length).Append(head.LoadLength).Max();
 
     private sealed class Turn(ReplayQueue queue) : IDisposable
     {

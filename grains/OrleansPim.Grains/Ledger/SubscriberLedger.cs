@@ -97,11 +97,12 @@ internal sealed class SubscriberLedger : IAsyncDisposable
 
     /// <inheritdoc cref="ReplayQueue.StartReadAsync"/>
     public async ValueTask<IDisposable?> StartReplayAsync(Ledger<SubscriberState> ledger, bool isRecipient, CancellationToken cancellationToken) =>
-        Residency is null ? null : await Residency.Replays.StartReadAsync(ledger.Head, isRecipient, cancellationToken);
+        Residency is null ? null : await Residency.Replays.StartReadAsync(ReplayQueue.MemoryOf(ledger.Head), isRecipient, cancellationToken);
 
-    /// <inheritdoc cref="ReplayQueue.StartRestoreAsync"/>
+    /// <summary>Reserves the past state of a restore until the result is disposed. The caller runs one restore at a time.</summary>
+    /// <exception cref="UnavailableException">The silo is overloaded.</exception>
     public async ValueTask<IDisposable?> StartRestoreAsync(Ledger<SubscriberState> ledger) =>
-        Residency is null ? null : await Residency.Replays.StartRestoreAsync(ledger.Head);
+        Residency is null ? null : await Residency.BorrowAsync(ReplayQueue.MemoryOf(ledger.Head), OpenPriority.Write);
 
     /// <summary>Returns the ledger with all bodies. Its state may be stale.</summary>
     /// <returns><see langword="null"/> if the subscriber was never provisioned.</returns>

@@ -23,6 +23,9 @@ internal sealed class GatewayLimits
     /// <summary>The name of the silos' limit on uploads that no commit has named.</summary>
     public const string UploadsName = "uncommitted_uploads";
 
+    /// <summary>The name of the silos' limit on one subscriber's waiting history pages and previews.</summary>
+    public const string HistoryReadsName = "history_reads";
+
     /// <summary>Bounds the search for a connection to close.</summary>
     private const int MostAnonymousConnections = 16_384;
 
@@ -105,6 +108,9 @@ internal sealed class GatewayLimits
     /// <summary>The uploads that a silo has refused.</summary>
     public RefusalCounter Uploads { get; } = new(UploadsName);
 
+    /// <summary>The reads of a history that a silo has refused.</summary>
+    public RefusalCounter HistoryReads { get; } = new(HistoryReadsName);
+
     /// <summary>The suspensions of <see cref="DeviceTraffic"/>.</summary>
     public RefusalCounter Suspensions { get; } = new(SuspensionName);
 
@@ -115,7 +121,7 @@ internal sealed class GatewayLimits
         new[] { SmallBodies, LargeBodies, AnonymousSmallBodies, AnonymousLargeBodies, Responses, Pages, Lists, Imports, TemporaryFiles, Thumbnails }
             .SelectMany(limit => Read(limit.Name, limit.Refusals)).Concat(Read(ConnectionTable.Name, Connections.Evictions))
             .Concat(Read("anonymous_forms", OverflowForms.Evictions))
-            .Concat(new[] { DeviceRequests, EventStreams, Suspensions, Uploads }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
+            .Concat(new[] { DeviceRequests, EventStreams, HistoryReads, Suspensions, Uploads }.SelectMany(limit => Read(limit.Name, limit.Refusals)));
 }
 
 /// <summary>The name and the refusals of a limit that is not a <see cref="SharedLimit"/>.</summary>

@@ -57,7 +57,7 @@ public sealed class ReplayQueueTests
         var (one, readsOfOne) = (Memory.Charged, _silo.Reads - reads);
         var calls = Enumerable.Range(1, ReplayQueue.MaximumReads - 1).Select(_ => CallAsync(grain, "details")).Append(first).ToList();
 
-        await Assert.ThrowsAsync<UnavailableException>(() => CallAsync(grain, "details"));
+        Assert.Equal(InvalidReason.HistoryReadLimit, (await Assert.ThrowsAsync<InvalidException>(() => CallAsync(grain, "details"))).Reason);
         Assert.InRange(one - idle, Contacts * 1_000, Budget);
         Assert.Equal((one, readsOfOne), (Memory.Charged, _silo.Reads - reads));
         SetLatency(TimeSpan.Zero);
@@ -83,6 +83,18 @@ public sealed class ReplayQueueTests
 
         Assert.InRange(Memory.Charged - idle, Contacts * 1_000, Budget);
         await _cluster.DriveAsync(call);
+    });
+
+    [Fact]
+    public Task Recipients_of_shares_cannot_fill_the_queue_of_the_owner() => GrainScheduler.RunAsync(async () =>
+    {
+        using var residency = new Residency(_silo.Capacity, () => 0, () => Pin.None, _ => Task.FromResult(false));
+        var turns = Enumerable.Range(0, ReplayQueue.MaximumReads / 2).Select(_ => residency.Replays.StartReadAsync(1_000, isRecipient: true, Never)).ToList();
+
+        await Assert.ThrowsAsync<InvalidException>(() => residency.Replays.StartReadAsync(1_000, isRecipient: true, Never));
+
+        foreach (var turn in turns.Append(residency.Replays.StartReadAsync(1_000, isRecipient: false, Never)))
+            (await turn).Dispose();
     });
 
     private async Task WithFullBudgetAsync(Func<Task> call)
