@@ -50,10 +50,11 @@ internal sealed class SharedCollection(SubscriberShares shares, SubscriberClient
             items.AddRange(await GetAsync(rest, withBodies: false, cancellationToken).ConfigureAwait(false));
         }
 
-        // What has become private is removed; who begins has nothing that could be.
+        // What has become private is removed. A first sync has nothing to remove; an unproven token has what changed after its position.
+        var claimed = request.IsUnproven && request.Epoch == page.Epoch ? request.AtLeast : long.MaxValue;
         var shown = items.OfType<Item>().ToDictionary(item => item.Info.Name, item => item.Info);
         var changes = page.Changes.Select(change => change with { Info = shown.GetValueOrDefault(change.Name) });
-        return page with { Changes = [.. changes.Where(change => change.Info is not null || request.Since > 0)] };
+        return page with { Changes = [.. changes.Where(change => change.Info is not null || request.Since > 0 || change.Sequence > claimed)] };
     }
 
     public async Task<ChangeResult> ChangeAsync(ChangeRequest request, CancellationToken cancellationToken)

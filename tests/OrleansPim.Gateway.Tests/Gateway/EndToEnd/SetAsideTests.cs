@@ -144,8 +144,8 @@ public sealed class SetAsideTests(GatewayHost host)
     }
 
     /// <summary>Goal: half a listing is never taken for a whole one. Method: memory knows what there is, and a longer body cannot be had from any region.</summary>
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task A_report_that_cannot_be_completed_is_cut_off(bool isMultiget)
+    [Theory, InlineData(false, "identity"), InlineData(false, "gzip"), InlineData(true, "identity")]
+    public async Task A_report_that_cannot_be_completed_is_cut_off(bool isMultiget, string coding)
     {
         var phone = await host.NewPhoneAsync();
         await phone.PutCardAsync("a.vcf", Samples.Card("a"));
@@ -160,7 +160,7 @@ public sealed class SetAsideTests(GatewayHost host)
         try
         {
             // On a slow machine memory is not believed any more either.
-            Assert.Equal(503, (await phone.ReportAsync(phone.Contacts, report)).Code);
+            Assert.Equal(503, (await phone.SendAsync("REPORT", phone.Contacts, report, ("Depth", "1"), ("Accept-Encoding", coding))).Code);
         }
         catch (Exception cut) when (cut is HttpRequestException or IOException or System.Net.Sockets.SocketException)
         {
