@@ -21,9 +21,14 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
     /// <summary>The form field that confirms a user name with an at sign.</summary>
     public const string ConfirmedField = "confirmed";
 
+    /// <summary>Where forms set a level. Release 0.4.0 must not know this route: it would take plain write access to include private events.</summary>
+    public const string Give = "/shares/set";
+
+    /// <summary>Where the forms of release 0.4.0 post, which may still be open in a browser.</summary>
+    private const string FormerGive = "/shares/give";
+
     private const string CreatedField = "created";
     private const string Page = "/shares";
-    private const string Give = "/shares/give";
     private const string End = "/shares/end";
     private const string Answer = "/shares/answer";
 
@@ -31,6 +36,7 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
     {
         routes.Get(Page, visit => ShowAsync(visit, []));
         routes.Post(Give, Need.Password, GiveAsync);
+        routes.Post(FormerGive, Need.Password, GiveAsync);
         routes.Post(End, EndAsync);
         routes.Post(Answer, AnswerAsync);
         routes.Post("/shares/reminders", SwitchAsync);

@@ -58,6 +58,7 @@ public sealed class RouteLimitTests(GatewayHost host)
           POST /shares/end
           POST /shares/give
           POST /shares/reminders
+          POST /shares/set
           POST /tasks
           POST /tasks/{collection}/{item}
           POST /tasks/{collection}/{item}/delete

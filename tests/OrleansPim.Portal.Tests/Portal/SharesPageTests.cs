@@ -40,6 +40,20 @@ public sealed class SharesPageTests(GatewayHost host, SharedChromium chromium) :
     }
 
     [Fact]
+    public async Task No_form_posts_a_level_to_the_route_at_which_the_previous_release_would_include_private_events()
+    {
+        const string Former = "/shares/give";
+        var family = await Family.NewAsync(host, "read-write-except-private");
+        using var owner = await host.SignInAsync(family.Owner);
+
+        var raised = await owner.PressAsync(await owner.GetAsync("/shares"), $"Allow {family.Other.Subscriber} to see");
+        await owner.PostAsync(Former, [.. raised.Form("Undo").Fields]);
+
+        Assert.DoesNotContain(Former, raised.Html, StringComparison.Ordinal);
+        Assert.Equal("read-write-except-private", Assert.Single(await Family.SharesAsync(family.Owner, "given")).GetProperty("access").GetString());
+    }
+
+    [Fact]
     public async Task Shared_event_is_changed_and_undone_in_the_owners_ledger()
     {
         var family = await Family.NewAsync(host);
