@@ -15,6 +15,9 @@ internal sealed record SeriesChange(string? Action, IReadOnlyList<string> Values
     /// <summary>The most exceptions that are compared. The newest are last in a body.</summary>
     private const int MaximumCompared = 40;
 
+    /// <summary>Each comparison reads the series' own lines again, so long lines allow fewer. Two suffice to tell one change from several.</summary>
+    private const int ComparedBytes = 200_000;
+
     /// <summary>How far from the new series' start the first occurrence that it replaces is looked for.</summary>
     private static readonly TimeSpan Reach = TimeSpan.FromDays(400);
 
@@ -25,7 +28,9 @@ internal sealed record SeriesChange(string? Action, IReadOnlyList<string> Values
         if (!old.IsSeries || Compare(words, new(old, old.FieldsOf(old.Main)), new(edited, edited.FieldsOf(edited.Main))).Count > 0)
             return null;
         var (was, now) = (ExceptionsOf(old), ExceptionsOf(edited));
-        var changes = was.Keys.Union(now.Keys).Where(name => !AreSame(was, now, name)).TakeLast(MaximumCompared).Order()
+        var length = old.Main.Lines.Concat(edited.Main.Lines).Sum(line => line.Source.Length);
+        var count = Math.Clamp(ComparedBytes / (length + 1), 2, MaximumCompared);
+        var changes = was.Keys.Union(now.Keys).Where(name => !AreSame(was, now, name)).TakeLast(count).Order()
             .Select(name => OfOccurrence(words, Find(old, was, name), Find(edited, now, name))).OfType<SeriesChange>().ToList();
         return changes.Count <= 1 ? changes.FirstOrDefault() : new SeriesChange(null, [], [.. changes.SelectMany(WithDay)]);
 
@@ -77,15 +82,8 @@ internal sealed record SeriesChange(string? Action, IReadOnlyList<string> Values
                 exceptions[name] = component;
         }
 
-        foreach (var line in series.Main.Lines.Where(line => line.Name == "EXDATE"))
-        {
-            foreach (var text in line.Value.Split(','))
-            {
-                if (ICalendarDate.TryParse(text.Trim(), line.Parameter("TZID"), out var date))
-                    exceptions[series.InFormOf(date, series.Anchor ?? date).Local] = null;
-            }
-        }
-
+        foreach (var name in series.NamesIn("EXDATE"))
+            exceptions[name] = null;
         return exceptions;
     }
 

@@ -32,23 +32,34 @@ internal sealed partial class HtmlNote
     public static IReadOnlyList<(string Text, string? Link)>? Read(string note, bool isFromGoogle)
     {
         var html = ItemTitle.Cut(note, MaximumLength);
-        var tags = Tag().Matches(html);
-        if (!tags.Any(tag => isFromGoogle || tag.Index == 0 || NameOf(tag) is "br" or "/p" or "/li" or "/div" or "/a" or "/td"))
-            return null;
-        var (reader, position) = (new HtmlNote(), 0);
-        foreach (Match tag in tags)
+        var (reader, position, isHtml) = (new HtmlNote(), 0, false);
+
+        // A Match object for each tag would take a hundred times the memory of a short tag.
+        foreach (var match in Tag().EnumerateMatches(html))
         {
-            reader.AddText(html[position..tag.Index]);
-            reader.AddTag(tag);
-            position = tag.Index + tag.Length;
+            var tag = html.AsSpan(match.Index, match.Length);
+            var name = NameOf(tag);
+            isHtml |= isFromGoogle || match.Index == 0 || name is "br" or "/p" or "/li" or "/div" or "/a" or "/td";
+            reader.AddText(html[position..match.Index]);
+            reader.AddTag(name, tag);
+            position = match.Index + match.Length;
         }
 
+        if (!isHtml)
+            return null;
         reader.AddText(html[position..]);
         reader.EndPart(nextLink: null);
         return reader._parts;
     }
 
-    private static string NameOf(Match tag) => tag.Groups["name"].Value.ToLowerInvariant();
+    /// <summary>The name in lower case, with the slash of an end tag.</summary>
+    private static string NameOf(ReadOnlySpan<char> tag)
+    {
+        var end = 2;
+        while (tag[end] is not ('>' or '/') && !char.IsWhiteSpace(tag[end]))
+            end++;
+        return tag[1..end].ToString().ToLowerInvariant();
+    }
 
     private void AddText(string html)
     {
@@ -60,13 +71,12 @@ internal sealed partial class HtmlNote
         (_breaks, _isAfterBullet) = (0, false);
     }
 
-    private void AddTag(Match tag)
+    private void AddTag(string name, ReadOnlySpan<char> tag)
     {
-        var name = NameOf(tag);
         switch (name.TrimStart('/'))
         {
             case "a":
-                EndPart(name == "a" ? WebLinks.Find(WebUtility.HtmlDecode(Target().Match(tag.Value).Groups["url"].Value).Trim()) : null);
+                EndPart(name == "a" ? WebLinks.Find(WebUtility.HtmlDecode(Target().Match(tag.ToString()).Groups["url"].Value).Trim()) : null);
                 break;
             case "br":
                 _breaks = Math.Min(_breaks + 1, 2);
@@ -119,8 +129,8 @@ internal sealed partial class HtmlNote
 
     // No match reaches beyond the next "<", so the time is linear.
     [GeneratedRegex(
-        @"<!doctype[^<>]*>|<!--[^<>]*-->|<(?<name>/?(?:a|b|i|u|s|p|br|hr|em|strong|span|font|div|ul|ol|li|h[1-6]|pre|code|blockquote|su[bp]|img|wbr|o:p"
-        + @"|table|thead|tbody|t[rdh]|html-blob|html|head|meta|title|style|body))(?:\s[^<>]*)?/?>",
+        @"<!doctype[^<>]*>|<!--[^<>]*-->|</?(?:a|b|i|u|s|p|br|hr|em|strong|span|font|div|ul|ol|li|h[1-6]|pre|code|blockquote|su[bp]|img|wbr|o:p"
+        + @"|table|thead|tbody|t[rdh]|html-blob|html|head|meta|title|style|body)(?:\s[^<>]*)?/?>",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Tag();
 
