@@ -17,8 +17,15 @@ internal static class TaskEdit
 
     /// <summary>Changes its title, note, priority, reminders, due time and repetition.</summary>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
-    public static byte[] Apply(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted)
+    public static byte[] Apply(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted) =>
+        Apply(body, floating, shown, wanted, out _);
+
+    /// <summary>Changes a task, and counts the changed or deleted instances that its new rule no longer has.</summary>
+    /// <exception cref="ContentFormatException">The body is malformed.</exception>
+    public static byte[] Apply(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted, out int droppedExceptions)
     {
+        droppedExceptions = 0;
+
         // Each step reads the result of the one before: the rule depends on the due time.
         var rule = new RuleEdit(shown, wanted);
         var edited = Edit(body, SetFields);
@@ -28,7 +35,9 @@ internal static class TaskEdit
             return edited;
         var fit = new RuleFit(new EventSeries(edited, floating), rule, null, floating);
         edited = Edit(edited, SetRule);
-        return fit.Apply(edited).Body ?? edited;
+        var fitted = fit.Apply(edited);
+        droppedExceptions = fitted.DroppedExceptions;
+        return fitted.Body ?? edited;
 
         void SetFields(EventSeries series, BodyEdit edit)
         {

@@ -83,7 +83,8 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
         if (form.Errors.Count > 0)
             return await WholeItem.FindAsync(visit, Kind) is { } stored ? ShowForm(visit, form, stored) : ShowForm(visit, form.AsOrphan(), null);
         var (shown, wanted) = (TaskForm.ReadShown(form, zone), TaskForm.ReadWanted(form, zone));
-        var edit = new ItemEdit(Kind, body => TaskEdit.Apply(body, new DatabaseClock(zone), shown, wanted), Saved)
+        var dropped = 0;
+        var edit = new ItemEdit(Kind, body => TaskEdit.Apply(body, new DatabaseClock(zone), shown, wanted, out dropped), Saved)
         {
             Destination = destination,
             Gone = () => ShowForm(visit, form.AsOrphan(), null),
@@ -94,7 +95,8 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
         {
             var task = EventFields.Read(item.Body);
             var hasLost = task.End is null && (task.Reminders.Count < wanted.Reminders.Count || task.Repetition != wanted.Repetition);
-            return visit.Saved(List, task.Title, undo, hasLost ? visit.Words["task.lost-with-day"] : null);
+            var text = hasLost ? visit.Words["task.lost-with-day"] : dropped > 0 ? visit.Words.Count("event.dropped", dropped) : null;
+            return visit.Saved(List, task.Title, undo, text);
         }
     }
 

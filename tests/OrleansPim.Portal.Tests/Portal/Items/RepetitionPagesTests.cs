@@ -22,6 +22,19 @@ public sealed class RepetitionPagesTests(GatewayHost host)
         Assert.Contains("1 changed or deleted occurrence is no longer part of the series", page.Notice, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task New_repetition_of_a_task_reports_a_removed_exception()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutTaskAsync(
+            "a", "SUMMARY:Bins", Start, $"DUE;{Zone}:20210310T120000", "RRULE:FREQ=WEEKLY", "END:VTODO",
+            "BEGIN:VTODO", "UID:a", $"RECURRENCE-ID;{Zone}:20210317T120000", $"DUE;{Zone}:20210317T120000", "DESCRIPTION:Glass too");
+
+        var page = await owner.PressAsync("/tasks/tasks/a.ics", "Save", ("repeat", "Monthly"));
+
+        Assert.Contains("1 changed or deleted occurrence is no longer part of the series", page.Notice, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("on-Thursday", $"DTSTART;{Zone}:20210311T120000", $"EXDATE;{Zone}:20210325T120000")]
     [InlineData("on-Monday", $"DTSTART;{Zone}:20210315T120000", $"EXDATE;{Zone}:20210322T120000")]
