@@ -1,3 +1,4 @@
+using System.Globalization;
 using NodaTime;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
@@ -49,7 +50,7 @@ internal sealed record EventDigest(CollectionId Collection, ItemName Name, Event
 /// <param name="Version">Its tag.</param>
 /// <param name="Title">What it is called.</param>
 /// <param name="Due">When it is due, if ever.</param>
-/// <param name="DoneAt">When it was last changed if it is done or called off; <see langword="null"/> while it is open.</param>
+/// <param name="DoneAt">When it was completed, or else last changed, if it is done or cancelled; <see langword="null"/> while it is open.</param>
 internal sealed record TaskDigest(CollectionId Collection, ItemName Name, ETag Version, string Title, EventTime? Due, DateTimeOffset? DoneAt) : ItemDigest(Collection, Name)
 {
     public required SearchText Text { get; init; }
@@ -140,7 +141,10 @@ internal sealed class CalendarList : IDigestList<CalendarList>
         var due = task.End is { } end ? EventTime.Of(series, end) : (EventTime?)null;
         var parent = series.Main.Lines.Find(
             line => line.Name == "RELATED-TO" && (line.Parameter("RELTYPE") ?? "PARENT").Equals("PARENT", StringComparison.OrdinalIgnoreCase));
-        return new(item.Collection, item.Name, item.ETag, ItemTitle.Shorten(task.Title), due, task.IsDone || task.IsCancelled ? item.ModifiedAt : null)
+        var doneAt = series.Main.Find("COMPLETED") is { } completed && DateTimeOffset.TryParseExact(
+            completed.Value, "yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
+            && at > DateTimeOffset.UnixEpoch && at < item.ModifiedAt ? at : item.ModifiedAt;
+        return new(item.Collection, item.Name, item.ETag, ItemTitle.Shorten(task.Title), due, task.IsDone || task.IsCancelled ? doneAt : null)
         {
             Text = new SearchText(SearchText.TextOf(series.Main)),
             Priority = task.Priority,

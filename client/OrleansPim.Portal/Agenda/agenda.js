@@ -1,4 +1,4 @@
-// Moves events in the calendar's grids, with a mouse or with the keyboard. Without this script, an event is moved in its form.
+// Moves events in the calendar's grids, with a mouse, a finger or the keyboard. Without this script, an event is moved in its form.
 'use strict';
 
 // Opens the time axis where it was left, or else at the hour that the page has marked.
@@ -13,7 +13,7 @@
 })();
 
 (() => {
-  const DAY = 1440, SNAP = 15, STEP = 5, DRAG_PIXELS = 5, EDGE_PIXELS = 24;
+  const DAY = 1440, SNAP = 15, STEP = 5, DRAG_PIXELS = 5, EDGE_PIXELS = 24, HOLD_MILLISECONDS = 400;
   const grid = document.querySelector('.time-grid, .month-grid');
   const form = document.getElementById('move');
   const status = form.querySelector('output');
@@ -115,21 +115,31 @@
     return x >= box.left && x <= box.right && y >= box.top && y <= box.bottom;
   };
 
-  // A finger scrolls, so only a mouse or a pen drags.
+  // A mouse or a pen drags at once. A finger scrolls, unless it first rests on the event.
   let wasDragged = false;
   grid.addEventListener('dragstart', event => event.preventDefault());
   grid.addEventListener('pointerdown', event => {
     const entry = event.target.closest('[data-start]');
     wasDragged = false;
     cancel();
-    if (!entry || isSent || event.button !== 0 || event.pointerType === 'touch') return;
+    if (!entry || isSent || event.button !== 0 || !event.isPrimary) return;
     begin(entry);
-    Object.assign(move, { grabbed: pointAt(event), x: event.clientX, y: event.clientY });
+    const pressed = Object.assign(move, { grabbed: pointAt(event), x: event.clientX, y: event.clientY, isTouch: event.pointerType === 'touch' });
+    if (!move.isTouch) return;
+    setTimeout(() => {
+      if (move !== pressed) return;
+      wasDragged = true;
+      preview(0);
+    }, HOLD_MILLISECONDS);
   });
+  grid.addEventListener('touchmove', event => { if (move?.isTouch && wasDragged) event.preventDefault(); }, { passive: false });
+  grid.addEventListener('contextmenu', event => { if (move?.isTouch) event.preventDefault(); });
   document.addEventListener('pointermove', event => {
     if (!move?.grabbed || isSent) return;
-    wasDragged ||= Math.hypot(event.clientX - move.x, event.clientY - move.y) >= DRAG_PIXELS;
-    if (!wasDragged) return;
+    move.hasLeft ||= Math.hypot(event.clientX - move.x, event.clientY - move.y) >= (move.isTouch ? 2 * DRAG_PIXELS : DRAG_PIXELS);
+    if (!move.hasLeft) return;
+    if (move.isTouch && !wasDragged) return cancel();
+    wasDragged = true;
     if (move.isBlock) scrollNearEdge(event.clientY);
     preview(shiftTo(pointAt(event)));
   });

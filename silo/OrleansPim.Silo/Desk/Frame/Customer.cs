@@ -49,7 +49,9 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
         if (Find(id) is not { } collection)
             return words[$"{key}.deleted"];
         var name = collection.Properties.GetValueOrDefault("{DAV:}displayname") is { } stored ? DeadPropertyCodec.TextOf(stored).Trim() : string.Empty;
-        return words[key, name.Length > 0 ? name : id.Name];
+        key = collection.Components is ["VTODO"] ? "desk.place.tasks" : key;
+        var isDefault = id == CollectionId.Contacts || id == CollectionId.Calendar || id == CollectionId.Tasks;
+        return name.Length > 0 ? words[key, name] : isDefault ? words[$"desk.place.default.{id.Name}"] : words[key, id.Name];
     }
 
     public string NamesOf(IEnumerable<CollectionId> ids, Words words) => words.List([.. ids.Select(id => NameOf(id, words))]);

@@ -283,7 +283,7 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         await customer.DeleteContactsAsync(1);
 
         var preview = await browser.GetAsync($"{customer.Page}/back?day=2020-01-01");
-        Assert.Contains("Calendar “Family <3”", preview.Text, StringComparison.Ordinal);
+        Assert.All(["Calendar “Family <3”", "Default task list"], name => Assert.Contains(name, preview.Text, StringComparison.Ordinal));
         Assert.Contains("3 duplicates merged", (await browser.GetAsync(customer.Page)).Text, StringComparison.Ordinal);
         await browser.PressAsync(preview, "Restore 1 contact", Why);
 

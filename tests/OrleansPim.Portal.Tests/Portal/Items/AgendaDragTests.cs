@@ -62,6 +62,38 @@ public sealed class AgendaDragTests(GatewayHost host, SharedChromium chromium) :
         }
     }
 
+    [Fact]
+    public async Task Finger_scrolls_the_grid_and_moves_an_event_only_after_resting_on_it()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutEventAsync("tea", "DTSTART:20210316T100000", "DURATION:PT2H", "SUMMARY:Tea");
+        var page = (await OpenAsync(owner, Screen.Phone, Week, runsScripts: true)).Page;
+        var screen = await page.Context.NewCDPSessionAsync(page);
+        await page.Clock.InstallAsync();
+        await page.Clock.PauseAtAsync(DateTime.UtcNow.AddHours(1));
+
+        var start = await FindAsync(page, "2021-03-16", 11);
+        await TouchAsync("touchStart", start);
+        await TouchAsync("touchMove", (start.X, start.Y - 30));
+        await TouchAsync("touchMove", (start.X, start.Y - 60));
+        await page.Clock.RunForAsync(1000);
+        Assert.Equal(0, await page.Locator(".moving").CountAsync());
+        await TouchAsync("touchCancel");
+        Assert.True((await FindAsync(page, "2021-03-16", 11)).Y < start.Y);
+
+        var target = await FindAsync(page, "2021-03-18", 13.5f);
+        await TouchAsync("touchStart", await FindAsync(page, "2021-03-16", 11));
+        await page.Clock.RunForAsync(1000);
+        await page.Clock.ResumeAsync();
+        await TouchAsync("touchMove", (target.X, target.Y - 30));
+        await TouchAsync("touchMove", target);
+        await page.NavigateByAsync(() => TouchAsync("touchEnd"));
+        Assert.Contains("“Tea” moved to Thursday, 18 March 2021, 12:30", await page.ReadAsync(), StringComparison.Ordinal);
+
+        Task TouchAsync(string type, params (float X, float Y)[] points) => screen.SendAsync(
+            "Input.dispatchTouchEvent", new() { ["type"] = type, ["touchPoints"] = points.Select(point => new { x = point.X, y = point.Y }).ToArray() });
+    }
+
     [Theory, InlineData("view=day&"), InlineData("view=week&"), InlineData("view=month&"), InlineData("")]
     public async Task Phone_without_scripts_shows_the_first_event_at_once_and_the_grid_to_scale(string view)
     {

@@ -190,12 +190,12 @@ public sealed partial class AgendaGridTests(GatewayHost host)
     }
 
     [Theory]
-    [InlineData("en-US,en;q=0.9", "Su 21 Mo 22", "3 PM – 4:30 PM", "Tuesday, March 23, 2021, 3:00 PM")]
-    [InlineData("en,en-AU;q=0.9", "Mo 22 Tu 23", "3 PM – 4:30 PM", "Tuesday, 23 March 2021, 3:00 PM")]
-    [InlineData("en-GB,en-US;q=0.9", "Mo 22 Tu 23", "15:00 – 16:30", "Tuesday, 23 March 2021, 15:00")]
-    [InlineData("sv,en-US;q=0.8", "Mo 22 Tu 23", "15:00 – 16:30", "Tuesday, 23 March 2021, 15:00")]
-    [InlineData("ar-EG", "Sa 20 Su 21", "3 PM – 4:30 PM", "Tuesday, 23 March 2021, 3:00 PM")]
-    [InlineData("es-US", "do 21 lu 22", "3 p. m. – 4:30 p. m.", "Martes, 23 de marzo de 2021, 3:00 p. m.")]
+    [InlineData("en-US,en;q=0.9", "Sun 21 Mon 22", "3 PM – 4:30 PM", "Tuesday, March 23, 2021, 3:00 PM")]
+    [InlineData("en,en-AU;q=0.9", "Mon 22 Tue 23", "3 PM – 4:30 PM", "Tuesday, 23 March 2021, 3:00 PM")]
+    [InlineData("en-GB,en-US;q=0.9", "Mon 22 Tue 23", "15:00 – 16:30", "Tuesday, 23 March 2021, 15:00")]
+    [InlineData("sv,en-US;q=0.8", "Mon 22 Tue 23", "15:00 – 16:30", "Tuesday, 23 March 2021, 15:00")]
+    [InlineData("ar-EG", "Sat 20 Sun 21", "3 PM – 4:30 PM", "Tuesday, 23 March 2021, 3:00 PM")]
+    [InlineData("es-US", "dom 21 lun 22", "3 p. m. – 4:30 p. m.", "Martes, 23 de marzo de 2021, 3:00 p. m.")]
     [InlineData("de-US", "So 21 Mo 22", "15:00 – 16:30", "Dienstag, 23. März 2021, 15:00")]
     public async Task Formats_follow_the_region_of_the_browser(string languages, string firstDays, string times, string start)
     {

@@ -168,6 +168,17 @@ public sealed partial class AgendaPagesTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Completed_tasks_show_the_day_of_their_completion_and_not_of_their_upload()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutTaskAsync("a", "SUMMARY:Odd", "STATUS:COMPLETED", "COMPLETED:99991231T235959Z");
+        await owner.PutTaskAsync("b", "SUMMARY:Call", "STATUS:COMPLETED", "COMPLETED:20210303T120000Z");
+        await owner.PutTaskAsync("c", "SUMMARY:Pay", "STATUS:COMPLETED", "COMPLETED:20210302T120000Z");
+
+        Assert.Matches("Odd Today.*Call Wednesday, 3 March 2021.*Pay Tuesday, 2 March 2021", await owner.ReadAsync("/tasks"));
+    }
+
+    [Fact]
     public async Task Tasks_that_are_due_today_have_their_own_heading()
     {
         using var owner = await Owner.NewAsync(host);

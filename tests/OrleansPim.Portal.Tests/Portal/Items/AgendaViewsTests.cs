@@ -64,7 +64,7 @@ public sealed class AgendaViewsTests(GatewayHost host)
         var week = await owner.Browser.FollowAsync(await owner.Browser.GetAsync("/agenda?from=2021-03-31"), "Week");
         var month = await owner.Browser.FollowAsync(week, "Month");
 
-        Assert.Matches(@"March – April 2021.*Th 1 Samira ?, Birthday.*Choir 19:00 – 21:00, Calendar, Private (Pills \d\d:00, Calendar ){6}", week.Text);
+        Assert.Matches(@"March – April 2021.*Thu 1 Samira ?, Birthday.*Choir 19:00 – 21:00, Calendar, Private (Pills \d\d:00, Calendar ){6}", week.Text);
         Assert.Matches(@"March 2021.* 9 Choir 19:00.* 31 (Pills \d\d:00, Calendar ){4}2 more 1 Samira", month.Text);
         Assert.Equal("/agenda?view=day&from=2021-03-31", month.Link("2 more"));
         var next = await owner.Browser.FollowAsync(await owner.Browser.GetAsync($"{month.Address}&c=/"), "Next");

@@ -96,7 +96,7 @@ public sealed class RepetitionPagesTests(GatewayHost host)
     }
 
     [Theory]
-    [InlineData("RRULE:FREQ=MONTHLY;BYDAY=2WE", "all", "from", "2021-04-15T12:00", "on the second Wednesday. Change the repetition")]
+    [InlineData("RRULE:FREQ=MONTHLY;BYDAY=2WE", "all", "from", "2021-04-15T12:00", "on the second Wednesday) does not allow moving all")]
     [InlineData("RRULE:FREQ=WEEKLY\r\nRRULE:FREQ=MONTHLY", "all", "repeat", "Daily", "rules that this form cannot edit")]
     [InlineData("RRULE:FREQ=DAILY\r\nEXRULE:FREQ=WEEKLY;BYDAY=SU", "all", "from", "2021-04-15T12:00", "rules that this form cannot edit")]
     [InlineData("RRULE:FREQ=WEEKLY;COUNT=9", "following", "times", "5", "Enter more than 5")]
