@@ -48,7 +48,6 @@ internal sealed class SharedHistory(SubscriberClient owner, ShareLink link, Subs
     {
         Spans = [.. request.Spans.Select(AtOwner)],
         Except = request.Except?.Select(part => part with { Collection = link.Collection }).ToList(),
-        Revisions = request.Revisions?.Select(put => put with { Collection = link.Collection }).ToList(),
     };
 
     private async Task<SharedAnswer> AskAsync(SharedRead read, CancellationToken cancellationToken) =>

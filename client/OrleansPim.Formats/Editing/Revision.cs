@@ -9,8 +9,6 @@ internal static class Revision
 {
     private static readonly string[] Schedule = ["DTSTART", "DTEND", "DUE", "DURATION", "RRULE", "RDATE", "EXRULE", "EXDATE", "RECURRENCE-ID"];
 
-    private static readonly string[] Stamps = ["SEQUENCE", "DTSTAMP", "LAST-MODIFIED"];
-
     /// <summary>Raises <c>SEQUENCE</c> and renews <c>DTSTAMP</c> and <c>LAST-MODIFIED</c> in each component that has a new time or rule.</summary>
     /// <param name="before">The stored body.</param>
     /// <param name="after">The edited body.</param>
@@ -27,36 +25,6 @@ internal static class Revision
         if (changed.Count == 0 || (changed is [var only] && IsAtItsOldTime(old, only)))
             return after;
         return Raise(after, changed, [.. old.Instances], now);
-    }
-
-    /// <summary>Marks an earlier version, which an undo is about to restore, as newer than the present one.</summary>
-    /// <param name="present">The stored body.</param>
-    /// <param name="earlier">The body to restore.</param>
-    /// <param name="now">In UTC.</param>
-    /// <returns><paramref name="earlier"/> itself if the <c>SEQUENCE</c> of no instance would fall, or if the bodies are not versions of one object.</returns>
-    public static byte[] MarkRestored(byte[] present, byte[] earlier, DateTime now)
-    {
-        if (CalendarObject.TryRead(present) is not { } stored || CalendarObject.TryRead(earlier) is not { } restored || stored.Uid != restored.Uid)
-            return earlier;
-        var (from, to) = (SequencesOf(stored), SequencesOf(restored));
-        return from.Keys.Union(to.Keys).Any(instance => SequenceAt(to, instance) < SequenceAt(from, instance))
-            ? Raise(earlier, [.. restored.Instances], [.. stored.Instances, .. restored.Instances], now)
-            : earlier;
-
-        static Dictionary<string, int> SequencesOf(CalendarObject calendar) =>
-            calendar.Instances.GroupBy(part => part.Find("RECURRENCE-ID")?.Value ?? string.Empty).ToDictionary(same => same.Key, same => same.Max(SequenceOf));
-
-        static int SequenceAt(Dictionary<string, int> all, string instance) => all.GetValueOrDefault(instance, all.GetValueOrDefault(string.Empty));
-    }
-
-    /// <summary>Whether two calendar objects differ in nothing but the lines that this class writes.</summary>
-    public static bool DifferOnlyInStamps(byte[] one, byte[] other)
-    {
-        return CalendarObject.TryRead(one) is { } first && CalendarObject.TryRead(other) is { } second
-            && LinesOf(first.Root).SequenceEqual(LinesOf(second.Root));
-
-        static IEnumerable<string> LinesOf(Component part) => part.Lines.Where(line => !Stamps.Contains(line.Name))
-            .Select(line => $"{LineHeader.Of(line)}:{line.Value}").Concat(part.Components.SelectMany(LinesOf)).Prepend(part.Name).Append(string.Empty);
     }
 
     private static byte[] Raise(byte[] body, List<Component> parts, List<Component> known, DateTime now)

@@ -75,7 +75,6 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
             return visit.Tell("/history", new Notice(visit.Words["history.not-undone"], visit.Words["history.share-ended"], null) { Kind = "wrong" });
         if (!isShared)
             locks.CheckTree(visit.Subscriber.Id, collection: null);
-        request = await UndoRevisions.AddAsync(visit, request);
         if (await AskFirstAsync(visit, request) is { } preview)
             return preview;
         var result = await visit.HistoryOf(author).UndoAsync(request, visit.Cancellation);

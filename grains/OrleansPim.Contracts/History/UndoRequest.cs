@@ -7,9 +7,6 @@ public sealed record UndoRequest
     /// <summary>The maximum number of spans, and of individual changes, in a request.</summary>
     public const int MaximumChoices = 1_000;
 
-    /// <summary>The maximum number of <see cref="Revisions"/> in a request.</summary>
-    public const int MaximumRevisions = 50;
-
     /// <summary>Gets the idempotency key. A request that is resent with the same id takes effect once and returns the first result.</summary>
     [Id(0)]
     public required RequestId Order { get; init; }
@@ -64,13 +61,4 @@ public sealed record UndoRequest
     /// <summary>Gets a value indicating whether merges of duplicates are left as they are. A silo before 0.5.0 ignores this property.</summary>
     [Id(12)]
     public bool SkipsMerges { get; init; }
-
-    /// <summary>
-    /// Gets bodies that stand in for versions in the history, such as an earlier version of an event with a higher <c>SEQUENCE</c>. Each names its version
-    /// by collection, name and <see cref="PutItem.IfMatch"/>. The undo writes the body where it would restore that version, and an item that has the body
-    /// counts as having that version.
-    /// </summary>
-    /// <remarks>A silo of version 0.4 or older ignores this property.</remarks>
-    [Id(20)]
-    public IReadOnlyList<PutItem>? Revisions { get; init; }
 }

@@ -116,7 +116,8 @@ internal sealed record StoredVersion(StoredCollection Collection, StoredItem? It
         : place.Item is null ? new StoredVersion(collection.Stored, null)
         : collection.Items.Find(place.Item) is { } item ? new StoredVersion(collection.Stored, item) : null;
 
-    public static bool AreSame(StoredItem? one, StoredItem? other) => one is null || other is null ? one is null && other is null : RestoreComparison.HasSameBody(one, other);
+    public static bool AreSame(StoredItem? one, StoredItem? other) =>
+        one is null || other is null ? one is null && other is null : RestoreComparison.IsSameVersion(one, other);
 }
 
 /// <summary>What became of one item or collection; one of the two versions at least is there.</summary>

@@ -44,7 +44,8 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var state = ledger.Committed;
         if (await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is not var (past, scope))
             return new RestoreResult(state.Sequence, state.Sequence, 0, 0);
-        await EnsureContentAsync(state, await FindMissingAsync(state, past, scope, cancellationToken), condemnationsSeen, cancellationToken);
+        var differences = await new RestoreWork(past, scope).CompareAsync(state, cancellationToken);
+        await EnsureContentAsync(state, await FindMissingAsync(state, past, differences, cancellationToken), condemnationsSeen, cancellationToken);
         return await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken);
     }
 
@@ -198,9 +199,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         var own = scope.Own.Concat(earlier is null ? [] : await FindEntriesAsync(ledger, before, identity, cancellationToken)).ToHashSet();
         scope = scope with { LastSeen = Math.Min(scope.LastSeen, seen), Own = own };
 
-        var missing = await FindMissingAsync(now, past, scope, cancellationToken);
-        await EnsureContentAsync(now, missing, condemnationsSeen, cancellationToken);
-        past = await Bodies.KeepLimitAsync(past, now, missing, condemnationsSeen, cancellationToken);
+        past = await PrepareBodiesAsync(now, past, scope, condemnationsSeen, cancellationToken);
         await RestoreLimit.CheckAsync(now, past, scope, subscriber.Residency?.Capacity, cancellationToken);
         var work = _work = new RestoreWork(past, scope);
         try
@@ -242,6 +241,18 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
+    /// <summary>Returns the past with its bodies as they are to be written, and puts their content on a quorum.</summary>
+    private async Task<SubscriberState> PrepareBodiesAsync(
+        SubscriberState now, SubscriberState past, RestoreScope scope, long condemnationsSeen, CancellationToken cancellationToken)
+    {
+        var differences = await new RestoreWork(past, scope).CompareAsync(now, cancellationToken);
+        past = await new RestoredEvents(chunks, condemnationsSeen, subscriber.Settings.Time.GetUtcNow())
+            .MarkAsync(now, past, scope, differences, cancellationToken);
+        var missing = await FindMissingAsync(now, past, differences, cancellationToken);
+        await EnsureContentAsync(now, missing, condemnationsSeen, cancellationToken);
+        return await Bodies.KeepLimitAsync(past, now, missing, condemnationsSeen, cancellationToken);
+    }
+
     /// <summary>What an order has done before it broke off.</summary>
     private static Task<HashSet<long>> FindEntriesAsync(Ledger<SubscriberState> ledger, long before, RestoreIdentity identity, CancellationToken cancellationToken)
     {
@@ -271,10 +282,10 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
 
     /// <summary>The items whose bodies are to come back.</summary>
     private static async Task<IReadOnlyList<(CollectionId Collection, StoredItem Item)>> FindMissingAsync(
-        SubscriberState now, SubscriberState past, RestoreScope scope, CancellationToken cancellationToken)
+        SubscriberState now, SubscriberState past, IReadOnlyList<RestoreDifference> differences, CancellationToken cancellationToken)
     {
         var missing = new List<(CollectionId Collection, StoredItem Item)>();
-        await Slices.ForEachAsync(await new RestoreWork(past, scope).CompareAsync(now, cancellationToken), Add, cancellationToken);
+        await Slices.ForEachAsync(differences, Add, cancellationToken);
         return missing;
 
         void Add(RestoreDifference difference)

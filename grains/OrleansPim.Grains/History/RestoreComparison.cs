@@ -43,11 +43,12 @@ internal static class RestoreComparison
             && !scope.IsNewer(now, then.Name);
     }
 
-    /// <summary>Whether two versions of an item differ in their properties at most.</summary>
-    public static bool HasSameBody(StoredItem now, StoredItem then) => ItemTag.Of(now) == ItemTag.Of(then) && now.ContentType == then.ContentType;
+    /// <summary>Whether two items differ at most in their properties, and in the stamps that <see cref="RestoredEvents"/> wrote.</summary>
+    public static bool IsSameVersion(StoredItem now, StoredItem then) =>
+        (ItemTag.Of(now) == ItemTag.Of(then) || ItemTag.OfVersion(now) == ItemTag.OfVersion(then)) && now.ContentType == then.ContentType;
 
     private static bool IsSame(StoredItem now, StoredItem then) =>
-        HasSameBody(now, then) && (then.Properties is null || then.Properties.Equals(now.Properties));
+        IsSameVersion(now, then) && (then.Properties is null || then.Properties.Equals(now.Properties));
 }
 
 /// <summary>One thing that may not be as it was.</summary>

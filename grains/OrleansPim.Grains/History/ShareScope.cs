@@ -7,8 +7,7 @@ namespace OrleansPim.Grains.History;
 /// <param name="View">The grant's view sequence: the entry that created the grant or last changed what it shows. No other grant has the same.</param>
 /// <remarks>
 /// The recipient was allowed to see both versions of each of these changes, and still is at the same level. An undo replaces only a version that the
-/// recipient left, so it cannot touch an item that has become private, although the grain does not parse items. The portal's
-/// revisions of a version differ from it only in <c>SEQUENCE</c> and time stamps.
+/// recipient left, so it cannot touch an item that has become private, although the grain does not parse items.
 /// </remarks>
 internal sealed record ShareScope(SharePass Pass, long View)
 {

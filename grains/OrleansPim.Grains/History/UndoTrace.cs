@@ -1,5 +1,4 @@
 using OrleansPim.Contracts.History;
-using OrleansPim.Grains.Items;
 using OrleansPim.Grains.State;
 using OrleansPim.Grains.State.Format;
 using static OrleansPim.Grains.History.StoredVersion;
@@ -48,8 +47,7 @@ internal sealed class UndoTrace(UndoRequest request)
                 $"These changes copy, move or delete collections with over {ReplayBudget.ForUndo} items in total. Undo fewer at once, or restore to a time.");
         }
 
-        var chosen = entry.List().Where(change => IsChosen(change) && (request.Deletions?.Any(one => IsPartOf(one, entry, change)) ?? true));
-        foreach (var change in chosen.Select(change => change with { Before = Revise(change.Before), After = Revise(change.After) }))
+        foreach (var change in entry.List().Where(change => IsChosen(change) && (request.Deletions?.Any(one => IsPartOf(one, entry, change)) ?? true)))
         {
             var isMove = change.Kind == ChangeKind.Moved;
             if (change.Before is { Place: var from })
@@ -180,16 +178,6 @@ internal sealed class UndoTrace(UndoRequest request)
             _notes.Remove(place);
             _origins.Remove(place);
         }
-    }
-
-    /// <summary>Applies <see cref="UndoRequest.Revisions"/>.</summary>
-    private StoredVersion? Revise(StoredVersion? version)
-    {
-        if (version?.Item is not { } item || request.Revisions?.FirstOrDefault(IsOfItem) is not { } revision)
-            return version;
-        return version with { Item = ItemDecider.WithBody(item.Clone(), revision) };
-
-        bool IsOfItem(PutItem put) => put.Name.Value == item.Name && put.Collection == version.Place.Collection && put.IfMatch == ItemTag.Of(item).ToETag();
     }
 
     private static bool IsDuring(MassDeletion deletion, EntryChanges entry) =>

@@ -86,7 +86,6 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
     private static void Check(UndoRequest request)
     {
         ChangeRules.Check(request.Order, request.By);
-        ChangeRules.CheckRevisions(request.Revisions ?? []);
         if (request.Spans is not { Count: > 0 and <= UndoRequest.MaximumChoices } || request.Only?.Count > UndoRequest.MaximumChoices
             || request.Except?.Count > UndoRequest.MaximumChoices || request.Deletions?.Count > UndoRequest.MaximumChoices
             || request.Spans.Any(span => span.First < 1 || span.First > span.Last))
@@ -103,10 +102,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var condemnationsSeen = ledger.Head.Condemnations;
         using var replay = await subscriber.StartRestoreAsync(ledger);
         var plan = await PlanAsync(ledger, request, identity.Share, cancellationToken);
-
-        // A repeated request may have other revisions, made from the items as its first attempt left them.
-        if (_newest.Order != request.Order || identity.FindEarlier(ledger.Committed, subscriber.Settings.Time.GetUtcNow()) is null)
-            _newest = (request.Order, plan.ToResult(withContents: false));
+        _newest = (request.Order, plan.ToResult(withContents: false));
         return await restore.BringBackAsync(ledger, plan.Past, plan.Scope, condemnationsSeen, identity, cancellationToken);
     }
 

@@ -1,5 +1,4 @@
 using OrleansPim.Contracts.Feeds;
-using OrleansPim.Contracts.History;
 using OrleansPim.Replication.Blobs;
 
 namespace OrleansPim.Grains.Items;
@@ -30,16 +29,6 @@ internal static class ChangeRules
 
         if (bytes > ChangeRequest.MaximumBytes)
             throw new InvalidException(InvalidReason.TooLarge, $"The bodies of one request are limited to {ChangeRequest.MaximumBytes} bytes.");
-    }
-
-    /// <summary>Checks the bodies that an undo brings along.</summary>
-    /// <exception cref="InvalidException">They break a rule.</exception>
-    public static void CheckRevisions(IReadOnlyList<PutItem> revisions)
-    {
-        if (revisions.Count > UndoRequest.MaximumRevisions || revisions.Any(revision => revision?.Content?.Chunks?.Count > 1))
-            throw new InvalidException(InvalidReason.TooLarge, $"An undo may have {UndoRequest.MaximumRevisions} revisions, each of at most one chunk.");
-        foreach (Change revision in revisions)
-            Check(revision);
     }
 
     /// <summary>Checks who asks.</summary>

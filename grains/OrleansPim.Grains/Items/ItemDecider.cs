@@ -37,7 +37,7 @@ internal static class ItemDecider
     }
 
     /// <summary>Gives an item that is not stored yet the body of a change, with its length and tag.</summary>
-    public static StoredItem WithBody(StoredItem item, PutItem change)
+    private static StoredItem WithBody(StoredItem item, PutItem change)
     {
         (item.TagHigh, item.TagLow) = ItemTag.Of(change);
         item.Length = change.Content?.Length ?? change.Body!.Length;

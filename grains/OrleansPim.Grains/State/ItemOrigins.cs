@@ -6,10 +6,12 @@ namespace OrleansPim.Grains.State;
 /// <remarks>Collections that had the same name one after the other differ in their origin (<see cref="StoredShares.OriginOf"/>). Not thread-safe.</remarks>
 internal sealed class ItemOrigins
 {
-    private readonly Dictionary<(CollectionId Collection, ItemTag Body), long> _origins = [];
+    private readonly Dictionary<(CollectionId Collection, ItemTag Version), long> _origins = [];
 
-    public void Add(StoredCollection collection, StoredItem item) => _origins[(collection.Key.ToId(), ItemTag.Of(item))] = StoredShares.OriginOf(collection);
+    public void Add(StoredCollection collection, StoredItem item) =>
+        _origins[(collection.Key.ToId(), ItemTag.OfVersion(item))] = StoredShares.OriginOf(collection);
 
     /// <returns><see langword="null"/> if the item was not recorded.</returns>
-    public long? Find(CollectionId collection, StoredItem item) => _origins.TryGetValue((collection, ItemTag.Of(item)), out var origin) ? origin : null;
+    public long? Find(CollectionId collection, StoredItem item) =>
+        _origins.TryGetValue((collection, ItemTag.OfVersion(item)), out var origin) ? origin : null;
 }

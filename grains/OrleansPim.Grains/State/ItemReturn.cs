@@ -14,7 +14,7 @@ internal static class ItemReturn
     /// <param name="then">What it is to become again.</param>
     public static bool IsUnfinished(StoredItem now, StoredItem then)
     {
-        if (then.CalculateSize() <= MaximumBytes || ItemTag.Of(now) != ItemTag.Of(then))
+        if (then.CalculateSize() <= MaximumBytes || ItemTag.OfVersion(now) != ItemTag.OfVersion(then))
             return false;
         var all = PropertyList.ToDictionary(then.Properties);
         return PropertyList.ToDictionary(now.Properties).All(property => all.GetValueOrDefault(property.Key) == property.Value);

@@ -60,7 +60,7 @@ internal sealed class ForkRestore(SubscriberLedger subscriber, PackReader packs,
     }
 
     private static bool IsChanged(StoredItem? before, StoredItem after) =>
-        before is null || !RestoreComparison.HasSameBody(before, after) || !Equals(before.Properties, after.Properties);
+        before is null || !RestoreComparison.IsSameVersion(before, after) || !Equals(before.Properties, after.Properties);
 
     // The collections and items that one fork changed, that no newer fork changed, and that differ in the regions.
     private async Task<List<RestoreDifference>> ChooseAsync(

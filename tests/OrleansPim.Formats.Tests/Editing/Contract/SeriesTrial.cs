@@ -1,7 +1,9 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
+using OrleansPim.Grains.History;
 
 namespace OrleansPim.Tests.Formats.Editing.Contract;
 
@@ -97,14 +99,17 @@ internal sealed class SeriesTrial
 
     public override string ToString() => _log.ToString();
 
+    private static string WithoutStamps(byte[] body) =>
+        Regex.Replace(Encoding.UTF8.GetString(body), "^(SEQUENCE|DTSTAMP|LAST-MODIFIED):.*\n", string.Empty, RegexOptions.Multiline);
+
     private bool Concerns(DateTime name) => Scope == EditScope.All || (Scope == EditScope.One ? name == Opened.Name : name >= Opened.Name);
 
     /// <summary>Through the edit, its undo and its redo, no instance's <c>SEQUENCE</c> falls, and that of a moved instance rises.</summary>
     private void CheckSequences(byte[] edited)
     {
-        var undone = Revision.MarkRestored(edited, Series.Body, Now);
-        var redone = Revision.MarkRestored(undone, edited, Now);
-        Assert.True(Revision.DifferOnlyInStamps(Series.Body, undone) && Revision.DifferOnlyInStamps(edited, redone));
+        var undone = EventStamps.Raise(edited, Series.Body, Now) ?? Series.Body;
+        var redone = EventStamps.Raise(undone, edited, Now) ?? edited;
+        Assert.Equal((WithoutStamps(Series.Body), WithoutStamps(edited)), (WithoutStamps(undone), WithoutStamps(redone)));
         IcalSeries[] versions = [_old, new(edited), new(undone), new(redone)];
         var end = Opened.Name.AddDays(40);
         foreach (var (earlier, later) in versions.Zip(versions.Skip(1)))

@@ -1,0 +1,122 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using OrleansPim.Grains.Items;
+using OrleansPim.Grains.State;
+using OrleansPim.Grains.State.Format;
+using OrleansPim.Replication.Blobs;
+using OrleansPim.Replication.Errors;
+
+namespace OrleansPim.Grains.History;
+
+/// <summary>Keeps a restore, undo or revert from lowering the <c>SEQUENCE</c> of an event or task, which other calendars would then ignore.</summary>
+/// <remarks>
+/// It edits the past before the first entry, one item at a time, so the entries are ordinary puts. An edited item keeps the tag of its version
+/// (<see cref="ItemTag.OfVersion"/>), so retries, previews and later undos still recognize it.
+/// </remarks>
+/// <param name="chunks">The subscriber's content.</param>
+/// <param name="condemnationsSeen">The head's count of condemnations, read before the restore began.</param>
+/// <param name="time">The time of the restore.</param>
+internal sealed class RestoredEvents(ContentChunks chunks, long condemnationsSeen, DateTimeOffset time)
+{
+    /// <summary>The longest item that is read into memory. A longer one is restored byte for byte.</summary>
+    public const int MaximumLength = 16 * 1024 * 1024;
+
+    /// <summary>How many items are edited in one turn of the grain's scheduler.</summary>
+    private const int ItemsPerTurn = 64;
+
+    /// <summary>Returns the past with the bodies that the restore writes. Their content is on a quorum.</summary>
+    public async Task<SubscriberState> MarkAsync(
+        SubscriberState now, SubscriberState past, RestoreScope scope, IReadOnlyList<RestoreDifference> differences, CancellationToken cancellationToken)
+    {
+        var places = differences.Where(place => place.Collection.Kind == CollectionKind.Calendar).ToList();
+        var leaving = new Dictionary<string, StoredItem>(StringComparer.Ordinal);
+        await Slices.ForEachAsync(places.SelectMany(place => FindLeaving(now, past, place)), item => leaving[item.Uid] = item, cancellationToken);
+        var count = 0;
+        foreach (var place in leaving.Count == 0 ? [] : places)
+        {
+            var target = now.FindCollection(place.Collection);
+            if (StoredVersion.At(past, place)?.Item is not { Uid.Length: > 0 } item
+                || (target is not null && !RestoreComparison.IsToComeBack(target, item, scope)))
+                continue;
+
+            // The item may have been renamed, or moved to another calendar.
+            var present = target?.Items.FindByUid(item.Uid) is { } holder ? target.Items.Find(holder) : leaving.GetValueOrDefault(item.Uid);
+            if (present is null || ItemTag.Of(present) == ItemTag.Of(item))
+                continue;
+            if (await MarkAsync(present, item, cancellationToken) is { } marked)
+            {
+                var collection = past.FindCollection(place.Collection)!;
+                past = past.With(collection with { Items = collection.Items.Put(marked) });
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            if (++count % ItemsPerTurn == 0)
+                await Task.Yield();
+        }
+
+        return past;
+    }
+
+    /// <summary>The present items that the restore overwrites or removes in a place.</summary>
+    private static IEnumerable<StoredItem> FindLeaving(SubscriberState now, SubscriberState past, RestoreDifference place) => place.Item is null
+        ? (past.FindCollection(place.Collection) is null ? now.FindCollection(place.Collection)?.Items.Items : null) ?? []
+        : StoredVersion.At(now, place)?.Item is { } item ? [item] : [];
+
+    private async Task<StoredItem?> MarkAsync(StoredItem present, StoredItem earlier, CancellationToken cancellationToken)
+    {
+        var marked = earlier.Clone();
+        marked.Version = ItemTag.OfVersion(earlier).ToStored();
+
+        // Only the name or the properties go back.
+        if (RestoreComparison.IsSameVersion(present, earlier))
+            return WithBody(marked, ItemTag.Of(present), present.Length, present.Body, present.Content);
+        if (await TryReadAsync(present, cancellationToken) is not { } stored || await TryReadAsync(earlier, cancellationToken) is not { } old
+            || EventStamps.Raise(stored.Span, old.Span, time.UtcDateTime) is not { } body)
+        {
+            return null;
+        }
+
+        if (earlier.Content is null && body.Length <= PutItem.MaximumInlineLength)
+            return WithBody(marked, ItemTag.Of(body), body.Length, UnsafeByteOperations.UnsafeWrap(body), content: null);
+        var content = new StoredContent { Sha256 = ByteString.CopyFrom(SHA256.HashData(body)) };
+        for (var start = 0; start < body.Length; start += ContentReference.ChunkLength)
+        {
+            var chunk = body[start..Math.Min(start + ContentReference.ChunkLength, body.Length)];
+            await chunks.WriteAsync(chunk, condemnationsSeen, cancellationToken);
+            content.Chunks.Add(BlobHash.Of(chunk).ToByteString());
+        }
+
+        return WithBody(marked, ItemTag.Of(body), body.Length, ByteString.Empty, content);
+    }
+
+    private static StoredItem WithBody(StoredItem item, ItemTag tag, long length, ByteString body, StoredContent? content)
+    {
+        (item.TagHigh, item.TagLow, item.Length, item.Body, item.Content) = (tag.High, tag.Low, length, body, content);
+        return item;
+    }
+
+    /// <returns><see langword="null"/> if the body is too long or damaged, which must not prevent the restore that replaces it.</returns>
+    private async Task<ReadOnlyMemory<byte>?> TryReadAsync(StoredItem item, CancellationToken cancellationToken)
+    {
+        if (item.Content is null)
+            return item.Body.Memory;
+        if (item.Length > MaximumLength)
+            return null;
+        var (body, length) = (new byte[item.Length], 0);
+        try
+        {
+            foreach (var hash in SubscriberState.ChunksOf(item.Content))
+            {
+                if (await chunks.ReadAsync(new ChunkId(hash.ToString()), cancellationToken) is not { } chunk || !chunk.AsSpan().TryCopyTo(body.AsSpan(length)))
+                    return null;
+                length += chunk.Length;
+            }
+        }
+        catch (CorruptReplicasException exception) when (!exception.IsTooNew)
+        {
+            return null;
+        }
+
+        return body.AsMemory(0, length);
+    }
+}
