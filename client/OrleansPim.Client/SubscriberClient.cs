@@ -48,7 +48,7 @@ public sealed partial class SubscriberClient : ISubscriberClient
     public SubscriberFeeds Feeds => new(_grain, _policy, _requestIds);
 
     /// <summary>Gets the client for reading the history and undoing changes.</summary>
-    public SubscriberHistory History => new(_grain, _policy);
+    public SubscriberHistory History => new(_grain, _policy, _quota);
 
     /// <inheritdoc cref="ISubscriberGrain.ProvisionAsync"/>
     public Task<ProvisionResult> ProvisionAsync(DeviceId device, CancellationToken cancellationToken) =>

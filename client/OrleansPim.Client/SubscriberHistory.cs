@@ -17,8 +17,9 @@ public sealed class SubscriberHistory : IUndoableHistory
 
     private readonly ISubscriberGrain _grain;
     private readonly CallPolicy _policy;
+    private readonly long? _quota;
 
-    internal SubscriberHistory(ISubscriberGrain grain, CallPolicy policy) => (_grain, _policy) = (grain, policy);
+    internal SubscriberHistory(ISubscriberGrain grain, CallPolicy policy, long? quota) => (_grain, _policy, _quota) = (grain, policy, quota);
 
     /// <inheritdoc cref="ISubscriberGrain.GetHistoryAsync"/>
     public Task<HistoryPage> ReadAsync(HistoryRequest request, CancellationToken cancellationToken) => Calls("GetHistoryAsync").ExecuteAloneAsync(
@@ -32,10 +33,10 @@ public sealed class SubscriberHistory : IUndoableHistory
     /// <exception cref="UnknownOutcomeException">Retry with the same id.</exception>
     public Task<UndoResult> UndoAsync(UndoRequest request, CancellationToken cancellationToken) => UndoAsync(pass: null, request, cancellationToken);
 
-    /// <summary>Undoes changes for the subscriber, or for a share recipient who presents a pass.</summary>
+    /// <summary>Undoes changes for the subscriber, or for a share recipient who presents a pass. Only a recipient is bound by the quota.</summary>
     internal async Task<UndoResult> UndoAsync(SharePass? pass, UndoRequest request, CancellationToken cancellationToken)
     {
-        request = request with { Patience = request.Patience ?? Patience };
+        request = request with { Patience = request.Patience ?? Patience, Quota = pass is null ? request.Quota : _quota };
         while (true)
         {
             var result = await Calls().ExecuteAloneAsync(_grain, SendAsync, isChange: true, cancellationToken).ConfigureAwait(false);

@@ -48,7 +48,7 @@ internal sealed partial class FailureAnswer(IOptions<GatewayOptions> options, Ga
             RetryAfter = DeviceTraffic.LongestWait,
         },
         InvalidReason.HistoryReadLimit => new HttpRefusal(StatusCodes.Status429TooManyRequests, invalid.Message) { Limit = GatewayLimits.HistoryReadsName },
-        InvalidReason.MemoryLimit => new HttpRefusal(StatusCodes.Status507InsufficientStorage, invalid.Message),
+        InvalidReason.MemoryLimit or InvalidReason.QuotaExceeded => new HttpRefusal(StatusCodes.Status507InsufficientStorage, invalid.Message),
         InvalidReason.ContentMissing => new HttpRefusal(StatusCodes.Status503ServiceUnavailable, invalid.Message),
         _ => HttpRefusal.BadRequest(invalid.Message),
     };

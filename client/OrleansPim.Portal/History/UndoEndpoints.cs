@@ -77,7 +77,15 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
             locks.CheckTree(visit.Subscriber.Id, collection: null);
         if (await AskFirstAsync(visit, request) is { } preview)
             return preview;
-        var result = await visit.HistoryOf(author).UndoAsync(request, visit.Cancellation);
+        UndoResult result;
+        try
+        {
+            result = await visit.HistoryOf(author).UndoAsync(request, visit.Cancellation);
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.QuotaExceeded)
+        {
+            return visit.Tell(BackOf(visit), new Notice(visit.Words["history.not-undone"], visit.Words["history.share-full"], null) { Kind = "wrong" });
+        }
 
         // One change is what the person has looked at; for more, going back shows first what it would do.
         if (result is not { Span: null, Kept: 1 } || request is not { Overwrites: false, Except: [], Only: null or [_], Spans: [var only] })

@@ -84,6 +84,9 @@ public enum InvalidReason
     /// <summary>The restore or undo would make the subscriber too large for the silo's memory budget.</summary>
     MemoryLimit = 57,
 
+    /// <summary>The undo would exceed its <see cref="History.UndoRequest.Quota"/>.</summary>
+    QuotaExceeded = 58,
+
     /// <summary>The sync position is truncated, altered, or was issued for another subscriber or collection. The client library reports this.</summary>
     Position = 70,
 

@@ -61,4 +61,9 @@ public sealed record UndoRequest
     /// <summary>Gets a value indicating whether merges of duplicates are left as they are. A silo before 0.5.0 ignores this property.</summary>
     [Id(12)]
     public bool SkipsMerges { get; init; }
+
+    /// <summary>Gets the most bytes that the subscriber may store after the undo, or <see langword="null"/> for no limit.</summary>
+    /// <remarks>The client library sets it for a share's recipient. A silo before 0.5.0 ignores this property.</remarks>
+    [Id(13)]
+    public long? Quota { get; init; }
 }

@@ -7,7 +7,8 @@ namespace OrleansPim.Grains.History;
 /// <param name="View">The grant's view sequence: the entry that created the grant or last changed what it shows. No other grant has the same.</param>
 /// <remarks>
 /// The recipient was allowed to see both versions of each of these changes, and still is at the same level. An undo replaces only a version that the
-/// recipient left, so it cannot touch an item that has become private, although the grain does not parse items.
+/// recipient left, and restores no deleted item that somebody else has stored since. So it cannot touch an item that has become private,
+/// although the grain does not read an item's class.
 /// </remarks>
 internal sealed record ShareScope(SharePass Pass, long View)
 {

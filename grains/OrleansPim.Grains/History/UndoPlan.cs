@@ -48,6 +48,10 @@ internal sealed class UndoPlan
         Paused = [.. Past.Collections.Values.Where(IsPaused).Select(collection => collection.Id)],
     };
 
+    /// <summary>Whether the undo adds bytes, and leaves the subscriber above a quota.</summary>
+    public bool Exceeds(long quota) =>
+        Changes.Sum(change => (change.After?.Item?.Length ?? 0) - (change.Before?.Item?.Length ?? 0)) is > 0 and var growth && _now.Bytes + growth > quota;
+
     private bool IsPaused(CollectionState collection) =>
         collection.Items.Items.Any(item => RestoreAudience.WouldExpose(_now, collection, collection, item, Scope));
 

@@ -23,7 +23,7 @@ internal sealed class UndoTrace(UndoRequest request)
     // The noted past of what the chosen changes left in a place. Of what they moved it is another place's; what they made has none.
     private readonly Dictionary<RestoreDifference, StoredVersion> _origins = [];
 
-    // The pasts of what somebody else changed between two chosen changes.
+    // The pasts of what somebody else changed between two chosen changes, or stored again after a recipient deleted it.
     private readonly HashSet<StoredVersion> _overtaken = new(ReferenceEqualityComparer.Instance);
 
     // Where the noted items were, by UID: a phone may upload a deleted item again under another name.
@@ -40,13 +40,7 @@ internal sealed class UndoTrace(UndoRequest request)
             return;
         if (request.Deletions?.Any(deletion => IsDuring(deletion, entry)) == false || (request.SkipsMerges && entry.Batch is { IsMerge: true }))
             return;
-        if (!_budget.TrySpend(entry))
-        {
-            throw new InvalidException(
-                InvalidReason.Limit,
-                $"These changes copy, move or delete collections with over {ReplayBudget.ForUndo} items in total. Undo fewer at once, or restore to a time.");
-        }
-
+        Spend(entry);
         foreach (var change in entry.List().Where(change => IsChosen(change) && (request.Deletions?.Any(one => IsPartOf(one, entry, change)) ?? true)))
         {
             var isMove = change.Kind == ChangeKind.Moved;
@@ -61,6 +55,24 @@ internal sealed class UndoTrace(UndoRequest request)
                 Note(after.Place, null, after, change.At);
             if (change.Kind is ChangeKind.Moved or ChangeKind.Removed && _origins.Remove(change.Before!.Place, out var origin) && isMove)
                 _origins[change.After!.Place] = origin;
+        }
+    }
+
+    /// <summary>Follows an entry that a share's recipient did not make. A deleted item that it stores again stays deleted, whatever becomes of it.</summary>
+    /// <remarks>The owner may have stored it as private, and then moved it away. The empty place would look as the recipient left it.</remarks>
+    /// <inheritdoc cref="Follow"/>
+    public void FollowOther(EntryChanges entry)
+    {
+        if (_notes.Count == 0)
+            return;
+        Spend(entry);
+        foreach (var after in entry.List().Select(change => change.After).Where(version => version?.Item is not null))
+        {
+            foreach (var place in (RestoreDifference[])[after!.Place, _placesByUid.GetValueOrDefault((after.Place.Collection, after.Item!.Uid))])
+            {
+                if (_notes.GetValueOrDefault(place) is { Before: { } deleted, After: null })
+                    _overtaken.Add(deleted);
+            }
         }
     }
 
@@ -92,6 +104,16 @@ internal sealed class UndoTrace(UndoRequest request)
     private static bool AreSame(StoredVersion? one, StoredVersion? other) => one is { Item: null } && other is not null
         ? PropertyList.ToDictionary(one.Collection.Properties).ToHashSet().SetEquals(PropertyList.ToDictionary(other.Collection.Properties))
         : (one is null) == (other is null) && StoredVersion.AreSame(one?.Item, other?.Item);
+
+    private void Spend(EntryChanges entry)
+    {
+        if (!_budget.TrySpend(entry))
+        {
+            throw new InvalidException(
+                InvalidReason.Limit,
+                $"These changes copy, move or delete collections with over {ReplayBudget.ForUndo} items in total. Undo fewer at once, or restore to a time.");
+        }
+    }
 
     /// <summary>
     /// A UID is one item's in a collection: what is there under another name stays, and of two pasts that had it, the newer one comes back. What was moved
@@ -203,7 +225,7 @@ internal sealed class UndoTrace(UndoRequest request)
     {
         var goesOn = _notes.TryGetValue(place, out var noted) && (request.Overwrites || AreSame(noted.After, before));
         _notes[place] = (goesOn ? noted.Before : before, after, at);
-        if (request.Deletions is not null && before?.Item is { Uid.Length: > 0 } item)
+        if (before?.Item is { Uid.Length: > 0 } item)
             _placesByUid[(place.Collection, item.Uid)] = place;
         if (goesOn)
             return;

@@ -102,6 +102,8 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         var condemnationsSeen = ledger.Head.Condemnations;
         using var replay = await subscriber.StartRestoreAsync(ledger);
         var plan = await PlanAsync(ledger, request, identity.Share, cancellationToken);
+        if (request.Quota is { } quota && plan.Exceeds(quota))
+            throw new InvalidException(InvalidReason.QuotaExceeded, "The undo would exceed the storage quota of the collection's owner.");
         _newest = (request.Order, plan.ToResult(withContents: false));
         return await restore.BringBackAsync(ledger, plan.Past, plan.Scope, condemnationsSeen, identity, cancellationToken);
     }
@@ -126,13 +128,16 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
         if (seen is { } then)
             now = await HistoryGap.ExplainAsync(ledger, () => ledger.ReplayAsync(then, cancellationToken), cancellationToken);
         var trace = new UndoTrace(request);
-        await EntryWalk.RunAsync(ledger, first - 1, Math.Min(request.Spans.Max(span => span.Last), now.Sequence), Follow, cancellationToken);
+        var last = share is null ? Math.Min(request.Spans.Max(span => span.Last), now.Sequence) : now.Sequence;
+        await EntryWalk.RunAsync(ledger, first - 1, last, Follow, cancellationToken);
         return trace.Plan(now);
 
         void Follow(EntryChanges entry)
         {
             if (share is null || entry.ShareView == share.View)
                 trace.Follow(entry);
+            else
+                trace.FollowOther(entry);
         }
     }
 }

@@ -123,6 +123,41 @@ public sealed class SharedHistoryTests(GatewayHost host, SharedChromium chromium
         Assert.Matches("^(?s)(?=.*LOCATION:Hall).*DESCRIPTION:Keys", (await family.Owner.GetAsync(family.Own + "a.ics")).Text);
     }
 
+    [Theory, InlineData("a.ics", "MOVE"), InlineData("b.ics", "MOVE"), InlineData("a.ics", "DELETE")]
+    public async Task Deleted_event_stays_deleted_once_the_owner_has_recreated_it_as_private_and_removed_it(string name, string removal)
+    {
+        var family = await Family.NewAsync(host, Level);
+        await family.Other.SendAsync("DELETE", family.Link + "a.ics");
+        using var other = await host.SignInAsync(family.Other);
+        var deleted = await other.GetAsync("/history/deleted");
+        Assert.Equal(201, (await family.Owner.PutEventAsync(family.Own + name, Samples.Event("a", more: "CLASS:PRIVATE\r\n"))).Code);
+        Assert.InRange((await family.Owner.SendAsync(removal, family.Own + name, string.Empty, ("Destination", family.Owner.Calendar + name))).Code, 201, 204);
+
+        var answer = await other.PressAsync(deleted, "Restore");
+
+        Assert.StartsWith("Nothing was undone", answer.Notice, StringComparison.Ordinal);
+        Assert.Equal(string.Empty, await Family.NamesAsync(family.Owner, family.Own));
+    }
+
+    [Fact]
+    public async Task Undo_of_a_recipient_cannot_exceed_the_owners_quota()
+    {
+        var family = await Family.NewAsync(host, Level);
+        await family.PutAsync("a", $"DESCRIPTION:{new string('x', 200_000)}\r\n");
+        await family.Other.SendAsync("DELETE", family.Link + "a.ics");
+        var (photo, bytes) = (family.Owner.Photos + "a.jpg", new byte[GatewayHost.SubscriberQuota - 100_000]);
+        Assert.Equal(201, (await family.Owner.SendAsync("PUT", photo, new ByteArrayContent(bytes))).Code);
+        using var other = await host.SignInAsync(family.Other);
+        var deleted = await other.GetAsync("/history/deleted");
+
+        var refused = await other.PressAsync(deleted, "Restore");
+
+        Assert.Equal(string.Empty, await Family.NamesAsync(family.Owner, family.Own));
+        Assert.StartsWith("Nothing was undone The owner has no storage left", refused.Notice, StringComparison.Ordinal);
+        await family.Owner.SendAsync("DELETE", photo);
+        Assert.StartsWith("1 event restored", (await other.PressAsync(deleted, "Restore")).Notice, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Page_links_to_the_changes_in_a_share_that_it_does_not_list()
     {
