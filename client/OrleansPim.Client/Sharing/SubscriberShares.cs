@@ -27,13 +27,14 @@ public sealed class SubscriberShares
     /// Grants a recipient access to a collection and invites them, or changes their access. The result does not reveal whether the recipient exists.
     /// </summary>
     /// <returns>
-    /// <see langword="null"/> on success; otherwise <see cref="RefusalReason.CollectionMissing"/> or <see cref="RefusalReason.LimitReached"/>.
+    /// <see langword="null"/> on success; otherwise <see cref="RefusalReason.CollectionMissing"/>, <see cref="RefusalReason.LimitReached"/> or
+    /// <see cref="RefusalReason.UpgradePending"/>.
     /// </returns>
     /// <exception cref="InvalidException"><see cref="InvalidReason.Share"/>.</exception>
     /// <exception cref="UnknownOutcomeException">Also thrown if the grant was committed but the invitation may not have arrived.</exception>
     public async Task<RefusalReason?> GiveAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)
     {
-        var result = await _own.ShareAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
+        var result = await GrantAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
         if (result.Offer is not { } offer)
             return result.Refusal;
 
@@ -133,6 +134,23 @@ public sealed class SubscriberShares
 
     /// <summary>Returns the subscriber's own changes in a received share.</summary>
     internal IUndoableHistory HistoryOf(ShareLink link) => new SharedHistory(_client.Subscriber(link.Owner), link, _own.Id, _client.ReaderFilter);
+
+    private async Task<ShareResult> GrantAsync(RequestId requestId, DeviceId device, GiveShare share, CancellationToken cancellationToken)
+    {
+        // Contacts have no privacy class, so an address book gets the level that every version knows.
+        if (share is { Access: ShareAccess.ReadWriteExceptPrivate, Collection.Kind: CollectionKind.AddressBook })
+            share = share with { Access = ShareAccess.ReadWrite };
+        try
+        {
+            return await _own.ShareAsync(requestId, device, share, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.Share && share.With != _own.Id
+            && share is { Access: ShareAccess.ReadWriteExceptPrivate, Collection: { IsValid: true, Kind: CollectionKind.Calendar }, With.Value.Length: > 0 })
+        {
+            // The rest of the share is valid, so a silo before 0.5.0 has refused the level. Its own level for editing would show private events.
+            return new ShareResult(RefusalReason.UpgradePending);
+        }
+    }
 
     private bool IsOver(ShareLink link) => link.State is ShareState.Declined or ShareState.Left && link.ChangedAt + ShareLink.Grace < _time.GetUtcNow();
 

@@ -84,7 +84,7 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
             return await GiveNewAsync(visit, wanted, new GiveShare(CollectionForm.NewId(visit, wanted), person, access));
         var share = new GiveShare(CollectionOf(visit), person, access);
         if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)
-            return await RefuseAsync(visit, "what", refusal == RefusalReason.LimitReached ? "shares.wrong.full" : "shares.wrong.gone");
+            return await RefuseAsync(visit, refusal);
         var name = visit.NameOf(share.Collection);
         if (Find(visit, share.Collection, person) is not { State: ShareState.Accepted, Standing: not ShareStanding.Gone } before)
             return visit.Done(Page, visit.Words["shares.invited", person, name], UndoOf(End, share), visit.Words["shares.invited.text"]);
@@ -106,7 +106,7 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
         if (await SharesOf(visit).GiveAsync(ItemWriter.IntentionOf(visit), visit.Author, share, visit.Cancellation) is { } refusal)
         {
             await RemoveIfEmptyAsync(visit, share.Collection);
-            return await RefuseAsync(visit, "what", refusal == RefusalReason.LimitReached ? "shares.wrong.full" : "shares.wrong.gone");
+            return await RefuseAsync(visit, refusal);
         }
 
         var undo = UndoOf(End, share);
@@ -158,6 +158,13 @@ internal sealed class SharesEndpoints(PimClient client, ItemWriter writer) : IPo
         && visit.Field(ConfirmedField) != person.Value && SubscriberShares.Of(visit.Info).Grants.All(grant => grant.With != person);
 
     private static Task<IResult> RefuseAsync(Visit visit, string field, string key) => ShowAsync(visit, new() { [field] = visit.Words[key] });
+
+    private static Task<IResult> RefuseAsync(Visit visit, RefusalReason refusal) => RefuseAsync(visit, "what", refusal switch
+    {
+        RefusalReason.LimitReached => "shares.wrong.full",
+        RefusalReason.UpgradePending => "shares.wrong.upgrade",
+        _ => "shares.wrong.gone",
+    });
 
     private SubscriberShares SharesOf(Visit visit) => client.Shares(visit.Subscriber.Id);
 

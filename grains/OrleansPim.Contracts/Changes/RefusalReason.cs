@@ -36,4 +36,7 @@ public enum RefusalReason
 
     /// <summary>The collection is a default collection, which cannot be deleted, moved or replaced.</summary>
     DefaultCollection = 11,
+
+    /// <summary>The subscriber's silo runs a version that does not know the access level. The client library reports this. Retry after the upgrade.</summary>
+    UpgradePending = 12,
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Data;
 using OrleansPim.ClusterTests.Nodes;
@@ -13,6 +14,8 @@ namespace OrleansPim.ClusterTests.Clusters;
 public abstract class ReleaseUpgradeTests(string version)
 {
     private const int ContactsPerStep = 10;
+
+    private static readonly Uri Event = new("/dav/calendars/ann/calendar/a.ics", UriKind.Relative);
 
     private readonly Queue<SampleItem> _unused = new(new ContactSource(seed: 52).Take(10 * ContactsPerStep));
     private readonly List<SampleItem> _acknowledged = [];
@@ -42,11 +45,15 @@ public abstract class ReleaseUpgradeTests(string version)
         await newGateway.StartAsync();
         Assert.Equal(0, await oldGateway.StopAsync());
         await WriteAndReadAllAsync(newGateway, account);
+        using var http = Phone.NewClient(newGateway.Gateway, account.Id, account.Password);
+        var restored = await RestoreEventAsync(newSilo, http);
 
         // The rollback: the old silo reads what the new one stored, and the new gateway calls it.
         await oldSilo.StartAsync();
         Assert.Equal(0, await newSilo.StopAsync());
         await WriteAndReadAllAsync(newGateway, account);
+        Assert.Equal(restored, await http.GetStringAsync(Event, Stop));
+        await ShareThroughOldSiloAsync(http);
         await oldSilo.AllRegionsVoteAsync();
     }
 
@@ -76,6 +83,43 @@ public abstract class ReleaseUpgradeTests(string version)
         await node.StartAsync();
         await WriteAndReadAllAsync(node, account);
         Assert.Equal(bobsContact.Text, await bobsPhone.ReadAsync("contacts", bobsContact.Uid + ".vcf"));
+    }
+
+    /// <returns>The body of an event whose <c>SEQUENCE</c> a restore has raised.</returns>
+    private static async Task<string> RestoreEventAsync(NodeProcess silo, HttpClient http)
+    {
+        await PutEventAsync(0);
+        var before = (await silo.Administration.GetSubscriberAsync("ann", Stop)).Sequence;
+        await PutEventAsync(1);
+        await silo.Administration.RestoreAsync("ann", new RestoreOrder($"{before}"), Stop);
+        var body = await http.GetStringAsync(Event, Stop);
+        Assert.Contains("SEQUENCE:2", body, StringComparison.Ordinal);
+        return body;
+
+        async Task PutEventAsync(int sequence)
+        {
+            using var content = new StringContent(
+                "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:test\r\nBEGIN:VEVENT\r\nUID:a\r\nDTSTAMP:20260101T000000Z\r\n"
+                + $"DTSTART:20260105T0{sequence}0000Z\r\nSEQUENCE:{sequence}\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n", null, "text/calendar");
+            (await http.PutAsync(Event, content, Stop)).EnsureSuccessStatusCode();
+        }
+    }
+
+    // The old silo does not know the default level. No other level may take its place in a calendar.
+    private static async Task ShareThroughOldSiloAsync(HttpClient http)
+    {
+        var (calendar, book) = (await GiveAsync("calendar", "calendar"), await GiveAsync("addressBook", "contacts"));
+        Assert.True(calendar.Status == HttpStatusCode.ServiceUnavailable, calendar.Text);
+        Assert.Contains("until the service is upgraded", calendar.Text, StringComparison.Ordinal);
+        Assert.True(book.Status == HttpStatusCode.OK, book.Text);
+        Assert.DoesNotContain("calendar", book.Text, StringComparison.Ordinal);
+
+        async Task<(HttpStatusCode Status, string Text)> GiveAsync(string kind, string collection)
+        {
+            var share = new { kind, collection, with = "bob", access = "read-write-except-private" };
+            using var answer = await http.PutAsJsonAsync("/api/v1/subscribers/ann/shares/given", share, Stop);
+            return (answer.StatusCode, await answer.Content.ReadAsStringAsync(Stop));
+        }
     }
 
     private static async Task BackUpAndStopAsync(NodeProcess node)

@@ -13,8 +13,12 @@ internal static class ShareRefusals
     public static SubscriberId ReadPerson(string? typed) =>
         FindPerson(typed) ?? throw HttpRefusal.BadRequest("Enter the user name that the other person uses to sign in to this service.");
 
-    public static HttpRefusal Translate(RefusalReason refusal) => refusal == RefusalReason.LimitReached
-        ? new HttpRefusal(StatusCodes.Status507InsufficientStorage,
-            $"A subscriber is limited to {SharingInfo.MaximumGrants} shares, or fewer with very long names. Remove some shares first.")
-        : HttpRefusal.NotFound();
+    public static HttpRefusal Translate(RefusalReason refusal) => refusal switch
+    {
+        RefusalReason.LimitReached => new HttpRefusal(StatusCodes.Status507InsufficientStorage,
+            $"A subscriber is limited to {SharingInfo.MaximumGrants} shares, or fewer with very long names. Remove some shares first."),
+        RefusalReason.UpgradePending => new HttpRefusal(StatusCodes.Status503ServiceUnavailable,
+            "Editing without private events is unavailable until the service is upgraded. Try again later, or share the calendar read-only."),
+        _ => HttpRefusal.NotFound(),
+    };
 }
