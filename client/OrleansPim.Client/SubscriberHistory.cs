@@ -85,8 +85,7 @@ public sealed class SubscriberHistory : IUndoableHistory
                 continue;
             }
 
-            // MassDeletion.IsSettled has the same threshold, but the state cannot tell these deletions from later ones. The preview can.
-            if (offer.Items > incident.Min(deletion => Math.Min(deletion.Items, MassDeletion.MinimumItems)) / 2)
+            if (!IsRepaired(offer))
                 yield return offer;
         }
     }
@@ -95,6 +94,11 @@ public sealed class SubscriberHistory : IUndoableHistory
     public Task<bool> SettleDeletionsAsync(RequestId requestId, DeviceId device, IReadOnlyList<long> deletions, bool isOnPurpose, CancellationToken cancellationToken) => Calls().ExecuteAloneAsync(
         (_grain, requestId, device, deletions, isOnPurpose),
         static (call, token) => call._grain.SettleDeletionsAsync(call.requestId, call.device, call.deletions, call.isOnPurpose, token), isChange: true, cancellationToken);
+
+    /// <summary>Whether most of the deleted items have come back, whatever was deleted afterwards.</summary>
+    /// <remarks><see cref="MassDeletion.IsSettled"/> has the same threshold, but the state cannot tell these deletions from later ones.</remarks>
+    internal static bool IsRepaired(MassDeletionOffer offer) =>
+        offer.Items <= offer.Deletions.Min(deletion => Math.Min(deletion.Items, MassDeletion.MinimumItems)) / 2;
 
     // Spans, Collection and Until keep the undo narrow on a silo of release 0.2, which ignores Deletions.
     private static UndoRequest RequestOf(IReadOnlyList<MassDeletion> deletions, RequestId order) => deletions is not [var first, ..]

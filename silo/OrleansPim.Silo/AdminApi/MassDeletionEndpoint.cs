@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Security.Audit;
@@ -10,7 +11,7 @@ using OrleansPim.Silo.Subscribers;
 namespace OrleansPim.Silo.AdminApi;
 
 /// <summary>Finds the mass deletions that have not been undone or marked as intentional, one page of subscribers at a time.</summary>
-/// <remarks>The summary in a subscriber's head lists them, so the search loads no subscriber into memory.</remarks>
+/// <remarks>The summary in a subscriber's head lists them, so the search loads only the subscribers that seem to have an open one.</remarks>
 internal static class MassDeletionEndpoint
 {
     public static void MapMassDeletions(this IEndpointRouteBuilder routes) => routes.MapGet("/mass-deletions", ListAsync).Needs(OperatorRole.Support);
@@ -29,8 +30,28 @@ internal static class MassDeletionEndpoint
 
     private static async Task<SubscriberMassDeletions> AskAsync(PimClient client, string id, DateTimeOffset since, CancellationToken cancellationToken)
     {
-        var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
-        var open = MassDeletion.ToUndo(info.MassDeletions, since).Where(deletion => !deletion.IsSettled);
-        return new SubscriberMassDeletions(id, [.. open.Select(SubscriberEndpoints.Figures)], Detail: null);
+        var subscriber = client.Subscriber(SubscriberId.Parse(id));
+        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        var open = new List<MassDeletionFigures>();
+        foreach (var deletion in MassDeletion.ToUndo(info.MassDeletions, since))
+        {
+            if (!deletion.IsSettled && !await IsRepairedAsync(subscriber.History, deletion, cancellationToken))
+                open.Add(SubscriberEndpoints.Figures(deletion));
+        }
+
+        return new SubscriberMassDeletions(id, open, Detail: null);
+    }
+
+    private static async Task<bool> IsRepairedAsync(SubscriberHistory history, MassDeletion deletion, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return SubscriberHistory.IsRepaired(await history.PreviewMassDeletionAsync([deletion], cancellationToken));
+        }
+        catch (PimException)
+        {
+            // The silo is busy or the history is gone. The deletion stays on the list, because it may still need a restore.
+            return false;
+        }
     }
 }

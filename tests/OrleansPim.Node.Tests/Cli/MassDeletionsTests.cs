@@ -45,6 +45,26 @@ public sealed class MassDeletionsTests
     }
 
     [Fact]
+    [Trait("Category", "Integration")]
+    public async Task Later_deletions_do_not_put_a_repaired_wipe_on_the_list_again()
+    {
+        await using var node = new RunningNode();
+        await node.InitializeAsync();
+        var phone = await CommandLine.AddPhoneAsync(node, "ann");
+        using var administration = node.NewAdministrationClient(withToken: false);
+        var added = await new AdministrationClient(administration, node.Token).AddDeviceAsync("ann", "laptop", TestContext.Current.CancellationToken);
+        var laptop = new Phone(node.Gateway, phone.Subscriber, added.Password);
+        await FillAsync(phone);
+        await WipeAsync(phone);
+        (await CommandLine.RunAsync(node, "subscriber", "undelete", "ann")).Succeeded();
+
+        for (var number = 0; number < 13; number++)
+            Assert.Equal(204, (await laptop.SendAsync("DELETE", $"{laptop.Contacts}{number}.vcf")).Code);
+
+        Assert.Equal("# 0 of 2 subscribers have mass deletions.", (await CommandLine.RunAsync(node, "subscriber", "mass-deletions")).Output.Trim());
+    }
+
+    [Fact]
     public void Unreadable_subscribers_and_line_breaks_add_no_id_to_the_list()
     {
         using var output = new StringWriter();
