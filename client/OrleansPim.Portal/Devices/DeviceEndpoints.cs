@@ -68,7 +68,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
         var devices = (await visit.Access().GetAsync(visit.Cancellation)).Devices;
         var added = devices.Where(device => device.AddedBy == visit.Device).MaxBy(device => device.CreatedAt);
         return added is not null && visit.Words.Now - added.CreatedAt < LinkRequest.DefaultLifetime
-            ? visit.Done(List, visit.Words["add.used"], undo: null, visit.Words["add.used.text", added.TitleIn(visit.Words)])
+            ? visit.Done(List, visit.Words["add.used"], undo: null, visit.Words["add.used.text", added.NameIn(visit.Words)])
             : visit.Done(List, visit.Words["add.over"], undo: null, visit.Words["add.over.text"]);
     }
 
@@ -88,7 +88,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
             return Refuse(visit, refusal);
         var revoked = access.SignedOut.FirstOrDefault(former => former.Device.Id == device)?.RevokedIn(visit.Words);
         var text = $"{revoked} {visit.Words["devices.signed-out.text"]}".TrimStart();
-        return visit.Done(List, visit.Words["devices.signed-out", found.TitleIn(visit.Words)], UndoBy(LetIn, device), text);
+        return visit.Done(List, visit.Words["devices.signed-out", found.NameIn(visit.Words)], UndoBy(LetIn, device), text);
     }
 
     private async Task<IResult> LetInAsync(Visit visit)
@@ -103,7 +103,7 @@ internal sealed class DeviceEndpoints(IOptions<MailOptions> mail, RequestIdSourc
     }
 
     private static async Task<string?> FindNameAsync(Visit visit, DeviceId device) =>
-        (await visit.Access().GetAsync(visit.Cancellation)).Find(device)?.TitleIn(visit.Words);
+        (await visit.Access().GetAsync(visit.Cancellation)).Find(device)?.NameIn(visit.Words);
 
     private static Undo UndoBy(string action, DeviceId device) => new(action, new Dictionary<string, string> { ["device"] = device.Value });
 

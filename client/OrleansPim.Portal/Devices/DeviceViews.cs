@@ -33,16 +33,12 @@ internal static class DeviceViews
     public static DeviceInfo? Find(this AccessInfo access, DeviceId id) =>
         access.Devices.Concat(access.SignedOut.Select(former => former.Device)).FirstOrDefault(device => device.Id == id);
 
-    public static string NameIn(this DeviceInfo device, Words words) => device.Kind == DeviceKind.Account ? words["devices.own-password"] : device.Name ?? device.Id.Value;
-
-    /// <summary>What a device is called as a way to sign in. As the author of a change, it has <see cref="NameIn(DeviceInfo, Words)"/>.</summary>
-    public static string TitleIn(this DeviceInfo device, Words words) => device.IsInitial() ? words["devices.initial-password"] : device.NameIn(words);
-
-    /// <summary>Whether it is the password that came with the account, under the admin API's default label. It may never have been on a phone.</summary>
-    public static bool IsInitial(this DeviceInfo device) => device is { Id.Value: "phone", Name: null, IsByStaff: false, AddedBy: null };
+    public static string NameIn(this DeviceInfo device, Words words) => device.IsInitial() ? words["devices.initial-password"]
+        : device.Kind == DeviceKind.Account ? words["devices.own-password"]
+        : device.Name ?? device.Id.Value;
 
     /// <summary>The name of a device, or its label if it is forgotten.</summary>
-    public static string NameOf(this AccessInfo access, DeviceId id, Words words) => access.Find(id)?.TitleIn(words) ?? id.Value;
+    public static string NameOf(this AccessInfo access, DeviceId id, Words words) => access.Find(id)?.NameIn(words) ?? id.Value;
 
     /// <summary>A sentence about what was revoked with a device; <see langword="null"/> if nothing was.</summary>
     public static string? RevokedIn(this SignedOutDevice former, Words words)

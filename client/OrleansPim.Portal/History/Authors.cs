@@ -1,4 +1,5 @@
 using OrleansPim.Client.Sharing;
+using OrleansPim.Pages;
 using OrleansPim.Portal.Devices;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Messages;
@@ -30,6 +31,10 @@ internal sealed class Authors(Visit visit, AccessInfo access)
         : author.SignedInWith() is { } device ? BrowserOf(visit, devices, device)
         : devices.FirstOrDefault(one => one.Id == author)?.NameIn(visit.Words) ?? PersonOf(visit, author) ?? author.Value;
 
+    /// <summary>The same, as the subject of a sentence. A password deletes nothing, but a device does.</summary>
+    public static string SubjectOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId author) =>
+        devices.FirstOrDefault(one => one.Id == author).IsInitial() ? visit.Words["history.by.initial"] : Words.Capital(NameOf(visit, devices, author));
+
     /// <summary>Selects the text for an author, where a sentence cannot simply quote the name.</summary>
     public static string KindOf(Visit visit, DeviceId author) => author == visit.Author ? "you"
         : author == DeviceId.Administration ? "staff"
@@ -38,9 +43,12 @@ internal sealed class Authors(Visit visit, AccessInfo access)
         : "named";
 
     private static string BrowserOf(Visit visit, IReadOnlyList<DeviceInfo> devices, DeviceId device) =>
-        devices.Any(one => one.Id == device && one.Kind == DeviceKind.Account)
-            ? visit.Words["history.by.browser.account"]
-            : visit.Words["history.by.browser", NameOf(visit, devices, device)];
+        devices.FirstOrDefault(one => one.Id == device) switch
+        {
+            { Kind: DeviceKind.Account } => visit.Words["history.by.browser.account"],
+            var known when known.IsInitial() => visit.Words["history.by.browser.initial"],
+            _ => visit.Words["history.by.browser", NameOf(visit, devices, device)],
+        };
 
     // Everybody chooses their own name, so the user name stands beside it.
     private static string? PersonOf(Visit visit, DeviceId author) =>

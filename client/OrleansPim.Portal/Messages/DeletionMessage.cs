@@ -3,7 +3,7 @@ using OrleansPim.Portal.Devices;
 
 namespace OrleansPim.Portal.Messages;
 
-/// <summary>The message about a mass deletion. Only the calendar entry names the device. Pure.</summary>
+/// <summary>The message about a mass deletion. Only the calendar entry names the device, if that has a name. Pure.</summary>
 /// <param name="words">The person's.</param>
 /// <param name="info">What the subscriber has now.</param>
 /// <param name="deletions">Of one device, oldest first.</param>
@@ -19,7 +19,7 @@ internal sealed class DeletionMessage(Words words, SubscriberInfo info, IReadOnl
         pages is null ? Words["message.mistake"] : Words["message.mistake.at", pages.AbsoluteUri],
         Words["message.purpose"]);
 
-    protected override string EntryTitle => Words[$"message.subject{Kind}", Device, Items];
+    protected override string EntryTitle => Device.IsInitial() ? Subject : Words[$"message.subject{Kind}", DeviceName, Items];
 
     protected override string Uid => FormattableString.Invariant($"deleted-{info.Epoch:N}-{deletions[0].Before}");
 
@@ -27,8 +27,9 @@ internal sealed class DeletionMessage(Words words, SubscriberInfo info, IReadOnl
 
     private string Kind => deletions.DistinctBy(deletion => deletion.Collection.Kind).Count() == 1 ? $".{deletions[0].Collection.Kind}" : string.Empty;
 
-    private string Device => info.Devices.FirstOrDefault(device => device.Id == deletions[0].Device)?.NameIn(Words)
-        ?? deletions[0].Device.Person() ?? deletions[0].Device.Value;
+    private DeviceInfo? Device => info.Devices.FirstOrDefault(device => device.Id == deletions[0].Device);
+
+    private string DeviceName => Device?.NameIn(Words) ?? deletions[0].Device.Person() ?? deletions[0].Device.Value;
 
     protected override bool MayBeWiped(CollectionId collection) => info.MassDeletions.Any(deletion => !deletion.IsSettled && deletion.Collection == collection);
 }

@@ -76,10 +76,10 @@ public sealed class DeletionMessageTests(AccountHost host)
     {
         var phone = await NewPhoneAsync(new SubscriberProfile { Email = address, Language = "es" }, CollectionId.Contacts, Many);
 
-        await WipeAsync(phone, CollectionId.Contacts);
+        await WipeAsync(await host.Gateway.NewDeviceAsync(phone, "laptop"), CollectionId.Contacts);
 
         var (entry, fields) = await WaitForAsync(phone, CollectionId.Calendar);
-        Assert.Equal(("«phone» ha eliminado 25 contactos", false, true), (fields.Title, fields.IsTask, fields.Reminders.Count > 0));
+        Assert.Equal(("«laptop» ha eliminado 25 contactos", false, true), (fields.Title, fields.IsTask, fields.Reminders.Count > 0));
         Assert.Contains(entry.Info.Name.Value, (await phone.SyncAsync(phone.Calendar, string.Empty)).Text, StringComparison.Ordinal);
         Assert.Equal(204, (await phone.PutEventAsync(phone.Calendar + entry.Info.Name, Encoding.UTF8.GetString(entry.Body!))).Code);
         var deletion = Assert.Single((await host.Of(phone).GetInfoAsync(ReadConsistency.Bounded, Stop)).MassDeletions);
@@ -95,7 +95,7 @@ public sealed class DeletionMessageTests(AccountHost host)
 
         await WipeAsync(phone, CollectionId.Contacts);
 
-        Assert.Equal("“phone” deleted 25 contacts", (await WaitForAsync(phone, CollectionId.Calendar)).Fields.Title);
+        Assert.Equal("A device deleted 25 contacts", (await WaitForAsync(phone, CollectionId.Calendar)).Fields.Title);
         await PassTurnsAsync();
     }
 
@@ -120,7 +120,7 @@ public sealed class DeletionMessageTests(AccountHost host)
         await WipeAsync(phone, CollectionId.Calendar);
 
         var (entry, fields) = await WaitForAsync(phone, CollectionId.Tasks);
-        Assert.Equal(("“phone” deleted 25 events or tasks", true), (fields.Title, fields.IsTask));
+        Assert.Equal(("A device deleted 25 events or tasks", true), (fields.Title, fields.IsTask));
         Assert.Equal(204, (await phone.PutEventAsync(phone.Tasks + entry.Info.Name, Encoding.UTF8.GetString(entry.Body!))).Code);
         Assert.Empty((await host.Of(phone).ListAsync(new ListRequest { Collection = CollectionId.Calendar }, Stop))!.Items);
     }

@@ -1,4 +1,5 @@
 using NodaTime;
+using OrleansPim.Client;
 using OrleansPim.Contracts.Access;
 using OrleansPim.Contracts.Collections;
 using OrleansPim.Contracts.Identity;
@@ -38,7 +39,10 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
     public int Count(CollectionKind kind) => Info.Collections.Where(one => one.Id.Kind == kind).Sum(one => one.ItemCount);
 
     /// <summary>What the customer calls a device, also one that was signed out.</summary>
-    public string NameOf(DeviceId device) => Access.Devices.Concat(Access.SignedOut.Select(one => one.Device)).FirstOrDefault(one => one.Id == device)?.Name ?? device.Value;
+    public string NameOf(DeviceId device, Words words) => Find(device).IsInitial() ? words["desk.device.initial"] : Find(device)?.Name ?? device.Value;
+
+    /// <summary>An author as the subject of a sentence. A password deletes nothing, but a device does.</summary>
+    public string SubjectOf(DeviceId author, Words words) => Find(author).IsInitial() ? words["desk.by.initial"] : AuthorOf(author, words);
 
     public CollectionInfo? Find(CollectionId id) => Info.Collections.FirstOrDefault(one => one.Id == id);
 
@@ -57,10 +61,12 @@ internal sealed record Customer(SubscriberInfo Info, AccessInfo Access)
     public string NamesOf(IEnumerable<CollectionId> ids, Words words) => words.List([.. ids.Select(id => NameOf(id, words))]);
 
     /// <summary>Who made a change.</summary>
-    public string NameOf(DeviceId? author, Words words) => author is not { } device || device == DeviceId.Administration ? words["desk.by.staff"]
-        : device.SignedInWith() is { } password ? words["desk.by.browser", NameOf(password)]
+    public string AuthorOf(DeviceId? author, Words words) => author is not { } device || device == DeviceId.Administration ? words["desk.by.staff"]
+        : device.SignedInWith() is { } password ? words["desk.by.browser", NameOf(password, words)]
         : device.Person() is { } person ? words["desk.by.person", person]
-        : NameOf(device);
+        : NameOf(device, words);
+
+    private DeviceInfo? Find(DeviceId device) => Access.Devices.Concat(Access.SignedOut.Select(one => one.Device)).FirstOrDefault(one => one.Id == device);
 
     private static string Initial(string word) => System.Globalization.StringInfo.GetNextTextElement(word).ToUpperInvariant();
 }

@@ -56,7 +56,7 @@ internal static class AccessOrders
             // Under an id of its own: a form that is sent again after the device was let in again has to sign it out again.
             if (await visit.Subscriber.RevokeDeviceAsync(device.Id, visit.Stop) && device.LastUsedAt is { } at)
                 await visit.Get<LastUseNote>().AddAsync(visit.Http, customer.Info.Id, device.Id, at);
-            var done = new Done(press.Words["desk.device.out", customer.NameOf(device.Id)], press.Words["desk.device.out.text"]);
+            var done = new Done(press.Words["desk.device.out", customer.NameOf(device.Id, press.Words)], press.Words["desk.device.out.text"]);
             return press.Tell(done with { Undo = $"{customer.Path}/devices/{device.Id}/return" });
         });
     }
@@ -68,7 +68,10 @@ internal static class AccessOrders
             return press.Refuse(Trouble.Conflict("not-out"));
         return new Plan(async () => await visit.Subscriber.ReturnDeviceAsync(device.Id, visit.Stop) is { } refusal
             ? Refuse(visit, refusal)
-            : press.Tell(new Done(press.Words["desk.device.in", customer.NameOf(device.Id)]) { Undo = $"{customer.Path}/devices/{device.Id}/sign-out" }));
+            : press.Tell(new Done(press.Words["desk.device.in", customer.NameOf(device.Id, press.Words)])
+            {
+                Undo = $"{customer.Path}/devices/{device.Id}/sign-out",
+            }));
     }
 
     private static Plan PrepareWithdrawal(Press press) => press.Customer.Access.Links.Count == 0 ? press.Refuse(Trouble.Conflict("no-link")) : new Plan(async () =>

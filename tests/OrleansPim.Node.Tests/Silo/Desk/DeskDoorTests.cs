@@ -77,7 +77,7 @@ public sealed class DeskDoorTests(DeskNode desk) : IClassFixture<DeskNode>
         var customer = await desk.NewCustomerAsync("spared");
         using var browser = await desk.SignInAsync(await desk.Get<OperatorStore>().AddSpareAsync("envelope", "test", Stop));
 
-        Assert.Equal(403, (await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out phone", ("reason", "Lost"))).Status);
+        Assert.Equal(403, (await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out Initial password", ("reason", "Lost"))).Status);
         Assert.True(await customer.IsLetInAsync());
     }
 
@@ -106,11 +106,11 @@ public sealed class DeskDoorTests(DeskNode desk) : IClassFixture<DeskNode>
         var page = await browser.GetAsync(customer.Page);
         await desk.Get<OperatorStore>().RevokeAsync("leaver", Stop);
 
-        var refused = await browser.PressAsync(page, "Sign out phone", ("reason", "She lost it"));
+        var refused = await browser.PressAsync(page, "Sign out Initial password", ("reason", "She lost it"));
         Assert.Equal((401, true), (refused.Status, await customer.IsLetInAsync()));
         var done = await browser.PressAsync(refused, "Sign in and continue", ("token", await desk.NewTokenAsync(name: "successor")));
 
-        Assert.StartsWith("phone signed out", done.Notice, StringComparison.Ordinal);
+        Assert.StartsWith("Initial password signed out", done.Notice, StringComparison.Ordinal);
         Assert.True((await desk.ReadTrailAsync(customer.Id))[0] is { By: "successor", Why: "She lost it" });
     }
 
@@ -147,7 +147,7 @@ public sealed class DeskDoorTests(DeskNode desk) : IClassFixture<DeskNode>
         var page = await browser.GetAsync(customer.Page);
         browser.Http.DefaultRequestHeaders.Add(header, value);
 
-        var answer = await browser.PressAsync(page, "Sign out phone", ("reason", "Lost"));
+        var answer = await browser.PressAsync(page, "Sign out Initial password", ("reason", "Lost"));
 
         Assert.Equal((403, true), (answer.Status, await customer.IsLetInAsync()));
         Assert.DoesNotContain("<form", answer.Html, StringComparison.Ordinal);
@@ -191,10 +191,10 @@ public sealed class DeskDoorTests(DeskNode desk) : IClassFixture<DeskNode>
         using var browser = new FormClient(company.Node.Administration, keepsCookies: false);
         browser.Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", await provider.SignInAsync("petra", "urn:orleanspim", Stop));
 
-        var done = await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out phone", ("reason", "Lost"));
+        var done = await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out Initial password", ("reason", "Lost"));
 
         // A proxy adds its header to each request; this client drops it when it follows a redirect.
-        Assert.StartsWith("phone signed out", (await browser.GetAsync(done.Address)).Notice, StringComparison.Ordinal);
+        Assert.StartsWith("Initial password signed out", (await browser.GetAsync(done.Address)).Notice, StringComparison.Ordinal);
         Assert.Equal("petra@company.example", (await company.ReadTrailAsync(customer.Id))[0].By);
     }
 }

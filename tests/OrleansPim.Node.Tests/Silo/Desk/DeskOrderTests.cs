@@ -26,7 +26,7 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         var customer = await desk.NewCustomerAsync($"why-{id}");
         using var browser = await desk.SignInAsync(desk.Node.Token);
 
-        var asked = await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out phone", ("reason", reason));
+        var asked = await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out Initial password", ("reason", reason));
         Assert.Equal((400, 0), (asked.Status, (await desk.ReadTrailAsync(customer.Id)).Count));
         await browser.PressAsync(asked, "Retry the action", Why);
 
@@ -39,7 +39,7 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         var customer = await desk.NewCustomerAsync("lost-phone");
         using var browser = await desk.SignInAsync(await desk.NewTokenAsync(name: "petra"));
 
-        var done = await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out phone", ("reason", "Im Zug <b>verloren</b>, 100 %"));
+        var done = await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out Initial password", ("reason", "Im Zug <b>verloren</b>, 100 %"));
         Assert.False(await customer.IsLetInAsync());
         await browser.PressAsync(await browser.GetAsync(done.Address), "Undo", ("reason", "Found"));
 
@@ -58,14 +58,14 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         var laptop = await customer.AddDeviceAsync("laptop");
         await customer.AddContactsAsync(1);
         using var browser = await desk.SignInAsync(await desk.NewTokenAsync(name: "nameless"));
-        await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out phone", ("reason", "Left on the train"));
+        await browser.PressAsync(await browser.GetAsync(customer.Page), "Sign out Initial password", ("reason", "Left on the train"));
         using var own = new FormClient(desk.Node.Gateway);
         await own.SignInAsync(laptop.Id, laptop.Password);
 
         var history = await own.GetAsync("/history");
 
-        Assert.Matches("(?i)Support signed out phone.*Left on the train", history.Text);
-        Assert.Matches("(?i)phone was last used (today|yesterday) at", history.Text);
+        Assert.Matches("(?i)Support signed out Initial password.*Left on the train", history.Text);
+        Assert.Matches("(?i)Initial password was last used (today|yesterday) at", history.Text);
         Assert.DoesNotContain("nameless", history.Html, StringComparison.Ordinal);
     }
 
@@ -92,8 +92,8 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         using var browser = await desk.SignInAsync();
         var page = await browser.GetAsync(customer.Page);
 
-        await browser.PressAsync(await browser.PressAsync(page, "Sign out phone", Why), "Undo", Why);
-        await browser.PressAsync(page, "Sign out phone", Why);
+        await browser.PressAsync(await browser.PressAsync(page, "Sign out Initial password", Why), "Undo", Why);
+        await browser.PressAsync(page, "Sign out Initial password", Why);
 
         Assert.False(await customer.IsLetInAsync());
     }
@@ -105,8 +105,8 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
         using var browser = await desk.SignInAsync();
         var (one, other) = (await browser.GetAsync(customer.Page), await browser.GetAsync(customer.Page));
 
-        await browser.PressAsync(one, "Sign out phone", Why);
-        var second = await browser.PressAsync(other, "Sign out phone", Why);
+        await browser.PressAsync(one, "Sign out Initial password", Why);
+        var second = await browser.PressAsync(other, "Sign out Initial password", Why);
 
         Assert.Equal(409, second.Status);
         Assert.Single(await customer.ReadOrdersAsync(), order => order.Kind != AccountOrderKinds.LastUse);

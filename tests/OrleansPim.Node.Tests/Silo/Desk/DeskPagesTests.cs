@@ -31,9 +31,9 @@ public sealed class DeskPagesTests(DeskNode desk) : IClassFixture<DeskNode>
     }
 
     [Theory]
-    [InlineData("en", "25 contacts deleted phone", "30 contacts added phone", "1 event added laptop")]
-    [InlineData("de", "25 Kontakte gelöscht phone", "30 Kontakte hinzugefügt phone", "1 Termin hinzugefügt laptop")]
-    [InlineData("es", "25 contactos eliminados phone", "30 contactos añadidos phone", "1 evento añadido laptop")]
+    [InlineData("en", "25 contacts deleted Initial password", "30 contacts added Initial password", "1 event added laptop")]
+    [InlineData("de", "25 Kontakte gelöscht Initialpasswort", "30 Kontakte hinzugefügt Initialpasswort", "1 Termin hinzugefügt laptop")]
+    [InlineData("es", "25 contactos eliminados Contraseña inicial", "30 contactos añadidos Contraseña inicial", "1 evento añadido laptop")]
     public async Task Pages_tell_kinds_counts_and_devices_and_nothing_that_was_saved(string language, params string[] expected)
     {
         var customer = await desk.NewCustomerAsync($"counted-{language}");

@@ -66,11 +66,11 @@ public sealed class SupportDayTests(DeskNode desk, SharedChromium chromium) : IC
 
         await call.SearchAsync("073 987 65 43");
         await call.Person.JumpAsync("Devices");
-        await call.Person.ToggleAsync("phone");
+        await call.Person.ToggleAsync("Initial password");
         await call.OrderAsync("Left on the train");
 
-        await call.EndAsync("phone signed out", "desk-signed-out", pages: 2);
-        Assert.Matches("phone was last used (today|yesterday) at", await call.Person.ReadAsync());
+        await call.EndAsync("Initial password signed out", "desk-signed-out", pages: 2);
+        Assert.Matches("Initial password was last used (today|yesterday) at", await call.Person.ReadAsync());
         Assert.Null((await customer.Subscriber.AuthenticateAsync(customer.Password, Stop)).Device);
         Assert.True(await laptop.IsLetInAsync());
     }

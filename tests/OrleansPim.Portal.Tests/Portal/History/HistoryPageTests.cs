@@ -72,9 +72,9 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
 
         var noted = await browser.PressAsync(await browser.GetAsync("/history"), "Keep deleted");
 
-        Assert.DoesNotContain("Phone deleted 46", noted.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("initial password deleted 46", noted.Text, StringComparison.Ordinal);
         Assert.Contains("46 contacts were deleted", noted.Text, StringComparison.Ordinal);
-        Assert.Contains("Phone deleted 46", (await browser.PressAsync(noted, "Undo")).Text, StringComparison.Ordinal);
+        Assert.Contains("initial password deleted 46", (await browser.PressAsync(noted, "Undo")).Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
 
         var done = await browser.PressAsync(history, "Undo this");
 
-        Assert.Matches("Samira has a new number .*phone.* 070-1 070-2", history.Text);
+        Assert.Matches("Samira has a new number .*Initial password.* 070-1 070-2", history.Text);
         Assert.Matches("Change to Samira undone .*You, in the browser", done.Text);
         Assert.Equal(old, (await phone.GetAsync(phone.Contacts + "s.vcf")).Text);
     }
@@ -157,7 +157,7 @@ public sealed class HistoryPageTests(GatewayHost host, SharedChromium chromium) 
         await ChangeAsync(phone, [named, .. Enumerable.Range(0, 10).Select(number => Put(number) with { Collection = choir })]);
         await ChangeAsync(phone, new DeleteCollection { Collection = choir });
         using var browser = await host.SignInAsync(phone);
-        Assert.Matches("Chor <3 was deleted, with 10 contacts .*phone", (await browser.GetAsync("/history")).Text);
+        Assert.Matches("Chor <3 was deleted, with 10 contacts .*Initial password", (await browser.GetAsync("/history")).Text);
 
         var found = await browser.PressAsync(await browser.GetAsync("/history/deleted"), "Search", ("q", "carin sjö"));
         var done = await browser.PressAsync(found, "Restore");

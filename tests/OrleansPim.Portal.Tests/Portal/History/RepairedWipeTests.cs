@@ -30,7 +30,7 @@ public sealed class RepairedWipeTests(GatewayHost host)
         // The deleted collection is the laptop's own incident.
         var page = await owner.Browser.GetAsync("/history");
         page = by == "collection" ? await owner.Browser.PressAsync(page, "Keep deleted") : page;
-        Assert.DoesNotContain("Phone deleted", page.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("initial password deleted", page.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class RepairedWipeTests(GatewayHost host)
         await FillAsync(owner, book, string.Empty);
         for (var number = 0; number < Wiped; number++)
             await owner.Phone.SendAsync("DELETE", $"{book}{number}.vcf");
-        Assert.Contains("Phone deleted 24 contacts", await owner.ReadAsync("/"), StringComparison.Ordinal);
+        Assert.Contains("initial password deleted 24 contacts", await owner.ReadAsync("/"), StringComparison.Ordinal);
         return book;
     }
 

@@ -19,10 +19,10 @@ public sealed class UndoPageTests(GatewayHost host)
         await DeleteAsync(owner, 0, 21);
 
         foreach (var address in (string[])["/", "/history", "/contacts"])
-            Assert.Contains("Phone deleted 21 contacts", (await owner.Browser.GetAsync(address)).Text, StringComparison.Ordinal);
+            Assert.Contains("initial password deleted 21 contacts", (await owner.Browser.GetAsync(address)).Text, StringComparison.Ordinal);
         foreach (var address in (string[])["/agenda", "/tasks", "/photos"])
             Assert.DoesNotContain("deleted", (await owner.Browser.GetAsync(address)).Text, StringComparison.Ordinal);
-        Assert.DoesNotContain("Phone deleted", (await owner.PressAsync("/contacts", "Keep deleted")).Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("initial password deleted", (await owner.PressAsync("/contacts", "Keep deleted")).Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -30,11 +30,11 @@ public sealed class UndoPageTests(GatewayHost host)
     {
         using var owner = await WithContactsAsync(120);
         await DeleteAsync(owner, 0, 46);
-        Assert.DoesNotContain("Phone deleted", (await owner.PressAsync("/", "Restore 46 contacts")).Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("initial password deleted", (await owner.PressAsync("/", "Restore 46 contacts")).Text, StringComparison.Ordinal);
 
         await DeleteAsync(owner, 50, 60);
 
-        Assert.Contains("Phone deleted 60 contacts", (await owner.Browser.GetAsync("/")).Text, StringComparison.Ordinal);
+        Assert.Contains("initial password deleted 60 contacts", (await owner.Browser.GetAsync("/")).Text, StringComparison.Ordinal);
         Assert.StartsWith("60 contacts restored", (await owner.PressAsync("/", "Restore 60 contacts")).Notice, StringComparison.Ordinal);
     }
 
