@@ -98,6 +98,8 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
     /// <exception cref="ReplicationException">The register cannot be read or written now.</exception>
     public async Task<bool> JudgeClaimAsync(long key, bool isOfCurrentEpoch, CancellationToken cancellationToken)
     {
+        if (isOfCurrentEpoch)
+            _tokens.NoteClaim();
         try
         {
             var record = await ReadAsync(cancellationToken);
@@ -115,12 +117,20 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
         {
             if (isOfCurrentEpoch || current.TokenKey != 0)
                 _tokens.SetKey(current, key);
-            if (isOfCurrentEpoch)
-                _tokens.SetClaim(current);
+            _tokens.SetClaim(current);
         }
     }
 
-    /// <summary>Renews the copy, records a new key, and removes the applied revocations. Logs the first of a series of failures.</summary>
+    /// <summary>Stores the claim of a share recipient's token, which says nothing about the key and never places a hold.</summary>
+    /// <exception cref="ReplicationException">The register cannot be read or written now.</exception>
+    public async Task RecordClaimAsync(CancellationToken cancellationToken)
+    {
+        _tokens.NoteClaim();
+        if (_copy is not { } copy || Changes(copy.Record, _tokens.SetClaim))
+            await ChangeAsync(_tokens.SetClaim, acceptsLoss: false, cancellationToken);
+    }
+
+    /// <summary>Renews the copy, records a new key or claim, and removes the applied revocations. Logs the first of a series of failures.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         var (key, applied) = (_tokens.TakeUnrecordedKey(), _applied.Keys.ToHashSet());
@@ -143,6 +153,7 @@ internal sealed class HoldRegister(LedgerSettings settings) : BackgroundService
         void Tidy(HoldRecord record)
         {
             _tokens.SetKey(record, key);
+            _tokens.SetClaim(record);
             Remove(record, revocation => applied.Contains(revocation.RequestId));
         }
     }

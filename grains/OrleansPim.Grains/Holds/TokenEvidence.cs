@@ -24,6 +24,7 @@ internal sealed class TokenEvidence(TimeProvider time)
 
     private bool? _wasFirstTokenUnproven;
     private long _unrecordedKey;
+    private long _claimUnixMs;
 
     /// <summary>Notes the key and the token of a gateway's request.</summary>
     /// <remarks>
@@ -58,18 +59,21 @@ internal sealed class TokenEvidence(TimeProvider time)
             (record.TokenKey, record.TokenKeyChangedUnixMs) = (key, isChange ? time.GetUtcNow().ToUnixTimeMilliseconds() : 0);
     }
 
-    /// <summary>Puts into a record that a token claims entries which its ledger lacks.</summary>
+    /// <summary>Notes that a token claims entries which its ledger lacks. This silo acts on the claim even if it cannot be stored.</summary>
+    public void NoteClaim() => Volatile.Write(ref _claimUnixMs, time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <summary>Puts the newest noted claim into a record.</summary>
     public void SetClaim(HoldRecord record)
     {
-        if (!IsWithin(record.UnprovenClaimUnixMs, ClaimPrecision))
-            record.UnprovenClaimUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        if (Volatile.Read(ref _claimUnixMs) is > 0 and var claim && claim - record.UnprovenClaimUnixMs >= ClaimPrecision.TotalMilliseconds)
+            record.UnprovenClaimUnixMs = claim;
     }
 
     /// <summary>Whether the key has replaced another one within <see cref="KeyChangePeriod"/>.</summary>
     public bool IsKeyNew(HoldRecord record) => IsWithin(record.TokenKeyChangedUnixMs, KeyChangePeriod);
 
     /// <summary>Whether there was a claim within <see cref="ClaimPeriod"/>.</summary>
-    public bool HasClaim(HoldRecord record) => IsWithin(record.UnprovenClaimUnixMs, ClaimPeriod);
+    public bool HasClaim(HoldRecord record) => IsWithin(Math.Max(record.UnprovenClaimUnixMs, Volatile.Read(ref _claimUnixMs)), ClaimPeriod);
 
     private bool IsWithin(long unixMs, TimeSpan period) => unixMs != 0 && unixMs > (time.GetUtcNow() - period).ToUnixTimeMilliseconds();
 }

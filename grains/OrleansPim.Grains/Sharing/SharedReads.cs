@@ -54,6 +54,8 @@ internal sealed class SharedReads(SubscriberLedger owner, InlineBodies bodies, S
             Device = DeviceId.OfPerson(pass.Holder),
             Limit = grant.IsFiltered ? Math.Min(asked.Limit, FilteredLimit) : asked.Limit,
         };
+        if (request.IsUnproven)
+            await syncs.RecordClaimAsync(state, request, cancellationToken);
         var page = request.IsUnproven ? AnswerUnproven(state, pass, request) : await syncs.AnswerAsync(request, cancellationToken);
 
         // The page may be of a newer state than the one that has let the person in.

@@ -61,6 +61,15 @@ internal sealed class SyncAnswers(SubscriberLedger subscriber, HoldRegister? hol
         ? StateReads.Sync(state, request with { Epoch = null, Since = 0, AtLeast = 0 }, removalsAfter: MarkOf(request).Sequence)
         : StateReads.Refuse(state, request);
 
+    /// <summary>Stores the claim of a recipient's unproven token that is ahead of the ledger, so that other devices are not refused.</summary>
+    public async Task RecordClaimAsync(SubscriberState state, SyncRequest request, CancellationToken cancellationToken)
+    {
+        if (holds is not null && IsAhead(state) && IsAhead(await subscriber.ReadSummaryAsync(ReadConsistency.Linearizable, cancellationToken)))
+            await holds.RecordClaimAsync(cancellationToken);
+
+        bool IsAhead(SubscriberState known) => request.Epoch == known.Epoch && MarkOf(request).Sequence > known.Sequence;
+    }
+
     private static LedgerSighting MarkOf(SyncRequest request) => new(request.Epoch!.Value, Math.Max(request.Since, request.AtLeast));
 
     // A summary suffices if it shows that the collection is unchanged.
