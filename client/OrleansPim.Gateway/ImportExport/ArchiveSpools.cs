@@ -4,7 +4,10 @@ using OrleansPim.Gateway.Requests.Limits;
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Opens the temporary files of imports, and keeps idle ones for a while, so that a large archive is uploaded only once.</summary>
-/// <remarks>An idle file stays within <see cref="GatewayLimits.TemporaryFiles"/>, and is deleted as soon as an upload needs its space. Thread-safe.</remarks>
+/// <remarks>
+/// Idle files count towards <see cref="GatewayLimits.TemporaryFiles"/>. Another subscriber's file is deleted only for bytes that have arrived and then
+/// fit, so neither a refused request nor a declared length costs anyone an upload. Thread-safe.
+/// </remarks>
 internal sealed class ArchiveSpools(GatewayLimits limits, TimeProvider time) : IDisposable
 {
     public static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(30);
@@ -13,92 +16,135 @@ internal sealed class ArchiveSpools(GatewayLimits limits, TimeProvider time) : I
 
     private readonly Lock _lock = new();
 
-    // The oldest first, and at most one for a subscriber.
-    private readonly List<(ArchiveSpool Spool, ITimer Expiry)> _idle = [];
+    // A file moves to the end when it becomes idle. A subscriber has at most one idle file.
+    private readonly List<SpoolFile> _files = [];
 
-    /// <summary>Creates an empty file, for which idle ones make room.</summary>
+    private List<SpoolFile> Idle => _files.FindAll(file => file.Users == 0);
+
+    /// <summary>Creates an empty file.</summary>
+    /// <param name="subscriber">Whose share is used.</param>
+    /// <param name="expectedLength">In bytes, if it is known. Further space is reserved as the file grows.</param>
     /// <exception cref="HttpRefusal">429 or 503: a limit is reached.</exception>
+    /// <exception cref="UnavailableException">The file cannot be created.</exception>
     public ArchiveSpool Open(SubscriberId subscriber, long? expectedLength)
     {
-        var (space, needed) = (limits.TemporaryFiles, Math.Min(expectedLength ?? long.MaxValue, ImportLimits.ArchiveBytes));
-        lock (_lock)
+        var import = limits.Imports.Reserve(LimitHolder.Of(subscriber), 1);
+        SpoolFile? file = null;
+        try
         {
-            if (_idle.Exists(idle => idle.Spool.Subscriber == subscriber) && !Fits())
-                Delete(spool => spool.Subscriber == subscriber);
-            while (_idle.Count > 0 && space.Used + needed > space.Total)
-                Delete(_ => true);
+            file = new SpoolFile(limits.TemporaryFiles, subscriber) { Users = 1 };
+            lock (_lock)
+                _files.Add(file);
+            Reserve(file, Math.Min(expectedLength ?? 0, ImportLimits.ArchiveBytes), hasArrived: false);
+            return new ArchiveSpool(this, file, import);
         }
-
-        return new ArchiveSpool(limits, subscriber, expectedLength, Keep);
-
-        bool Fits()
+        catch
         {
-            using var trial = space.TryReserve(LimitHolder.Of(subscriber), needed);
-            return trial is not null;
+            import.Dispose();
+            if (file is not null)
+                Release(file);
+            throw;
         }
     }
 
     public bool Has(SubscriberId subscriber, string id)
     {
         lock (_lock)
-            return _idle.Exists(idle => idle.Spool.Subscriber == subscriber && idle.Spool.Id == id);
+            return Find(subscriber, id) is not null;
     }
 
-    /// <summary>Hands an idle file to one request.</summary>
-    /// <returns><see langword="null"/> if the file was deleted, is in use, or is on another gateway.</returns>
+    /// <summary>Opens an uploaded file again. Another request may still be reading it, as when a preview is reloaded.</summary>
+    /// <returns><see langword="null"/> if the file was deleted, or is on another gateway.</returns>
     /// <exception cref="HttpRefusal">429 or 503: too many imports are running. The file stays.</exception>
     public ArchiveSpool? TryTake(SubscriberId subscriber, string id)
     {
         lock (_lock)
         {
-            if (_idle.FindIndex(idle => idle.Spool.Subscriber == subscriber && idle.Spool.Id == id) is not (>= 0 and var index))
+            if (Find(subscriber, id) is not { } file)
                 return null;
-            _idle[index].Spool.Resume();
-            return RemoveAt(index);
+            var import = limits.Imports.Reserve(LimitHolder.Of(subscriber), 1);
+            try
+            {
+                var spool = new ArchiveSpool(this, file, import);
+                file.Users++;
+                file.Expiry?.Dispose();
+                return spool;
+            }
+            catch
+            {
+                import.Dispose();
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Reserves the space for a file's length, for which idle files make room.</summary>
+    /// <exception cref="HttpRefusal">429 or 503: a limit is reached.</exception>
+    public void Reserve(SpoolFile file, long length, bool hasArrived)
+    {
+        if (file.TryReserve(length))
+            return;
+        lock (_lock)
+        {
+            Idle.FindAll(other => other.Subscriber == file.Subscriber).ForEach(Delete);
+
+            // A subscriber's only file may exceed the share, so only the total can refuse it. A second one gets no room at the cost of others.
+            var (space, idle) = (limits.TemporaryFiles, Idle);
+            var canFit = _files.Count(other => other.Subscriber == file.Subscriber) == 1
+                && space.Used - idle.Sum(other => other.Reserved) - file.Reserved + length <= space.Total;
+            if (file.TryReserve(length) || (canFit && !hasArrived))
+                return;
+            foreach (var other in idle.TakeWhile(_ => canFit && !file.TryReserve(length)))
+                Delete(other);
+            file.Reserve(length);
+        }
+    }
+
+    /// <summary>Ends one use of a file. After the last one, the file becomes idle or is deleted.</summary>
+    public void Release(SpoolFile file)
+    {
+        lock (_lock)
+        {
+            if (--file.Users > 0)
+                return;
+            if (!file.IsKept)
+            {
+                Delete(file);
+                return;
+            }
+
+            _files.Remove(file);
+            Idle.FindAll(other => other.Subscriber == file.Subscriber).ForEach(Delete);
+            if (Idle is { Count: MaximumIdle } idle)
+                Delete(idle[0]);
+            _files.Add(file);
+
+            // The timer must not keep the request's context alive.
+            using (ExecutionContext.SuppressFlow())
+                file.Expiry = time.CreateTimer(_ => Expire(file), null, IdleTime, Timeout.InfiniteTimeSpan);
         }
     }
 
     public void Dispose()
     {
         lock (_lock)
-        {
-            while (_idle.Count > 0)
-                Delete(_ => true);
-        }
+            Idle.ForEach(Delete);
     }
 
-    private void Keep(ArchiveSpool spool)
+    private SpoolFile? Find(SubscriberId subscriber, string id) => _files.Find(file => file.Subscriber == subscriber && file.Id == id);
+
+    private void Expire(SpoolFile file)
     {
         lock (_lock)
         {
-            Delete(other => other.Subscriber == spool.Subscriber);
-            if (_idle.Count == MaximumIdle)
-                Delete(_ => true);
-
-            // The timer must not keep the request's context alive.
-            using (ExecutionContext.SuppressFlow())
-                _idle.Add((spool, time.CreateTimer(_ => Expire(spool), null, IdleTime, Timeout.InfiniteTimeSpan)));
+            if (file.Users == 0)
+                Delete(file);
         }
     }
 
-    private void Expire(ArchiveSpool spool)
+    private void Delete(SpoolFile file)
     {
-        lock (_lock)
-            Delete(other => other == spool);
-    }
-
-    /// <summary>Deletes the oldest idle file that matches, if any.</summary>
-    private void Delete(Func<ArchiveSpool, bool> matches)
-    {
-        if (_idle.FindIndex(idle => matches(idle.Spool)) is >= 0 and var index)
-            RemoveAt(index).Delete();
-    }
-
-    private ArchiveSpool RemoveAt(int index)
-    {
-        var (spool, expiry) = _idle[index];
-        _idle.RemoveAt(index);
-        expiry.Dispose();
-        return spool;
+        _files.Remove(file);
+        file.Dispose();
     }
 }

@@ -39,7 +39,7 @@ public sealed class ArchiveSpoolsTests : IDisposable
     }
 
     [Fact]
-    public void Idle_file_gives_way_to_its_owners_next_upload_and_to_others_only_when_the_total_is_reached()
+    public async Task Idle_file_gives_way_to_its_owners_next_upload_and_to_others_only_when_the_total_is_reached()
     {
         var (first, second) = (Keep(Ann, ImportLimits.ArchiveBytes), Keep(Ann, ImportLimits.ArchiveBytes));
         using var bob = _spools.Open(Bob, ImportLimits.ArchiveBytes);
@@ -47,8 +47,65 @@ public sealed class ArchiveSpoolsTests : IDisposable
         Assert.Equal((false, true), (_spools.Has(Ann, first), _spools.Has(Ann, second)));
 
         using var dee = _spools.Open(SubscriberId.Parse("dee"), 1);
+        await dee.AppendAsync(new byte[1], TestContext.Current.CancellationToken);
 
         Assert.False(_spools.Has(Ann, second));
+    }
+
+    [Theory]
+    [InlineData(2, 1L, "imports"), InlineData(1, ImportLimits.ArchiveBytes, "temporary_files")]
+    public void Upload_beyond_its_share_deletes_no_file_of_another_subscriber(int running, long length, string limit)
+    {
+        var id = Keep(Ann, ImportLimits.ArchiveBytes);
+        var uploads = Enumerable.Range(0, running).Select(_ => _spools.Open(Bob, 1)).ToList();
+        using var others = Fill();
+
+        Assert.Equal(limit, Assert.Throws<HttpRefusal>(() => _spools.Open(Bob, length)).Limit);
+
+        Assert.True(_spools.Has(Ann, id));
+        uploads.ForEach(upload => upload.Dispose());
+    }
+
+    [Fact]
+    public void Upload_that_would_not_fit_anyway_deletes_no_file()
+    {
+        var id = Keep(Ann, 1_000);
+        using var others = Fill();
+
+        Assert.Equal(503, Assert.Throws<HttpRefusal>(() => _spools.Open(Bob, 1_001)).Status);
+
+        Assert.Equal((true, 0), (_spools.Has(Ann, id), _limits.Imports.Used));
+    }
+
+    [Theory, InlineData(1_500L), InlineData(null)]
+    public async Task Idle_files_give_way_only_to_bytes_that_have_arrived(long? declared)
+    {
+        var cyd = SubscriberId.Parse("cyd");
+        var (older, newer) = (Keep(Ann, 1_000), Keep(cyd, 1_000));
+        using var others = Fill(free: 100);
+
+        using var upload = _spools.Open(Bob, declared);
+        await upload.AppendAsync(new byte[100], TestContext.Current.CancellationToken);
+        Assert.Equal((true, true), (_spools.Has(Ann, older), _spools.Has(cyd, newer)));
+
+        await upload.AppendAsync(new byte[1], TestContext.Current.CancellationToken);
+        Assert.Equal((false, true), (_spools.Has(Ann, older), _spools.Has(cyd, newer)));
+    }
+
+    [Fact]
+    public async Task Two_requests_read_one_file_independently_and_the_last_deletes_it()
+    {
+        var first = _spools.Open(Ann, 2);
+        await first.AppendAsync(new byte[] { 1, 2 }, TestContext.Current.CancellationToken);
+        Assert.Equal(1, first.File.ReadByte());
+
+        using (var second = _spools.TryTake(Ann, first.Id))
+        {
+            first.Dispose();
+            Assert.Equal((1, 2), (second?.File.ReadByte(), _limits.TemporaryFiles.Used));
+        }
+
+        Assert.Equal((false, 0, 0), (_spools.Has(Ann, first.Id), _limits.TemporaryFiles.Used, _limits.Imports.Used));
     }
 
     [Fact]
@@ -63,6 +120,9 @@ public sealed class ArchiveSpoolsTests : IDisposable
 
         Assert.Equal((id, 1), (taken?.Id, _limits.Imports.Used));
     }
+
+    private SharedLimit.Reservation Fill(long free = 0) =>
+        _limits.TemporaryFiles.Reserve(LimitHolder.Of(SubscriberId.Parse("others")), _limits.TemporaryFiles.Total - _limits.TemporaryFiles.Used - free);
 
     private string Keep(SubscriberId subscriber, long length)
     {

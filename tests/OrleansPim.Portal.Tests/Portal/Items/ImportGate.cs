@@ -1,14 +1,16 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Items;
 using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Portal.Items;
 
-/// <summary>A gateway whose silo holds back the creation of chosen folders, so that a test sees an import in the middle.</summary>
+/// <summary>A gateway whose silo holds back the creation of chosen folders, or a listing, so that a test sees an import in the middle.</summary>
 public sealed class ImportGate : IAsyncLifetime, IIncomingGrainCallFilter
 {
-    private readonly ConcurrentDictionary<string, Stop> _stops = new();
+    private readonly ConcurrentDictionary<string, Stop> _stops = new(), _listings = new();
     private int _folders;
 
     public ImportGate() => Host = new GatewayHost { Configure = services => services.AddSingleton<IIncomingGrainCallFilter>(this) };
@@ -21,8 +23,13 @@ public sealed class ImportGate : IAsyncLifetime, IIncomingGrainCallFilter
 
     public async Task Invoke(IIncomingGrainCallContext context)
     {
-        if (context.Request.GetArgumentCount() > 0 && context.Request.GetArgument(0) is ChangeRequest { Changes: [CreateCollection creation] }
-            && _stops.TryGetValue(creation.Collection.Name, out var stop) && !stop.IsOpen)
+        var stop = (context.Request.GetArgumentCount() > 0 ? context.Request.GetArgument(0) : null) switch
+        {
+            ChangeRequest { Changes: [CreateCollection creation] } => _stops.GetValueOrDefault(creation.Collection.Name),
+            ListRequest when _listings.TryRemove($"{context.TargetId.Key}", out var listing) => listing,
+            _ => null,
+        };
+        if (stop is { IsOpen: false })
         {
             stop.Reached.TrySetResult();
             await stop.Released.Task;
@@ -38,6 +45,8 @@ public sealed class ImportGate : IAsyncLifetime, IIncomingGrainCallFilter
         var cards = string.Concat(Enumerable.Range(0, 100).Select(number => Owner.Card($"{number}", $"FN:Guest {number}")));
         return (Imports.Archive(("all.vcf", cards), ($"{folder}/a.jpg", "a"), ("notes.pdf", "x")), _stops[folder] = new Stop());
     }
+
+    internal Stop HoldNextListing(SubscriberId subscriber) => _listings[subscriber.Value] = new Stop();
 
     internal sealed class Stop
     {

@@ -2,8 +2,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Gateway.ImportExport;
+using OrleansPim.Portal.Import;
 using OrleansPim.TestKit.Browser;
 using OrleansPim.Tests.Browser;
+using OrleansPim.Tests.Gateway.EndToEnd;
 
 namespace OrleansPim.Tests.Portal.Items;
 
@@ -31,6 +33,25 @@ public sealed class ImportProgressTests(ImportGate gate, SharedChromium chromium
         var undone = await owner.Browser.PressAsync(await owner.Browser.PressAsync(result, "Undo"), "Delete");
         Assert.Empty(await owner.ReadAllAsync(owner.Phone.Contacts));
         Assert.DoesNotMatch("interrupted|notes.pdf", undone.Text + (await owner.Browser.GetAsync("/import")).Text);
+    }
+
+    [Fact]
+    public async Task Preview_of_a_large_file_can_be_reloaded_while_it_runs()
+    {
+        using var owner = await Owner.NewAsync(gate.Host);
+
+        // Bytes after the entries make the archive too large for the regions.
+        var archive = Imports.Archive(("a.vcf", Owner.Card("a", "FN:Ida")));
+        var address = (await SendAsync(owner, "Preview", [.. archive, .. new byte[KeptFile.MaximumLength], .. archive[^22..]])).Address;
+        var stop = gate.HoldNextListing(owner.Phone.Subscriber);
+
+        var first = owner.Browser.GetAsync(address);
+        await stop.Reached.Task;
+        var reloaded = await owner.Browser.GetAsync(address);
+        stop.Released.SetResult();
+
+        Assert.All([await first, reloaded], page => Assert.Contains("Found 1 contact", page.Text, StringComparison.Ordinal));
+        Assert.StartsWith("Imported 1 contact", (await owner.Browser.PressAsync(reloaded, "Import 1")).Notice, StringComparison.Ordinal);
     }
 
     [Theory, InlineData(true), InlineData(false)]
