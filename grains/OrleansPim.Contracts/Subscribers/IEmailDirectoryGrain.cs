@@ -10,6 +10,7 @@ public interface IEmailDirectoryGrain : IGrainWithIntegerKey
     const int MaximumResults = 20;
 
     /// <summary>Returns the subscribers who recently had an address, ignoring case. The caller must check each subscriber's current profile.</summary>
+    /// <remarks>Subscribers who confirmed the address come first, so that others cannot displace them by entering it.</remarks>
     /// <exception cref="UnavailableException">No subscriber is known to have the address, but the directory is incomplete or outdated.</exception>
     [Alias("Find"), AlwaysInterleave]
     Task<IReadOnlyList<SubscriberId>> FindAsync(string address, CancellationToken cancellationToken);

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using OrleansPim.Grains.Access;
 using OrleansPim.Grains.Ledger;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
@@ -8,6 +10,9 @@ namespace OrleansPim.Grains.Accounts;
 /// <remarks>The ledger decides. A change is acknowledged only when the copy follows it, so whoever was told "done" can be found.</remarks>
 internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChanges changes)
 {
+    /// <summary>The copy of a state's profile.</summary>
+    public static ByteString NoteOf(SubscriberState state) => StoredProfiles.NoteOf(state, MailedLinks.FindConfirmer(state) is not null);
+
     /// <summary>Replaces the profile, or the fields of a <see cref="ProfileEdit"/>.</summary>
     /// <exception cref="ReplicationException">Its kind says whether anything was done.</exception>
     public async Task SetAsync(RequestId requestId, DeviceId device, SubscriberProfile profile, CancellationToken cancellationToken)
@@ -17,6 +22,16 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
         await changes.RunAsync(
             requestId, device, (state, _) => ProfileDecider.Decide(state, requestId, device, edit(StoredProfiles.Of(state))), cancellationToken);
         await FollowAsync(cancellationToken);
+    }
+
+    /// <summary>Lets the copy follow a confirmation of the address, so that sign-in by address prefers this account.</summary>
+    /// <returns>Whether the address is confirmed.</returns>
+    public async Task<bool> FollowConfirmationAsync(Task<bool> confirmation, CancellationToken cancellationToken)
+    {
+        if (!await confirmation)
+            return false;
+        await FollowAsync(cancellationToken);
+        return true;
     }
 
     /// <summary>Lets the copy follow a change that is committed.</summary>
@@ -41,8 +56,9 @@ internal sealed class ProfileChanges(SubscriberLedger subscriber, SubscriberChan
     {
         // Before the existence record is touched: somebody who never was, or is held, is not made to exist by a search.
         await ReadAsync(ReadConsistency.Bounded, cancellationToken);
-        var note = await subscriber.Existence.NoteAsync(async () => StoredProfiles.NoteOf(await ReadAsync(ReadConsistency.Linearizable, cancellationToken)), cancellationToken);
-        return StoredProfiles.Read(note);
+        var note = await subscriber.Existence.NoteAsync(
+            async () => NoteOf(await ReadAsync(ReadConsistency.Linearizable, cancellationToken)), cancellationToken);
+        return StoredProfiles.Read(note).Profile;
     }
 
     private async Task<SubscriberState> ReadAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>

@@ -55,7 +55,7 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         {
             // Another attempt wrote the first entry and may have stopped there. See the invariant at SubscriberChanges.EnsureExistenceAsync.
             if (!isFirst)
-                await creation.CompleteAsync(StoredProfiles.NoteOf(ledger.Committed), cancellationToken);
+                await creation.CompleteAsync(ProfileChanges.NoteOf(ledger.Committed), cancellationToken);
             result = await changes.RunAsync(ledger, request.RequestId, request.Device, Decide(request), cancellationToken);
         }
         catch
@@ -67,7 +67,7 @@ internal sealed class Provisioning(SubscriberLedger subscriber, SubscriberChange
         // Adopted only after the commit: a ledger without its first entry must not be served as an empty subscriber.
         await subscriber.Loader.AdoptAsync(ledger);
         if (isFirst)
-            await creation.CompleteAsync(StoredProfiles.NoteOf(ledger.Committed), cancellationToken);
+            await creation.CompleteAsync(ProfileChanges.NoteOf(ledger.Committed), cancellationToken);
 
         // A bulk run is logged once, as an admin action.
         if (request.Run is null)

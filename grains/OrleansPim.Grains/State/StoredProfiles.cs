@@ -16,15 +16,17 @@ internal static class StoredProfiles
     public static SubscriberProfile Of(SubscriberState state) => ToProfile(Find(state));
 
     /// <summary>The note for a state.</summary>
-    public static ByteString NoteOf(SubscriberState state) => Find(state)?.ToByteString() ?? ByteString.Empty;
+    public static ByteString NoteOf(SubscriberState state, bool isEmailConfirmed) => Find(state) is not { } stored ? ByteString.Empty
+        : (stored.Email.Length == 0 ? stored : new StoredProfile(stored) { IsEmailConfirmed = isEmailConfirmed }).ToByteString();
 
     /// <summary>What a note says.</summary>
     /// <exception cref="CorruptReplicasException">It cannot be parsed.</exception>
-    public static SubscriberProfile Read(ByteString note)
+    public static ProfileCopy Read(ByteString note)
     {
         try
         {
-            return ToProfile(StoredProfile.Parser.ParseFrom(note));
+            var stored = StoredProfile.Parser.ParseFrom(note);
+            return new ProfileCopy(ToProfile(stored), stored.HasIsEmailConfirmed ? stored.IsEmailConfirmed : null);
         }
         catch (InvalidProtocolBufferException exception)
         {
@@ -39,3 +41,8 @@ internal static class StoredProfiles
         ? SubscriberProfile.Empty
         : new SubscriberProfile { Name = stored.Name, Email = stored.Email, Phone = stored.Phone, Language = stored.Language, TimeZone = stored.TimeZone }.Trimmed();
 }
+
+/// <summary>What the note of an existence record says.</summary>
+/// <param name="Profile">The profile.</param>
+/// <param name="IsEmailConfirmed">Whether the address was confirmed when the note was written; <see langword="null"/> if that is not known.</param>
+internal sealed record ProfileCopy(SubscriberProfile Profile, bool? IsEmailConfirmed = null);

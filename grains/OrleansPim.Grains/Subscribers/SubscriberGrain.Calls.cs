@@ -130,7 +130,7 @@ internal sealed partial class SubscriberGrain
         _access.SignInByLinkAsync(secret, attempt, cancellationToken);
 
     public Task<bool> ConfirmEmailAsync(string secret, DeviceId by, CancellationToken cancellationToken) =>
-        _access.ConfirmEmailAsync(secret, by, cancellationToken);
+        _profile.FollowConfirmationAsync(_access.ConfirmEmailAsync(secret, by, cancellationToken), cancellationToken);
 
     public Task<bool> DismissWelcomeAsync(bool isDismissed, DeviceId by, CancellationToken cancellationToken) =>
         _access.DismissWelcomeAsync(isDismissed, by, cancellationToken);

@@ -162,6 +162,24 @@ public sealed class MailSignInTests
     }
 
     [Fact]
+    public async Task Accounts_that_have_not_confirmed_an_address_do_not_crowd_out_those_that_have()
+    {
+        const string Address = "crowded@example.org";
+        var owners = new List<Phone>();
+        for (var round = 0; round < 2; round++)
+        {
+            for (var stranger = 0; stranger < IEmailDirectoryGrain.MaximumResults; stranger++)
+                await SetAddressAsync(await _host.Gateway.NewPhoneAsync(), Address);
+            owners.Add(await ConfirmedAsync(Address));
+        }
+
+        using var browser = NewBrowser();
+        await RequestAsync(browser, Address);
+
+        Assert.Equal((1, 1), (await CountLinksAsync(owners[0]), await CountLinksAsync(owners[1])));
+    }
+
+    [Fact]
     public async Task Former_address_gets_no_link_while_the_directory_still_lists_it_and_lookups_share_one_round()
     {
         const string Former = "former@example.org", Current = "current@example.org";

@@ -4,7 +4,7 @@ using OrleansPim.Contracts.Subscribers;
 
 namespace OrleansPim.Silo.Subscribers.Search;
 
-/// <summary>The entries of the <see cref="SubscriberIndex"/>, sorted by the hash of their email addresses.</summary>
+/// <summary>Finds the subscribers of an email address in the <see cref="SubscriberIndex"/>.</summary>
 /// <remarks>Thread-safe. Anonymous requests reach it, so a lookup is a binary search, and lookups cause at most one index round per interval.</remarks>
 internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
 {
@@ -15,8 +15,8 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     private const int SubscribersPerSecond = 1_000;
 
     private readonly Lock _gate = new();
-    private volatile Table? _table;
-    private Task _refresh = Task.CompletedTask;
+    private volatile Round _last = new(new EmailTable(new IndexView([], WholeAt: null)), IsComplete: false, EndedAt: 0, MinimumInterval);
+    private Task? _refresh;
 
     /// <inheritdoc cref="IEmailDirectoryGrain.FindAsync"/>
     public async Task<IReadOnlyList<SubscriberId>> FindAsync(string address, CancellationToken cancellationToken)
@@ -30,9 +30,9 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
             // The previous table answers while the round continues.
         }
 
-        var table = _table;
-        var found = table?.Find(IndexEntry.HashOf(address)) ?? [];
-        return found.Count > 0 || (table is { IsComplete: true } && time.GetElapsedTime(table.BuiltAt) < 2 * table.Interval)
+        var (table, isComplete, endedAt, interval) = _last;
+        var found = table.Find(address);
+        return found.Count > 0 || (isComplete && time.GetElapsedTime(endedAt) < 2 * interval)
             ? found
             : throw new UnavailableException("The directory of email addresses is incomplete or outdated.");
     }
@@ -41,7 +41,7 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     {
         lock (_gate)
         {
-            if (_refresh.IsCompleted && (_table is not { } table || time.GetElapsedTime(table.BuiltAt) >= table.Interval))
+            if (_refresh is null || (_refresh.IsCompleted && time.GetElapsedTime(_last.EndedAt) >= _last.Interval))
                 _refresh = RefreshAsync();
             return _refresh;
         }
@@ -51,21 +51,45 @@ internal sealed class EmailDirectory(SubscriberIndex index, TimeProvider time)
     {
         // The round and the sort leave the grain's scheduler, so that the grain answers meanwhile.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        await index.FollowAsync(time.GetTimestamp(), CancellationToken.None);
-        var view = index.View;
-        IndexEntry[] entries = [.. view.Parts.SelectMany(part => part).Where(entry => entry.EmailHash != IndexEntry.NoEmail)];
-        var hashes = Array.ConvertAll(entries, entry => entry.EmailHash);
-        Array.Sort(hashes, entries);
-        var interval = TimeSpan.FromSeconds(Math.Max(MinimumInterval.TotalSeconds, view.Count / (double)SubscribersPerSecond));
-        _table = new Table(hashes, entries, view.WholeAt is not null, time.GetTimestamp(), interval);
+        var (table, isComplete) = (_last.Table, false);
+        try
+        {
+            await index.FollowAsync(time.GetTimestamp(), CancellationToken.None);
+            var view = index.View;
+            (table, isComplete) = (new EmailTable(view), view.WholeAt is not null);
+        }
+        finally
+        {
+            // A failed round starts an interval too.
+            var interval = TimeSpan.FromSeconds(Math.Max(MinimumInterval.TotalSeconds, index.View.Count / (double)SubscribersPerSecond));
+            _last = new Round(table, isComplete, time.GetTimestamp(), interval);
+        }
     }
 
-    private sealed record Table(int[] Hashes, IndexEntry[] Entries, bool IsComplete, long BuiltAt, TimeSpan Interval)
+    private sealed record Round(EmailTable Table, bool IsComplete, long EndedAt, TimeSpan Interval);
+}
+
+/// <summary>The entries of an index that have an address, sorted by <see cref="IndexEntry.EmailKey"/>. Immutable.</summary>
+internal sealed class EmailTable
+{
+    private readonly IndexEntry[] _entries;
+    private readonly int[] _keys;
+
+    public EmailTable(IndexView view)
     {
-        // Hashes are odd, so the search for the even number below one always ends just before its first entry.
-        public List<SubscriberId> Find(int hash) =>
+        _entries = view.Parts.SelectMany(part => part).Where(entry => entry.EmailKey != IndexEntry.NoEmail).ToArray();
+        _keys = Array.ConvertAll(_entries, entry => entry.EmailKey);
+        Array.Sort(_keys, _entries);
+    }
+
+    /// <summary>The first subscribers of an address, by rank.</summary>
+    public List<SubscriberId> Find(string address)
+    {
+        // No key has the rank 0, so the search for a hash always ends just before its first entry.
+        var hash = IndexEntry.HashOf(address);
+        return
         [
-            .. Entries.Skip(~Array.BinarySearch(Hashes, hash - 1)).TakeWhile(entry => entry.EmailHash == hash)
+            .. _entries.Skip(~Array.BinarySearch(_keys, hash)).TakeWhile(entry => (entry.EmailKey & ~IndexEntry.RankBits) == hash)
                 .Take(IEmailDirectoryGrain.MaximumResults).Select(entry => SubscriberId.Parse(entry.Id)),
         ];
     }

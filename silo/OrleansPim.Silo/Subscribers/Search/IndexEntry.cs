@@ -6,7 +6,7 @@ namespace OrleansPim.Silo.Subscribers.Search;
 
 /// <summary>What a search knows of one subscriber. Immutable.</summary>
 /// <remarks>
-/// One array, since there may be millions: the number of stamps, the stamps, the email address's hash, and as lines of UTF-8 the id, the folded words and
+/// One array, since there may be millions: the number of stamps, the stamps, the email address's key, and as lines of UTF-8 the id, the folded words and
 /// the phone number's digits.
 /// </remarks>
 internal readonly struct IndexEntry
@@ -14,13 +14,26 @@ internal readonly struct IndexEntry
     /// <summary>The stamp of a region that did not answer.</summary>
     public const int NoStamp = 0;
 
-    /// <summary>The <see cref="EmailHash"/> of a subscriber without an address.</summary>
+    /// <summary>The <see cref="EmailKey"/> of a subscriber without an address.</summary>
     public const int NoEmail = 0;
+
+    /// <summary>The bits of an <see cref="EmailKey"/> that rank the subscribers of one address: 1 confirmed, 2 not known, 3 not confirmed.</summary>
+    public const int RankBits = 3;
+
+    /// <summary>The array's header, and the references to it: in the index, in a running round, and with a key in two <see cref="EmailTable"/>s.</summary>
+    private const int Overhead = 24 + 8 + 8 + (2 * 12);
 
     private readonly byte[] _bytes;
 
-    private IndexEntry(ReadOnlySpan<int> stamps, int emailHash, ReadOnlySpan<byte> lines) =>
-        _bytes = [(byte)stamps.Length, .. MemoryMarshal.AsBytes(stamps), .. MemoryMarshal.AsBytes(new ReadOnlySpan<int>(in emailHash)), .. lines];
+    private IndexEntry(ReadOnlySpan<int> stamps, int emailKey, ReadOnlySpan<byte> lines)
+    {
+        // A collection expression would allocate four times as much.
+        _bytes = new byte[1 + ((stamps.Length + 1) * sizeof(int)) + lines.Length];
+        _bytes[0] = (byte)stamps.Length;
+        MemoryMarshal.AsBytes(stamps).CopyTo(_bytes.AsSpan(1));
+        MemoryMarshal.Write(_bytes.AsSpan(1 + (stamps.Length * sizeof(int))), in emailKey);
+        lines.CopyTo(_bytes.AsSpan(^lines.Length));
+    }
 
     /// <summary>Who.</summary>
     public string Id => Encoding.ASCII.GetString(IsNobody ? Text : Text[..Text.IndexOf((byte)'\n')]);
@@ -31,30 +44,35 @@ internal readonly struct IndexEntry
     /// <summary>All that is searched.</summary>
     public ReadOnlySpan<byte> Text => _bytes.AsSpan(1 + ((_bytes[0] + 1) * sizeof(int)));
 
-    /// <summary>The <see cref="HashOf"/> the email address.</summary>
-    public int EmailHash => MemoryMarshal.Read<int>(_bytes.AsSpan(1 + (_bytes[0] * sizeof(int))));
+    /// <summary>The <see cref="HashOf"/> the email address, plus its <see cref="RankBits"/>.</summary>
+    public int EmailKey => MemoryMarshal.Read<int>(_bytes.AsSpan(1 + (_bytes[0] * sizeof(int))));
 
     /// <summary>Of the phone number.</summary>
     public ReadOnlySpan<byte> Digits => Text[(Text.LastIndexOf((byte)'\n') + 1)..];
 
+    /// <summary>The most memory that it takes, in bytes.</summary>
+    public int Memory => Overhead + ((_bytes.Length + 7) & ~7);
+
     /// <summary>Makes one.</summary>
     /// <param name="id">Who.</param>
     /// <param name="profile">What was read; <see langword="null"/> if there is nobody.</param>
-    public static IndexEntry Of(string id, SubscriberProfile? profile)
+    /// <param name="isEmailConfirmed"><see langword="null"/> if that is not known.</param>
+    public static IndexEntry Of(string id, SubscriberProfile? profile, bool? isEmailConfirmed = null)
     {
         if (profile is null)
             return new IndexEntry([], NoEmail, Encoding.ASCII.GetBytes(id));
         string[] words = [SearchText.Fold(profile.Name ?? ""), SearchText.FoldSpelledOut(profile.Name ?? ""), SearchText.Fold(profile.Email ?? "")];
         var lines = $"{id}\n{string.Join(' ', words.Distinct())}\n{SearchText.DigitsOf(profile.Phone ?? "")}";
-        return new IndexEntry([], profile.Email is { } address ? HashOf(address) : NoEmail, Encoding.UTF8.GetBytes(lines));
+        var rank = isEmailConfirmed switch { true => 1, null => 2, false => 3 };
+        return new IndexEntry([], profile.Email is { } address ? HashOf(address) | rank : NoEmail, Encoding.UTF8.GetBytes(lines));
     }
 
-    /// <summary>An odd hash of an address, ignoring case. It differs between processes, so a user cannot choose an address that collides.</summary>
-    public static int HashOf(string address) => address.GetHashCode(StringComparison.OrdinalIgnoreCase) | 1;
+    /// <summary>A hash of an address, ignoring case. It differs between processes, so a user cannot choose an address that collides.</summary>
+    public static int HashOf(string address) => address.GetHashCode(StringComparison.OrdinalIgnoreCase) & ~RankBits;
 
     /// <summary>The same with what tells whether it has to be read again.</summary>
     /// <param name="stamps">For each region a hash of the existence record's version, as it was listed before it was read; with none it is read again.</param>
-    public IndexEntry Stamped(ReadOnlySpan<int> stamps) => new(stamps, EmailHash, Text);
+    public IndexEntry Stamped(ReadOnlySpan<int> stamps) => new(stamps, EmailKey, Text);
 
     /// <summary>Whether no region that answers lists another version than when it was read.</summary>
     public bool IsCurrent(ReadOnlySpan<int> stamps)

@@ -1,7 +1,6 @@
 using OrleansPim.Client;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
-using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
@@ -16,15 +15,15 @@ internal sealed class ProfileSource(LedgerSettings settings, PimClient client)
     /// <summary>Reads one; where the record has no copy, the subscriber's grain is asked and writes it.</summary>
     /// <returns>The profile; <see langword="null"/> if there is no such subscriber.</returns>
     /// <exception cref="PimException">It cannot be told now.</exception>
-    public async Task<SubscriberProfile?> ReadAsync(string id, CancellationToken cancellationToken)
+    public async Task<ProfileCopy?> ReadAsync(string id, CancellationToken cancellationToken)
     {
         var (exists, copy) = await ReadCopyAsync(id, cancellationToken);
-        return exists ? copy ?? await client.Subscriber(SubscriberId.Parse(id)).PublishProfileAsync(cancellationToken) : null;
+        return exists ? copy ?? new(await client.Subscriber(SubscriberId.Parse(id)).PublishProfileAsync(cancellationToken)) : null;
     }
 
     /// <summary>Whether there is such a subscriber, and the copy of the profile if there is one.</summary>
     /// <exception cref="UnavailableException">It cannot be told now.</exception>
-    public async Task<(bool Exists, SubscriberProfile? Copy)> ReadCopyAsync(string id, CancellationToken cancellationToken)
+    public async Task<(bool Exists, ProfileCopy? Copy)> ReadCopyAsync(string id, CancellationToken cancellationToken)
     {
         try
         {

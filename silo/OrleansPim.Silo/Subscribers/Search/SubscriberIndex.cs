@@ -24,6 +24,9 @@ internal sealed class SubscriberIndex(
     private Task _round = Task.CompletedTask;
     private long? _began;
 
+    /// <summary>The most memory of the entries, in bytes: a quarter of the heap. A round ends there, and the index is then incomplete.</summary>
+    public long MemoryLimit { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
+
     /// <summary>What is known now.</summary>
     public IndexView View => _view;
 
@@ -65,7 +68,7 @@ internal sealed class SubscriberIndex(
         await Task.Yield();
         var former = _view;
         var rest = new ArraySegment<IndexEntry>([.. former.Parts.SelectMany(part => part)]);
-        var (parts, isWhole) = (new List<ArraySegment<IndexEntry>>(), true);
+        var (parts, isWhole, free) = (new List<ArraySegment<IndexEntry>>(), true, MemoryLimit);
         try
         {
             await foreach (var (keys, _, pages) in Paging.ReadAsync(
@@ -73,11 +76,13 @@ internal sealed class SubscriberIndex(
             {
                 (var listed, rest) = Compare(keys, pages, rest);
                 isWhole &= await ReadAsync([.. listed.Where(one => one.Entry?.IsCurrent(one.Stamps) != true)]);
-                parts.Add(listed.Select(one => one.Entry!.Value).ToArray());
+                parts.Add(listed.Select(one => one.Entry!.Value).TakeWhile(entry => (free -= entry.Memory) >= 0).ToArray());
+                if (free < 0)
+                    break;
                 _view = former with { Parts = [.. parts, rest] };
             }
 
-            _view = new IndexView(parts, isWhole ? began : null);
+            _view = new IndexView(parts, isWhole && free >= 0 ? began : null);
         }
         catch (Exception exception) when (exception is UnavailableException || (exception is OperationCanceledException && _stopping.IsCancellationRequested))
         {
@@ -118,11 +123,16 @@ internal sealed class SubscriberIndex(
     // Who cannot be read is found by the id, and by what was known before.
     private async Task<bool> ReadAsync(List<Listed> changed)
     {
-        var read = await round.AskAsync<IndexEntry?>(
-            changed.ConvertAll(one => one.Id), Pace, async (id, stop) => IndexEntry.Of(id, await profiles.ReadAsync(id, stop)), static (_, _) => null, _stopping);
+        var read = await round.AskAsync(changed.ConvertAll(one => one.Id), Pace, ReadEntryAsync, static (_, _) => null, _stopping);
         foreach (var (one, entry) in changed.Zip(read))
             one.Entry = entry?.Stamped(one.Stamps) ?? (one.Entry is { IsNobody: false } known ? known.Stamped([]) : IndexEntry.Of(one.Id, SubscriberProfile.Empty));
         return Array.TrueForAll(read, entry => entry is not null);
+    }
+
+    private async Task<IndexEntry?> ReadEntryAsync(string id, CancellationToken cancellationToken)
+    {
+        var copy = await profiles.ReadAsync(id, cancellationToken);
+        return IndexEntry.Of(id, copy?.Profile, copy?.IsEmailConfirmed);
     }
 
     private sealed record Listed(string Id, int[] Stamps)

@@ -79,11 +79,11 @@ internal sealed class SubscriberSearch(SubscriberIndex index, ProfileSource prof
         try
         {
             var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken).WaitAsync(Patience, time, cancellationToken);
-            return new FoundSubscriber(id, info.Profile ?? copy ?? SubscriberProfile.Empty, info.DeletedAt is not null, IsHeld: false);
+            return new FoundSubscriber(id, info.Profile ?? copy?.Profile ?? SubscriberProfile.Empty, info.DeletedAt is not null, IsHeld: false);
         }
         catch (Exception exception) when (exception is PimException or TimeoutException)
         {
-            return new FoundSubscriber(id, copy ?? SubscriberProfile.Empty, IsDeleted: false, IsHeld: true);
+            return new FoundSubscriber(id, copy?.Profile ?? SubscriberProfile.Empty, IsDeleted: false, IsHeld: true);
         }
     }
 }

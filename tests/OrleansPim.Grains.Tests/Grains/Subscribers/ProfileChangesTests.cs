@@ -141,6 +141,6 @@ public sealed class ProfileChangesTests
     private async Task ExpectAsync(SubscriberProfile expected)
     {
         Assert.Equal(expected, StoredProfiles.Of(await ReadAsync()));
-        Assert.Equal(expected, StoredProfiles.Read((await _world.Ledger.Existence.ReadNoteAsync(Stop)).Note!));
+        Assert.Equal(expected, StoredProfiles.Read((await _world.Ledger.Existence.ReadNoteAsync(Stop)).Note!).Profile);
     }
 }

@@ -1,13 +1,16 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Grains.State;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Subscribers;
 using OrleansPim.Silo.Subscribers.Search;
 using OrleansPim.Stores.Faults;
 using OrleansPim.Tests.Cli;
@@ -63,7 +66,7 @@ public sealed class SubscriberSearchTests : IAsyncLifetime
         }
 
         Assert.Equal("k1", Assert.Single(await FindAsync("nora")).Id);
-        Assert.Equal((true, Nora), await Service<ProfileSource>().ReadCopyAsync("k1", Stop));
+        Assert.Equal((true, new ProfileCopy(Nora, IsEmailConfirmed: false)), await Service<ProfileSource>().ReadCopyAsync("k1", Stop));
     }
 
     [Fact]
@@ -81,6 +84,22 @@ public sealed class SubscriberSearchTests : IAsyncLifetime
         Assert.Equal(("k1", false), (Assert.Single(known.Subscribers).Id, known.IsComplete));
         Assert.Equal((0, false), (unknown.Subscribers.Count, unknown.IsComplete));
         await Assert.ThrowsAsync<UnavailableException>(() => Service<EmailDirectory>().FindAsync("somebody@example.org", Stop));
+    }
+
+    [Fact]
+    public async Task Index_stops_at_its_memory_limit_and_no_lookup_says_that_there_is_nobody()
+    {
+        var ida = Nora with { Email = "ida@example.org" };
+        await Subscriber("k2").ProvisionAsync(new ProvisionRequest { RequestId = NewRequest(), Device = new DeviceId("phone"), Profile = ida }, Stop);
+        var index = new SubscriberIndex(
+            Service<SubscriberListing>(), Service<RegionSet>(), Service<ProfileSource>(), Service<SubscriberRound>(), Service<TimeProvider>(),
+            Service<IHostApplicationLifetime>())
+        { MemoryLimit = IndexEntry.Of("k1", Nora).Memory * 3 / 2 };
+
+        await index.FollowAsync(Service<TimeProvider>().GetTimestamp(), Stop);
+
+        Assert.Equal((1, null), (index.View.Count, index.View.WholeAt));
+        await Assert.ThrowsAsync<UnavailableException>(() => new EmailDirectory(index, Service<TimeProvider>()).FindAsync(ida.Email, Stop));
     }
 
     [Fact]
