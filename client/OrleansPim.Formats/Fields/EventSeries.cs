@@ -111,7 +111,7 @@ internal sealed class EventSeries
     public ICalendarDate InFormOf(ICalendarDate date, ICalendarDate form)
     {
         date = Clocks.InFormOf(date, form);
-        return date.HasFormOf(form) ? date : form with { Local = Clocks.ToLocal(Clocks.ToUtc(date), form with { Local = date.Local }) };
+        return date.HasFormOf(form) ? date : form with { Local = Clocks.WallTimeAt(Clocks.ToUtc(date), form) };
     }
 
     /// <summary>A component at its own times.</summary>

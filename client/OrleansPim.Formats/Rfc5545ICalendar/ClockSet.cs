@@ -62,6 +62,20 @@ internal sealed class ClockSet(Component calendar, ILocalClock floating, StepBud
         return guess + (utc - ToUtc(form with { Local = guess }));
     }
 
+    /// <summary>The time that the clock of another date really shows at a moment.</summary>
+    /// <remarks><see cref="ToLocal"/> may instead return a skipped time that stands for the same moment, which can name an instance of a series.</remarks>
+    public DateTime WallTimeAt(DateTime utc, ICalendarDate form)
+    {
+        if (utc.Year is 1 or 9999)
+            return ToLocal(utc, form with { Local = utc });
+
+        // The offset is that before or after the nearest change. Neither leads back to the moment if the clock shows its time for the second time.
+        var (before, after) = (ByOffsetAt(utc.AddDays(-2)), ByOffsetAt(utc.AddDays(2)));
+        return ToUtc(after) != utc && ToUtc(before) == utc ? before.Local : after.Local;
+
+        ICalendarDate ByOffsetAt(DateTime local) => form with { Local = utc + (local - ToUtc(form with { Local = local })) };
+    }
+
     /// <summary>The instance that an exception or an override names, in the form of the start of its series.</summary>
     /// <remarks>They have to be of one form (RFC 5545 section 3.8.5.1). Many programs name a whole day by its first moment nevertheless, and some an hour by its day.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">That is beyond the calendar.</exception>

@@ -43,7 +43,8 @@ internal sealed class ObservanceClock : ILocalClock
         var offset = _observances.MinBy(observance => observance.Start)!.From;
         foreach (var (onset, next) in OnsetsOf(local.Year))
         {
-            if (onset > local)
+            // A skipped time has the offset before the gap (RFC 5545 section 3.3.5).
+            if (onset > local || local - onset < next - offset)
                 break;
             offset = next;
         }

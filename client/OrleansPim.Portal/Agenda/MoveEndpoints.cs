@@ -38,10 +38,7 @@ internal sealed class MoveEndpoints(ItemWriter writer) : IPortalArea
         {
             if (!EventTime.Of(series, written).IsMoment)
                 return written with { Local = local };
-
-            // The conversion starts from a time that exists, so that it does not end on one that the clocks skip.
-            var moment = zone.AtLeniently(LocalDateTime.FromDateTime(local));
-            return written with { Local = series.Clocks.ToLocal(moment.ToDateTimeUtc(), written with { Local = moment.ToDateTimeUnspecified() }) };
+            return written with { Local = series.Clocks.WallTimeAt(zone.AtLeniently(LocalDateTime.FromDateTime(local)).ToDateTimeUtc(), written) };
         }
     }
 
