@@ -15,18 +15,32 @@ internal sealed class OlderVCard : IBodySelection
 
     public ReadOnlyMemory<byte>? Apply(ReadOnlyMemory<byte> body)
     {
-        // Most are of that version already, and are not taken apart.
-        if (VCardHeader.IsFirst(body.Span, "3.0"u8))
+        // Most are people in that version already, and are not taken apart.
+        if (VCardHeader.IsFirst(body.Span, "3.0"u8) && body.Span.IndexOf("KIND:"u8) < 0 && body.Span.IndexOf("kind:"u8) < 0)
             return body;
         try
         {
             var card = VCard.Read(body);
-            return card.Version == "4.0" ? Write(card, body.Length) : body;
+            return card.Version == "4.0" ? Write(card, body.Length) : WithPlainGroupName(card, body);
         }
         catch (ContentFormatException)
         {
             return body;
         }
+    }
+
+    /// <summary>Other programs, and the portal up to 0.4.0, store groups with a structured <c>N</c>. All other bytes stay.</summary>
+    private static ReadOnlyMemory<byte> WithPlainGroupName(VCard card, ReadOnlyMemory<byte> body)
+    {
+        if (VCardMeaning.GroupNameOf(card.Lines) is not { } plain || card.Lines.FirstOrDefault(line => line.Name == "N") is not { } name
+            || LineText.PartsOf(name, ';') is [_])
+        {
+            return body;
+        }
+
+        var edit = new BodyEdit(body);
+        edit.Replace(name, plain["N:".Length..]);
+        return edit.ToArray();
     }
 
     private static ReadOnlyMemory<byte> Write(VCard card, int length)

@@ -3,6 +3,7 @@ using System.Text;
 using OrleansPim.Formats;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
+using Xunit.Sdk;
 
 namespace OrleansPim.Tests.Formats.Editing.Contract;
 
@@ -29,6 +30,8 @@ public sealed class SeriesContractTests
 
     public static TheoryData<string> Names => [.. Edits.Keys];
 
+    public static TheoryData<string> Mutants => [.. SeriesMutant.All.Keys];
+
     [Theory, MemberData(nameof(Names))]
     public void Edit_of_a_random_series_keeps_the_contract(string edit) => Run(edit, 0, 100);
 
@@ -38,6 +41,15 @@ public sealed class SeriesContractTests
     [Fact]
     public void Exception_that_moves_to_the_times_of_a_newer_one_gets_a_higher_sequence() => Move(new SeriesTrial(1157));
 
+    [Theory, MemberData(nameof(Mutants))]
+    public void Mutant_is_caught_by_its_clause(string name)
+    {
+        var mutant = SeriesMutant.All[name];
+
+        Assert.Contains(Enumerable.Range(0, 100), seed => new SeriesTrial(seed, mutant) is var trial
+            && Record.Exception(() => Edits[mutant.Edit](trial)) is XunitException && trial.Clause == mutant.Clause);
+    }
+
     private static void Run(string edit, int first, int count)
     {
         var saved = 0;
@@ -45,7 +57,7 @@ public sealed class SeriesContractTests
         {
             var trial = new SeriesTrial(seed);
             if (Record.Exception(() => Edits[edit](trial)) is { } failure)
-                Assert.Fail($"Seed {seed}: {failure}\n{trial}");
+                Assert.Fail($"Seed {seed}, {trial.Clause}: {failure}\n{trial}");
             saved += trial.Result?.Body is null ? 0 : 1;
         }
 

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Grains.History;
 
 namespace OrleansPim.Tests.Formats.Editing.Contract;
 
@@ -14,10 +13,12 @@ internal sealed class SeriesTrial
 
     private readonly ILocalClock _reader;
     private readonly IcalSeries _old;
+    private readonly SeriesMutant _mutant;
     private readonly StringBuilder _log = new();
 
-    public SeriesTrial(int seed)
+    public SeriesTrial(int seed, SeriesMutant? mutant = null)
     {
+        _mutant = mutant ?? new();
         Series = new RandomSeries(new Random(seed));
         _reader = DatabaseClock.Find(Series.Pick(RandomSeries.Zones))!;
         _old = new IcalSeries(Series.Body);
@@ -36,6 +37,9 @@ internal sealed class SeriesTrial
     public EventFields Shown { get; }
 
     public EditScope Scope { get; set; }
+
+    /// <summary>The clause that is being checked, and after a failure the one that was violated.</summary>
+    public Clause Clause { get; private set; }
 
     public EditResult Result { get; private set; } = null!;
 
@@ -60,31 +64,40 @@ internal sealed class SeriesTrial
     /// <returns>Whether the edit was made.</returns>
     public bool Save(EventFields wanted, EditRefusal? refusal = null)
     {
-        Result = new SeriesEdit(Scope, Opened.Name, Shown, wanted).Apply(Series.Body, _reader, "v");
+        Result = _mutant.Apply(new SeriesEdit(Scope, Opened.Name, Shown, wanted), Series.Body, edit => edit.Apply(Series.Body, _reader, "v"));
         _log.Append(FormattableString.Invariant($"{Scope} at {Opened}\n{Shown}\n{wanted}\n"));
         _log.Append(Encoding.UTF8.GetString([.. Result.Earlier ?? [], .. Result.Body ?? []]));
         Assert.Equal(refusal, Result.Refusal);
         if (Result.Body is not { } body)
             return false;
-        var stored = Revision.Mark(Series.Body, Result.Earlier ?? body, Now);
+        var stored = _mutant.Mark(Series.Body, Result.Earlier ?? body, Now);
         Edited = new IcalSeries(body);
         IcalSeries[] parts = Result.Earlier is null ? [Edited] : [new(stored), Edited];
 
         // Instances that the edit does not concern are as they were.
+        Clause = Clause.OtherInstances;
         var others = _old.Before(Series.Horizon).Where(one => !Concerns(one.Name));
         if (Scope != EditScope.All)
             Assert.Equal(others, parts[0].Before(Series.Horizon).Where(one => Scope == EditScope.Following || one.Name != Opened.Name));
 
         // No exception is orphaned, and none vanishes unreported.
+        Clause = Clause.NoOrphans;
         Assert.All(parts, part => Assert.All(part.Exceptions, name => Assert.True(part.Has(name), $"The exception at {name:s} names no instance.")));
+        Clause = Clause.ExceptionsReported;
         var added = Scope == EditScope.One && !_old.Exceptions.Contains(Opened.Name) ? 1 : 0;
         Assert.Equal(_old.Exceptions.Count() + added, parts.Sum(part => part.Exceptions.Count()) + Result.DroppedExceptions);
 
         // The count is that of all parts, and each part begins with its rule.
+        Clause = Clause.Count;
         if (wanted.Count is { } count && OldRuleDates.Any())
             Assert.Equal(count, parts.Sum(part => part.RuleDates.Take(count + 1).Count()));
+        Clause = Clause.Dates;
         Assert.All(parts, part => Assert.Equal(part.Start, part.RuleDates.First()));
+        Clause = Clause.Sequence;
         CheckSequences(stored);
+
+        // The caller checks the instances that the edit concerns.
+        Clause = Clause.Dates;
         return true;
     }
 
@@ -92,9 +105,11 @@ internal sealed class SeriesTrial
     public void Expect(IEnumerable<Instance> instances, DateTime? before = null)
     {
         var end = before < Series.Horizon ? before.Value : Series.Horizon;
-        Assert.Equal(
-            instances.Where(one => one.Name < end).OrderBy(one => one.Name),
-            Edited.Before(end).Where(one => Scope != EditScope.One || one.Name == Opened.Name));
+        var expected = instances.Where(one => one.Name < end).OrderBy(one => one.Name).ToList();
+        var actual = Edited.Before(end).FindAll(one => Scope != EditScope.One || one.Name == Opened.Name);
+        Assert.Equal(expected.Select(one => one with { Alarms = string.Empty }), actual.Select(one => one with { Alarms = string.Empty }));
+        Clause = Clause.Reminders;
+        Assert.Equal(expected, actual);
     }
 
     public override string ToString() => _log.ToString();
@@ -107,8 +122,8 @@ internal sealed class SeriesTrial
     /// <summary>Through the edit, its undo and its redo, no instance's <c>SEQUENCE</c> falls, and that of a moved instance rises.</summary>
     private void CheckSequences(byte[] edited)
     {
-        var undone = EventStamps.Raise(edited, Series.Body, Now) ?? Series.Body;
-        var redone = EventStamps.Raise(undone, edited, Now) ?? edited;
+        var undone = _mutant.MarkRestored(edited, Series.Body, Now);
+        var redone = _mutant.MarkRestored(undone, edited, Now);
         Assert.Equal((WithoutStamps(Series.Body), WithoutStamps(edited)), (WithoutStamps(undone), WithoutStamps(redone)));
         IcalSeries[] versions = [_old, new(edited), new(undone), new(redone)];
         var end = Opened.Name.AddDays(40);

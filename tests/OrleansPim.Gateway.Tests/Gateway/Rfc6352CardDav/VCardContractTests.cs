@@ -20,18 +20,20 @@ public sealed partial class VCardContractTests
     [Theory, InlineData(true), InlineData(false)]
     public void Card_means_the_same_in_the_other_version_and_after_the_way_back(bool isFromIPhone)
     {
-        foreach (var seed in Enumerable.Range(0, 1_000))
-        {
-            var random = new Random(seed);
-            var meant = random.Next(3) == 0 ? NewGroup(random) : NewPerson(random);
-            var written = Write(meant, isFromIPhone, random);
-            var there = Convert(written, toIPhone: !isFromIPhone);
-            var back = Convert(there, toIPhone: isFromIPhone);
+        var violation = FindViolation(isFromIPhone, card => card);
 
-            string[] read = [$"{Read(there, !isFromIPhone)}", $"{Read(back, isFromIPhone)}"];
-            Assert.True(read.All(one => one == $"{meant}"), $"Seed {seed}: {meant}\n{string.Join('\n', read)}\n{written}{there}{back}");
-        }
+        Assert.True(violation is null, violation);
     }
+
+    [Theory]
+    [InlineData("group gets a structured name", false, @"(?m)^N:((?:\\.|[^;\r])*)\r", "N:;$1;;;\r")]
+    [InlineData("group keeps the KIND of 4.0", false, "X-ADDRESSBOOKSERVER-KIND", "KIND")]
+    [InlineData("members keep Apple's property", true, "(?m)^MEMBER", "X-ADDRESSBOOKSERVER-MEMBER")]
+    [InlineData("labelled date without a year gets 1604", true, "(X-ABDATE[^:]*):--", "$1:1604")]
+    [InlineData("birthday without a year gets 1604", false, "BDAY;X-APPLE-OMIT-YEAR=1604", "BDAY")]
+    [InlineData("anniversary loses its label", false, @"(?m)^.*Anniversary>.*\n", "")]
+    public void Mutant_is_caught(string name, bool isFromIPhone, string pattern, string replacement) =>
+        Assert.True(FindViolation(isFromIPhone, card => Regex.Replace(card, pattern, replacement)) is not null, $"The mutant \"{name}\" survived.");
 
     [Fact]
     public void Group_that_the_portal_creates_or_renames_has_its_name_on_both_phones()
@@ -45,6 +47,34 @@ public sealed partial class VCardContractTests
                 Assert.Equal((meant, meant), ($"{Read(text, isIPhone: true)}", $"{Read(Convert(text, toIPhone: false), isIPhone: false)}"));
             }
         }
+    }
+
+    [Theory]
+    [InlineData("N:Choir;;;;", true), InlineData("N:;Choir;;;", true), InlineData("N:Choir;;;;", false), InlineData("N:;Choir;;;", false)]
+    public void Group_that_is_stored_with_a_structured_name_is_served_with_a_plain_one(string stored, bool toIPhone)
+    {
+        var card = $"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:g\r\nFN:Choir\r\n{stored}\r\nX-ADDRESSBOOKSERVER-KIND:group\r\nEND:VCARD\r\n";
+
+        Assert.Contains("\r\nN:Choir\r\n", Convert(card, toIPhone), StringComparison.Ordinal);
+    }
+
+    /// <summary>Describes the first card that changes its meaning. A mutant alters the result of the first conversion.</summary>
+    private static string? FindViolation(bool isFromIPhone, Func<string, string> mutate)
+    {
+        foreach (var seed in Enumerable.Range(0, 1_000))
+        {
+            var random = new Random(seed);
+            var meant = random.Next(3) == 0 ? NewGroup(random) : NewPerson(random);
+            var written = Write(meant, isFromIPhone, random);
+            var there = mutate(Convert(written, toIPhone: !isFromIPhone));
+            var back = Convert(there, toIPhone: isFromIPhone);
+
+            string[] read = [$"{Read(there, !isFromIPhone)}", $"{Read(back, isFromIPhone)}"];
+            if (read.Any(one => one != $"{meant}"))
+                return $"Seed {seed}: {meant}\n{string.Join('\n', read)}\n{written}{there}{back}";
+        }
+
+        return null;
     }
 
     private static Meaning NewGroup(Random random) =>
