@@ -2,11 +2,15 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
+using OrleansPim.Formats.Rfc5545ICalendar;
+using static OrleansPim.Formats.ForeignFiles.GoogleJson;
 
 namespace OrleansPim.Formats.ForeignFiles;
 
 /// <summary>Reads <c>Tasks.json</c> of Google Takeout: task lists, each with its tasks.</summary>
+/// <remarks>Each occurrence of a repeating task is a task of its own there, and stays one. One more task continues the series after the last of them.</remarks>
 internal static class GoogleTasks
 {
     /// <summary>How many bytes from the start of a file <see cref="IsStart"/> needs.</summary>
@@ -15,28 +19,40 @@ internal static class GoogleTasks
     /// <summary>The longest task, in bytes. Google limits a note to 8,192 characters.</summary>
     private const int MaximumTaskLength = 256 * 1024;
 
+    private static readonly JsonDocumentOptions Options = new() { AllowTrailingCommas = true };
+
     /// <summary>Whether a file begins like this format. Its name and folder depend on the account's language.</summary>
     public static bool IsStart(ReadOnlySpan<byte> start) => start.TrimStart("\uFEFF \t\r\n"u8) is [(byte)'{', ..] && start.IndexOf("\"tasks#task"u8) >= 0;
 
     /// <param name="file">The whole file, in UTF-8.</param>
+    /// <param name="reportLostRepetition">Gets the title of each series that cannot be continued.</param>
     /// <exception cref="ContentFormatException">The file is truncated or malformed. The tasks before that point are returned first.</exception>
-    public static IEnumerable<GoogleTask> Read(ReadOnlyMemory<byte> file)
+    public static IEnumerable<GoogleTask> Read(ReadOnlyMemory<byte> file, Action<string> reportLostRepetition)
     {
-        var tasks = new List<(TaskList List, Range Range)>();
+        var (parts, series) = (new List<Part>(), new Dictionary<string, Series>(StringComparer.Ordinal));
         file = file.Span.StartsWith("\uFEFF"u8) ? file["\uFEFF"u8.Length..] : file;
-        var isComplete = TryFindTasks(file.Span, tasks);
-        foreach (var (list, range) in tasks)
-            yield return Convert(list.Title, file[range]);
+        var isComplete = TryFindParts(file.Span, parts);
+        foreach (var part in parts.Where(part => !part.IsRecurrence))
+            yield return Convert(part.List.Title, file[part.Range], series);
+        var budget = new StepBudget(StepBudget.ForRequest);
+        foreach (var part in parts.Where(part => part.IsRecurrence && isComplete))
+        {
+            if (Continue(part.List.Title, file[part.Range], series, budget) is { } task)
+                yield return task;
+        }
+
+        foreach (var lost in series.Values.Where(one => !one.Template.IsEmpty))
+            reportLostRepetition(lost.Title);
         if (!isComplete)
             throw CutOffFile.Refusal([]);
     }
 
     /// <summary>Finds only positions, because a parsed document takes many times the memory of its text.</summary>
-    private static bool TryFindTasks(ReadOnlySpan<byte> file, List<(TaskList List, Range Range)> tasks)
+    private static bool TryFindParts(ReadOnlySpan<byte> file, List<Part> parts)
     {
         const int ListDepth = 2, TaskDepth = 4;
         var json = new Utf8JsonReader(file, new JsonReaderOptions { AllowTrailingCommas = true });
-        var list = new TaskList();
+        var (list, isRecurrence) = (new TaskList(), false);
         try
         {
             while (json.Read())
@@ -47,13 +63,17 @@ internal static class GoogleTasks
                 }
                 else if (json is { TokenType: JsonTokenType.StartObject, CurrentDepth: TaskDepth })
                 {
-                    if (tasks.Count == CalendarFile.MaximumComponents)
+                    if (parts.Count == CalendarFile.MaximumComponents)
                         throw new ContentFormatException($"A file may contain at most {CalendarFile.MaximumComponents} events and tasks.");
                     var start = (int)json.TokenStartIndex;
                     json.Skip();
-                    tasks.Add((list, start..(int)json.BytesConsumed));
+                    parts.Add(new Part(list, start..(int)json.BytesConsumed, isRecurrence));
                 }
-                else if (json.TokenType == JsonTokenType.PropertyName && !json.ValueTextEquals("items"u8))
+                else if (json.TokenType == JsonTokenType.PropertyName && (json.ValueTextEquals("items"u8) || json.ValueTextEquals("recurrences"u8)))
+                {
+                    isRecurrence = json.ValueTextEquals("recurrences"u8);
+                }
+                else if (json.TokenType == JsonTokenType.PropertyName)
                 {
                     var isTitle = json.CurrentDepth == ListDepth + 1 && json.ValueTextEquals("title"u8);
                     json.Skip();
@@ -70,19 +90,19 @@ internal static class GoogleTasks
         }
     }
 
-    private static GoogleTask Convert(string? list, ReadOnlyMemory<byte> source)
+    private static GoogleTask Convert(string? list, ReadOnlyMemory<byte> source, Dictionary<string, Series> series)
     {
         if (source.Length > MaximumTaskLength)
             return new GoogleTask(list, string.Empty, null) { Error = $"A task is limited to {MaximumTaskLength} bytes." };
-        using var document = JsonDocument.Parse(source, new JsonDocumentOptions { AllowTrailingCommas = true });
+        using var document = JsonDocument.Parse(source, Options);
         var (task, title) = (document.RootElement, string.Empty);
         try
         {
             title = TextOf(task, "title");
-            return new GoogleTask(list, title, IsSet(task, "deleted") ? null : Write(task, title, source.Span))
-            {
-                Repeats = TextOf(task, "task_recurrence_id").Length > 0,
-            };
+            var body = IsSet(task, "deleted") ? null : Write(task, title, source.Span);
+            if (TextOf(task, "task_recurrence_id") is { Length: > 0 } id)
+                (series.GetValueOrDefault(id) ?? (series[id] = new Series())).Add(DueTimeOf(task), title, body is null ? default : source);
+            return new GoogleTask(list, title, body);
         }
         catch (Exception exception) when (exception is FormatException or InvalidOperationException)
         {
@@ -90,11 +110,39 @@ internal static class GoogleTasks
         }
     }
 
+    /// <summary>Creates the task that continues a series. A series leaves the dictionary unless its repetition is lost.</summary>
+    private static GoogleTask? Continue(string? list, ReadOnlyMemory<byte> source, Dictionary<string, Series> series, StepBudget budget)
+    {
+        if (source.Length > MaximumTaskLength)
+            return null;
+        using var recurrence = JsonDocument.Parse(source, Options);
+        try
+        {
+            var id = TextOf(recurrence.RootElement, "id");
+            if (series.GetValueOrDefault(id) is not { Template.IsEmpty: false, Last: { } last } known)
+                return null;
+            using var template = JsonDocument.Parse(known.Template, Options);
+            var (task, rest) = (template.RootElement, GoogleSchedule.FindRest(recurrence.RootElement, last, budget.NewForObject()));
+            var body = rest is null ? null : TaskEdit.Create(
+                UidOf($"series {id}")!,
+                (TimeOf(task, "updated") ?? DateTimeOffset.UnixEpoch).UtcDateTime,
+                rest with { Title = known.Title, Note = NoteOf(task), Priority = IsSet(task, "starred") ? Priority.High : Priority.None });
+            series.Remove(id);
+            return body is null ? null : new GoogleTask(list, known.Title, body);
+        }
+        catch (Exception exception) when (exception is FormatException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    private static string NoteOf(JsonElement task) =>
+        string.Join('\n', ListOf(task, "links").Select(link => TextOf(link, "link")).Prepend(TextOf(task, "notes")).Where(text => text.Length > 0));
+
     private static byte[] Write(JsonElement task, string title, ReadOnlySpan<byte> source)
     {
         var isDone = TextOf(task, "status") == "completed";
         var (updated, created) = (TimeOf(task, "updated"), TimeOf(task, "created"));
-        var notes = ListOf(task, "links").Select(link => TextOf(link, "link")).Prepend(TextOf(task, "notes")).Where(text => text.Length > 0);
         (string Name, string? Value)[] lines =
         [
             ("UID", UidOf(TextOf(task, "id")) ?? ForeignUid.Of(source)),
@@ -102,7 +150,7 @@ internal static class GoogleTasks
             ("CREATED", Format(created)),
             ("LAST-MODIFIED", Format(updated)),
             ("SUMMARY", LineText.Escape(title)),
-            ("DESCRIPTION", LineText.Escape(string.Join('\n', notes))),
+            ("DESCRIPTION", LineText.Escape(NoteOf(task))),
             DueOf(task),
             ("PRIORITY", IsSet(task, "starred") ? "1" : null),
             ("RELATED-TO;RELTYPE=PARENT", UidOf(TextOf(task, "parent"))),
@@ -117,11 +165,14 @@ internal static class GoogleTasks
         return output.WrittenSpan.ToArray();
     }
 
-    /// <summary>Google writes a day as midnight in UTC. Newer exports have the time in <c>scheduled_time</c>.</summary>
+    /// <summary>Newer exports have the time in <c>scheduled_time</c>.</summary>
+    private static DateTimeOffset? DueTimeOf(JsonElement task) => TimeOf(task, "due")
+        ?? ListOf(task, "scheduled_time").OrderByDescending(time => IsSet(time, "current")).Select(time => TimeOf(time, "start")).FirstOrDefault();
+
+    /// <summary>Google writes a day as midnight in UTC.</summary>
     private static (string Name, string? Value) DueOf(JsonElement task)
     {
-        var scheduled = ListOf(task, "scheduled_time").OrderByDescending(time => IsSet(time, "current")).Select(time => TimeOf(time, "start"));
-        var due = TimeOf(task, "due") ?? scheduled.FirstOrDefault();
+        var due = DueTimeOf(task);
         due = due?.TimeOfDay == TimeSpan.Zero ? due : due?.ToUniversalTime();
         return due is { TimeOfDay.Ticks: 0 } day ? ("DUE;VALUE=DATE", day.ToString("yyyyMMdd", CultureInfo.InvariantCulture)) : ("DUE", Format(due));
     }
@@ -130,27 +181,33 @@ internal static class GoogleTasks
 
     private static string? Format(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
 
-    private static DateTimeOffset? TimeOf(JsonElement owner, string name) => TextOf(owner, name) is not { Length: > 0 } text ? null
-        : text.Length >= "yyyy-MM-dd".Length && text[4] == '-'
-            && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time
-        : throw new FormatException($"The value of \"{name}\" is not a date such as 2026-07-31.");
-
-    private static string TextOf(JsonElement owner, string name) => Find(owner, name) is { ValueKind: JsonValueKind.String } value
-        ? string.Concat(value.GetString()!.Where(character => !char.IsControl(character) || character is '\n' or '\t')).Trim()
-        : string.Empty;
-
-    private static bool IsSet(JsonElement owner, string name) => Find(owner, name).ValueKind == JsonValueKind.True;
-
-    private static List<JsonElement> ListOf(JsonElement owner, string name) =>
-        Find(owner, name) is { ValueKind: JsonValueKind.Array } list ? [.. list.EnumerateArray()] : [];
-
-    private static JsonElement Find(JsonElement owner, string name) =>
-        owner.ValueKind == JsonValueKind.Object && owner.TryGetProperty(name, out var value) ? value : default;
-
     /// <summary>The title of a list may follow its tasks.</summary>
     private sealed class TaskList
     {
         public string? Title { get; set; }
+    }
+
+    private readonly record struct Part(TaskList List, Range Range, bool IsRecurrence);
+
+    /// <summary>The exported occurrences of a repeating task.</summary>
+    private sealed class Series
+    {
+        private DateTimeOffset? _templateDue;
+
+        /// <summary>When the last one is due, even if it was deleted.</summary>
+        public DateTimeOffset? Last { get; private set; }
+
+        /// <summary>The JSON of the last one that was not deleted; empty if all were.</summary>
+        public ReadOnlyMemory<byte> Template { get; private set; }
+
+        public string Title { get; private set; } = string.Empty;
+
+        public void Add(DateTimeOffset? due, string title, ReadOnlyMemory<byte> source)
+        {
+            Last = Nullable.Compare(due, Last) > 0 ? due : Last;
+            if (!source.IsEmpty && Nullable.Compare(due, _templateDue) >= 0)
+                (_templateDue, Title, Template) = (due, title, source);
+        }
     }
 }
 
@@ -162,7 +219,4 @@ internal sealed record GoogleTask(string? List, string Title, byte[]? Body)
 {
     /// <summary>Why the task cannot be converted.</summary>
     public string? Error { get; init; }
-
-    /// <summary>Whether it is one occurrence of a repeating task.</summary>
-    public bool Repeats { get; init; }
 }

@@ -121,6 +121,8 @@ internal sealed class ArchiveImport(
             call.Progress.Finish(file);
         }
 
+        await photos.CompleteDatesAsync(batch, files);
+
         // Not refused: whoever splits a long archive has the list in one part only.
         if (missing.Count > 0)
             tally.Note($"Files listed in the archive but missing from it: {missing.Count}, such as {missing.Order(StringComparer.Ordinal).First()}.");

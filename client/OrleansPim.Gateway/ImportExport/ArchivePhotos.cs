@@ -33,9 +33,11 @@ internal sealed class ArchivePhotos
     }
 
     /// <summary>Whether a file describes a photo or an album.</summary>
-    public bool IsMetadata(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase)
-        && TakeoutLayout.FoldersOf(path) is [var product, ..] && (_products.Contains(product) || TakeoutLayout.HasPhotos(product))
-        && !TakeoutLayout.IsDrive(product);
+    public bool IsMetadata(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase) && IsOfGooglePhotos(path);
+
+    /// <inheritdoc cref="UndatedPhotos"/>
+    public Task CompleteDatesAsync(ImportBatch batch, IEnumerable<ArchiveFile> files) => new UndatedPhotos(_call, batch, _tally, _dates)
+        .CompleteAsync(files.Select(file => file.Path).Where(path => IsOfGooglePhotos(path) && !TakeoutLayout.IsInTrash(path)));
 
     /// <summary>Stores one photo. Albums must come before year folders, which keep only the photos that are in no album.</summary>
     public async Task ImportAsync(ArchiveFile file)
@@ -52,6 +54,9 @@ internal sealed class ArchivePhotos
         else
             await ImportAsync(file, folder, name);
     }
+
+    private bool IsOfGooglePhotos(string path) => TakeoutLayout.FoldersOf(path) is [var product, ..]
+        && (_products.Contains(product) || TakeoutLayout.HasPhotos(product)) && !TakeoutLayout.IsDrive(product);
 
     private async Task ImportAsync(ArchiveFile file, CollectionId folder, ItemName name)
     {

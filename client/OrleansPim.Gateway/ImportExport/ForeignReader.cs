@@ -41,12 +41,8 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayO
 
     public async IAsyncEnumerable<ForeignObject> ReadGoogleTasksAsync(string path, Stream file)
     {
-        var repeats = false;
-        foreach (var task in GoogleTasks.Read(await ReadAllAsync(file)))
+        foreach (var task in GoogleTasks.Read(await ReadAllAsync(file), ReportLostRepetition))
         {
-            if (task.Repeats && !repeats)
-                tally.Note("Repeating Google tasks are imported as single tasks, and do not repeat.", new ImportRemark("repeating-tasks"));
-            repeats |= task.Repeats;
             var source = task.Body ?? Encoding.UTF8.GetBytes($"SUMMARY:{LineText.Escape(task.Title)}");
             if (task is { Body: null, Error: null })
                 tally.Skip($"{path}: {ItemTitle.Shorten(task.Title)}", SkipReason.Deleted);
@@ -55,6 +51,10 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayO
 
             byte[] Convert() => task.Body ?? throw new ContentFormatException(task.Error!);
         }
+
+        void ReportLostRepetition(string title) => tally.Note(
+            $"The task \"{ItemTitle.Shorten(title)}\" no longer repeats, because its schedule is missing or not supported.",
+            new ImportRemark("repeating-task", ItemTitle.Shorten(title)));
     }
 
     public static IEnumerable<ForeignObject> ReadTable(ContactTable table)

@@ -51,7 +51,7 @@ internal sealed class SkippedFiles
         SkipReason.Deleted => "The item was deleted or in the trash.",
         SkipReason.Hidden => "The file is in a hidden folder.",
         SkipReason.Duplicate => "The same photo is in another folder of the archive.",
-        SkipReason.Metadata => "The file describes a photo or an album. Only the date of a photo in the same archive is used.",
+        SkipReason.Metadata => "The file describes a photo or an album. Only the date is used, for a photo in this archive or an earlier part.",
         _ => "The file does not contain contacts, events, tasks or photos in a supported format.",
     };
 

@@ -45,7 +45,8 @@ internal static class RestoreComparison
 
     /// <summary>Whether two items differ at most in their properties, and in the stamps that <see cref="RestoredEvents"/> wrote.</summary>
     public static bool IsSameVersion(StoredItem now, StoredItem then) =>
-        (ItemTag.Of(now) == ItemTag.Of(then) || ItemTag.OfVersion(now) == ItemTag.OfVersion(then)) && now.ContentType == then.ContentType;
+        (ItemTag.Of(now) == ItemTag.Of(then) || ItemTag.OfVersion(now) == ItemTag.OfVersion(then)) && now.ContentType == then.ContentType
+        && now.TakenAt == then.TakenAt;
 
     private static bool IsSame(StoredItem now, StoredItem then) =>
         IsSameVersion(now, then) && (then.Properties is null || then.Properties.Equals(now.Properties));

@@ -91,6 +91,49 @@ public sealed class TakeoutTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Repeating_task_continues_after_its_last_occurrence_or_is_named()
+    {
+        const string File = """
+            {"kind": "tasks#taskLists", "items": [{"title": "Home", "items": [
+              {"id": "1", "title": "Bins", "task_recurrence_id": "b", "due": "2030-05-06T00:00:00Z", "status": "completed"},
+              {"id": "2", "title": "Rent", "task_recurrence_id": "r", "due": "2030-05-06T00:00:00Z"}],
+              "recurrences": [{"id": "b", "schedule": {"first_instance_date": "2030-05-06T00:00:00Z", "interval": {"weekly": {}}}}]}]}
+            """;
+        var phone = await host.NewPhoneAsync();
+
+        var (first, second) = (await phone.ImportAsync(File), await phone.ImportAsync(File));
+
+        Assert.Equal(((3, 0, 0), (0, 3, 0)), (first.Tally(), second.Tally()));
+        var list = (await host.Client.Subscriber(phone.Subscriber).GetCollectionsAsync(Stop)).Single(one => NameOf(one) == "Home");
+        Assert.Single(await phone.BodiesAsync("calendar", list.Id.Name), task => task.Contains("RRULE:FREQ=WEEKLY", StringComparison.Ordinal));
+        Assert.StartsWith("The task \"Rent\" no longer repeats", $"{Assert.Single(first["notes"]!.AsArray())}", StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(10), InlineData(300_000)]
+    public async Task Photo_without_a_date_is_reported_and_gets_it_from_a_later_part(int length)
+    {
+        const string Folder = "Takeout/Google Photos/Lake/", Metadata = """{"photoTakenTime":{"timestamp":"1559995200"}}""";
+        var (phone, photo) = (await host.NewPhoneAsync(), new string('x', length));
+        var other = Metadata.Replace("155", "166", StringComparison.Ordinal);
+        var dates = Zip([($"{Folder}a.jpg.supplemental-metadata.json", Metadata), ($"{Folder}b.jpg.json", other)]);
+
+        var first = await phone.ImportAsync(Zip(
+            [($"{Folder}a.jpg", photo), ($"{Folder}b.jpg", "b"), ($"{Folder}b.jpg.json", Metadata), ($"{Folder}IMG-20220122-WA0005.jpg", "c")]));
+        var (second, again) = (await phone.ImportAsync(dates), await phone.ImportAsync(dates));
+
+        Assert.StartsWith("Photos without a date: 1, such as Lake/a.jpg.", $"{first["notes"]![0]}", StringComparison.Ordinal);
+        Assert.Equal((1, 0), ((int)second["merged"]!, (int)again["merged"]!));
+        Assert.DoesNotContain("without a date", $"{second["notes"]}", StringComparison.Ordinal);
+        foreach (var name in (string[])["a.jpg", "b.jpg"])
+        {
+            var item = await host.Client.Subscriber(phone.Subscriber).GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName(name), Stop);
+            Assert.StartsWith("2019-06-08", item!.Info.TakenAt, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(photo, (await phone.GetAsync(phone.Photos + "Lake/a.jpg")).Text);
+    }
+
+    [Fact]
     public async Task Truncated_task_file_imports_its_complete_tasks_and_says_so()
     {
         var phone = await host.NewPhoneAsync();

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Portal.Import;
 using OrleansPim.TestKit.Browser;
@@ -131,6 +132,26 @@ public sealed class ImportPagesTests(GatewayHost host)
         Assert.All(["Found 1 contact and 1 photo", "index.html"], part => Assert.Contains(part, preview.Text, StringComparison.Ordinal));
         Assert.EndsWith("Select it again.", (await owner.Browser.PressAsync(replaced, "Import")).Notice, StringComparison.Ordinal);
         Assert.Equal("Imported 1 contact and 1 photo Skipped 1 file. Undo", (await owner.Browser.PressAsync(preview, "Import")).Notice);
+    }
+
+    [Fact]
+    public async Task Photo_without_a_date_is_named_and_the_part_with_its_date_is_previewed_imported_and_undone()
+    {
+        const string Photo = "Takeout/Google Photos/Lake/a.jpg";
+        using var owner = await Owner.NewAsync(host);
+
+        var first = await owner.Browser.PressAsync(await LookAsync(owner, Imports.Archive((Photo, "a"))), "Import");
+        var preview = await LookAsync(owner, Imports.Archive(($"{Photo}.json", """{"photoTakenTime":{"timestamp":"1559995200"}}""")));
+        var second = await owner.Browser.PressAsync(preview, "Update 1 item");
+        var dated = await TakenAtAsync();
+        await owner.Browser.PressAsync(second, "Undo");
+
+        Assert.Contains("The photo “Lake/a.jpg” has no date", first.Text, StringComparison.Ordinal);
+        Assert.Contains("Updated 1 existing item.", second.Notice, StringComparison.Ordinal);
+        Assert.Equal(("2019-06-08T12:00:00-00:00", null), (dated, await TakenAtAsync()));
+
+        async Task<string?> TakenAtAsync() => (await host.Client.Subscriber(owner.Phone.Subscriber)
+            .GetItemAsync(new CollectionId(CollectionKind.Photos, "Lake"), new ItemName("a.jpg"), TestContext.Current.CancellationToken))!.Info.TakenAt;
     }
 
     [Fact]
