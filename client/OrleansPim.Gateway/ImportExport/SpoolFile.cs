@@ -11,9 +11,6 @@ internal sealed class SpoolFile : IDisposable
 {
     public const int BufferLength = 64 * 1024;
 
-    private const FileShare Sharing = FileShare.ReadWrite | FileShare.Delete;
-
-    private readonly string _path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
     private readonly SharedLimit.Reservation _space;
     private readonly SafeFileHandle _handle;
 
@@ -21,7 +18,18 @@ internal sealed class SpoolFile : IDisposable
     public SpoolFile(SharedLimit space, SubscriberId subscriber)
     {
         (Subscriber, _space) = (subscriber, space.Reserve(LimitHolder.Of(subscriber), 0));
-        _handle = Open(() => File.OpenHandle(_path, FileMode.CreateNew, FileAccess.Write, Sharing, FileOptions.Asynchronous | FileOptions.DeleteOnClose));
+        try
+        {
+            // The file loses its name at once, so that a killed process leaves no archive behind.
+            var path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+            _handle = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Delete);
+            File.Delete(path);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            _handle?.Dispose();
+            throw Unavailable(exception);
+        }
     }
 
     public SubscriberId Subscriber { get; }
@@ -55,9 +63,8 @@ internal sealed class SpoolFile : IDisposable
         Reserved = Math.Max(Reserved, length);
     }
 
-    /// <summary>Opens a stream with a position of its own.</summary>
-    /// <exception cref="UnavailableException">The file cannot be opened.</exception>
-    public FileStream OpenRead() => Open(() => new FileStream(_path, FileMode.Open, FileAccess.Read, Sharing, BufferLength, FileOptions.Asynchronous));
+    /// <summary>Opens a stream with a position of its own. It borrows the handle, so it must be disposed before the file.</summary>
+    public FileStream OpenRead() => new(new SafeFileHandle(_handle.DangerousGetHandle(), ownsHandle: false), FileAccess.Read, BufferLength) { Position = 0 };
 
     /// <exception cref="UnavailableException">The disk is full. That is the service's failure, unlike a body that is interrupted.</exception>
     public async Task AppendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
@@ -79,18 +86,6 @@ internal sealed class SpoolFile : IDisposable
         Expiry?.Dispose();
         using (_space)
             _handle.Dispose();
-    }
-
-    private static T Open<T>(Func<T> open)
-    {
-        try
-        {
-            return open();
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw Unavailable(exception);
-        }
     }
 
     private static UnavailableException Unavailable(Exception exception) =>

@@ -121,6 +121,15 @@ public sealed class ArchiveSpoolsTests : IDisposable
         Assert.Equal((id, 1), (taken?.Id, _limits.Imports.Used));
     }
 
+    [Fact]
+    public void File_has_no_name_that_could_outlive_a_killed_process()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test reads /proc.");
+        using var spool = _spools.Open(Ann, 1);
+
+        Assert.EndsWith("(deleted)", new FileInfo($"/proc/self/fd/{spool.File.SafeFileHandle.DangerousGetHandle()}").LinkTarget, StringComparison.Ordinal);
+    }
+
     private SharedLimit.Reservation Fill(long free = 0) =>
         _limits.TemporaryFiles.Reserve(LimitHolder.Of(SubscriberId.Parse("others")), _limits.TemporaryFiles.Total - _limits.TemporaryFiles.Used - free);
 
