@@ -80,6 +80,9 @@ internal sealed class ImportReport(ImportCall call)
     /// <summary>The calendars and task lists that the import creates.</summary>
     public List<(string Name, string Component)> NewCalendars { get; } = [];
 
+    /// <summary>The collections in which items are added or updated.</summary>
+    public HashSet<CollectionId> Targets { get; } = [];
+
     public List<ImportRemark> Warnings { get; } = [];
 
     /// <summary>How many contacts the file itself repeats.</summary>
@@ -107,6 +110,8 @@ internal sealed class ImportReport(ImportCall call)
         var isNew = there.TryAdd(key, length ?? 0) || (length is not null && there[key] != length);
         var list = before is not null ? Completed : isNew ? New : Known;
         Count(put.Component ?? string.Empty);
+        if (list != Known)
+            Targets.Add(put.Collection);
         if (list == New)
             Added[put.Component ?? string.Empty] = Added.GetValueOrDefault(put.Component ?? string.Empty) + 1;
         list.Add(() => put.Body is not { } body ? new ReportedItem(put.Name.Value)
@@ -123,6 +128,7 @@ internal sealed class ImportReport(ImportCall call)
 
     public void AddStored(PutItem put)
     {
+        Targets.Add(put.Collection);
         var component = put.Component ?? string.Empty;
         if (put.Collection.Kind != CollectionKind.Photos || _storedPhotos.Add(ItemImport.TagOf(put)))
             Added[component] = Added.GetValueOrDefault(component) + 1;

@@ -3,7 +3,7 @@ using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway.ImportExport;
 using OrleansPim.Gateway.Requests;
 using OrleansPim.Gateway.Requests.Limits;
-using OrleansPim.Pages;
+using OrleansPim.Portal.Collections;
 using OrleansPim.Portal.Frame;
 
 namespace OrleansPim.Portal.Import;
@@ -20,17 +20,23 @@ internal sealed record ImportDetails(
 {
     public const int MaximumText = 400;
 
-    public static ImportDetails Of(ImportReport report, Words words, bool isPreview)
+    public static ImportDetails Of(ImportReport report, Visit visit, bool isPreview)
     {
-        var tense = isPreview ? "will" : "did";
+        var (words, tense) = (visit.Words, isPreview ? "will" : "did");
+        var targets = visit.Info.Collections.Select(collection => collection.Id).Where(report.Targets.Contains).ToList();
+        var calendars = targets.FindAll(id => id.Kind == CollectionKind.Calendar).ConvertAll(id => words["import.quoted", NameOf(visit, id)]);
+        ShownRemark[] existing = isPreview && calendars.Count > 0 ? [new(words["import.targets", words.List([.. calendars])], IsEnglish: false)] : [];
         var created = report.NewCalendars.GroupBy(calendar => calendar.Component, calendar => words["import.quoted", calendar.Name])
             .Select(names => new ShownRemark(words.Count($"import.{tense}-create.{names.Key}", names.Count(), words.List([.. names])), IsEnglish: false));
         var remarks = report.Remarks.Select(remark => new ShownRemark(
             ItemTitle.Cut(remark.Kind is null ? $"{remark.Values[0]}" : words[$"import.remark.{remark.Kind}", remark.Values], MaximumText),
                 remark.Kind is null));
         return new(
-            [.. report.Warnings.Select(one => words.Count($"import.{tense}.{one.Kind}", (int)one.Values[0], ItemTitle.Shorten($"{one.Values[1]}")))],
-            [.. created, .. remarks],
+            [
+                .. targets.SelectMany(id => WarnOfReaders(visit, id)),
+                .. report.Warnings.Select(one => words.Count($"import.{tense}.{one.Kind}", (int)one.Values[0], ItemTitle.Shorten($"{one.Values[1]}"))),
+            ],
+            [.. existing, .. created, .. remarks],
             report.Refused.Count,
             [.. report.Refused.Named
                 .Select(one => one with { Title = ItemTitle.Cut(one.Title, MaximumText), Reason = ItemTitle.Cut(one.Reason, MaximumText) })],
@@ -72,6 +78,16 @@ internal sealed record ImportDetails(
             return null;
         }
     }
+
+    private static IEnumerable<string> WarnOfReaders(Visit visit, CollectionId target)
+    {
+        if (CollectionForm.GrantsOf(visit.Info, target).ConvertAll(grant => grant.WithName ?? grant.With.Value) is { Count: > 0 } people)
+            yield return visit.Words["import.target-shared", NameOf(visit, target), visit.Words.List(people)];
+        if (CollectionForm.LinksOf(visit.Info, target).Count > 0)
+            yield return visit.Words["import.target-published", NameOf(visit, target)];
+    }
+
+    private static string NameOf(Visit visit, CollectionId collection) => ItemTitle.Shorten(visit.NameOf(collection));
 
     /// <summary>The details belong to their notice, and are not shown with that of an undo.</summary>
     private static string PurposeOf(Visit visit, Notice? notice) => $"import details {visit.Subscriber.Id} {notice?.Title}";

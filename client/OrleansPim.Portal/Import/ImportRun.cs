@@ -43,7 +43,7 @@ internal sealed class ImportRun(Visit visit, ImportCall call, KeptFile file, Imp
         }
 
         var notice = NoticeOf(result, report) with { Undo = Undo.Of(visit.Author, runs) };
-        var details = await ImportDetails.Of(report, visit.Words, isPreview: false).TryStoreAsync(visit, notice, call.Cancellation);
+        var details = await ImportDetails.Of(report, visit, isPreview: false).TryStoreAsync(visit, notice, call.Cancellation);
         var address = ImportEndpoints.Start + (details is null ? default : QueryString.Create(ImportEndpoints.DetailsParameter, details));
         return new ImportOutcome(address, notice);
     }

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Tests.Gateway.EndToEnd;
@@ -63,6 +64,25 @@ public sealed class CollectionPagesTests(GatewayHost host)
         var listing = (await owner.Phone.PropfindAsync(path, 0, Properties)).Text;
         Assert.All([">Singing<", ">#123456<"], value => Assert.Contains(value, listing, StringComparison.Ordinal));
         Assert.StartsWith("No changes to", (await owner.PressAsync(Choir, "Save")).Notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Import_by_calendar_name_names_the_existing_calendar_and_its_readers()
+    {
+        using var owner = await NewChoirAsync();
+        var file = ("a.ics", Encoding.UTF8.GetBytes(
+            "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nX-WR-CALNAME:Choir\r\nBEGIN:VEVENT\r\nUID:b\r\nDTSTART:20210310T120000Z\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"));
+        var unshared = await owner.SendFilesAsync(await owner.Browser.GetAsync("/import"), "Preview", file);
+        var family = await new Family(host, owner.Phone, await host.NewPhoneAsync(), new CollectionId(CollectionKind.Calendar, "choir")).ShareAsync("read");
+        await owner.Browser.MakeLinkAsync(calendar: "choir");
+
+        var preview = await owner.Browser.GetAsync(unshared.Address);
+        var done = await owner.Browser.PressAsync(preview, "Import 1 event");
+
+        Assert.Contains("will be imported into “choir”.", unshared.Text, StringComparison.Ordinal);
+        Assert.DoesNotMatch("is shared with|has a public link", unshared.Text);
+        var warnings = $"“choir” is shared with {Regex.Escape(family.Other.Subscriber.ToString())}.*“choir” has a public link";
+        Assert.All([preview.Text, done.Text], text => Assert.Matches(warnings, text));
     }
 
     [Fact]
