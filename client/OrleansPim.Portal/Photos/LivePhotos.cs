@@ -29,5 +29,8 @@ internal static class LivePhotos
         return all;
     }
 
-    private static (CollectionId, string) KeyOf(PhotoDigest photo) => (photo.Collection, Path.GetFileNameWithoutExtension(photo.Name.Value));
+    /// <summary>What the two files have in common.</summary>
+    public static (CollectionId, string) KeyOf(CollectionId folder, ItemName name) => (folder, Path.GetFileNameWithoutExtension(name.Value));
+
+    private static (CollectionId, string) KeyOf(PhotoDigest photo) => KeyOf(photo.Collection, photo.Name);
 }

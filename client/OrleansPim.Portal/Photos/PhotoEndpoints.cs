@@ -50,8 +50,14 @@ internal sealed record ChosenView(CollectionId Folder, IReadOnlyList<ChosenPhoto
     /// <summary>Form fields from the viewer: its own address, and the address that it continues with after a deletion.</summary>
     public const string ViewedField = "viewed", NeighbourField = "neighbour";
 
-    /// <summary>Whether the timeline hides copies of the photos, which a deletion includes.</summary>
-    public bool HasCopies { get; init; }
+    /// <summary>The most copies that one form names. Further ones stay, and the timeline then shows them.</summary>
+    public const int MaximumCopies = 500;
+
+    /// <summary>The form field for <see cref="Copies"/> and their videos. A second click can no longer find them in the account.</summary>
+    public const string CopyField = "copy";
+
+    /// <summary>The copies of the photos that the timeline hides, which a deletion includes.</summary>
+    public IReadOnlyList<PhotoDigest> Copies { get; init; } = [];
 
     /// <summary>The form field for the videos of the selected Live Photos, which are moved or deleted with their pictures.</summary>
     public const string MotionField = "motion";
@@ -117,8 +123,8 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
     {
         var (list, shown) = (await digests.ReadAsync<PhotoList>(visit), await FindAsync(visit, chosen));
         var status = error is null ? StatusCodes.Status200OK : StatusCodes.Status422UnprocessableEntity;
-        var hasCopies = list.HiddenCopiesOf(folder, chosen).Count > 0;
-        return visit.Show<ChosenPage>(new ChosenView(folder, chosen, shown, isMove, error) { HasCopies = hasCopies }, status);
+        List<PhotoDigest> copies = isMove ? [] : [.. list.HiddenCopiesOf(folder, chosen).Take(ChosenView.MaximumCopies)];
+        return visit.Show<ChosenPage>(new ChosenView(folder, chosen, shown, isMove, error) { Copies = copies }, status);
     }
 
     private async Task<IResult> DoAsync(Visit visit, CollectionId folder)
@@ -150,7 +156,6 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
 
     private async Task<IResult> DeleteAsync(Visit visit, CollectionId folder, List<ChosenPhoto> chosen)
     {
-        var copies = (await digests.ReadAsync<PhotoList>(visit)).HiddenCopiesOf(folder, chosen);
         var all = Read(visit, folder, "photo", ChosenView.MotionField);
         var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [.. all.Select(DeletionOf)]);
         if (!result.IsCommitted)
@@ -158,7 +163,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
 
         // Otherwise a hidden copy would take the place of the deleted photo. One that has changed meanwhile stays, and is shown.
         var entries = new List<long> { result.Sequence };
-        foreach (var part in copies.Chunk(FolderView.PageSize))
+        foreach (var part in Read(visit, folder, ChosenView.CopyField).Chunk(FolderView.PageSize))
         {
             var request = ItemWriter.IntentionOf(visit, string.Join('\0', part.Select(copy => copy.ValueIn(folder))));
             if (await writer.CommitAsync(visit, request, [.. part.Select(DeletionOf)]) is { IsCommitted: true } more)
@@ -186,7 +191,7 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
             : await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit, "folder"), [new CreateCollection { Collection = destination }]);
         var moves = Read(visit, folder, "photo", ChosenView.MotionField).Select(photo => photo.Path).Where(path => path.Folder != destination)
             .Select(path => new MoveItem { Collection = path.Folder, Name = path.Name, Destination = destination, DestinationName = path.Name }).ToList();
-        var numbers = new int[moves.Count];
+        var numbers = new Dictionary<(CollectionId, string), int>();
         for (var attempt = 0; attempt < MaximumNames; attempt++)
         {
             var result = await writer.CommitAsync(visit, ItemWriter.IntentionOf(visit), [.. moves]);
@@ -199,7 +204,12 @@ internal sealed class PhotoEndpoints(DigestCache digests, ItemWriter writer, Pho
 
             if (result.Refusal is not { Reason: RefusalReason.PreconditionFailed or RefusalReason.CollectionExists, Index: var index })
                 break;
-            moves[index] = moves[index] with { DestinationName = ForeignPhoto.Rename(moves[index].Name, ++numbers[index] + 1) };
+
+            // The files of a Live Photo stay a pair only if both get the same number.
+            var key = LivePhotos.KeyOf(moves[index].Collection, moves[index].Name);
+            var number = numbers[key] = numbers.GetValueOrDefault(key, 1) + 1;
+            moves = moves.ConvertAll(move =>
+                LivePhotos.KeyOf(move.Collection, move.Name) == key ? move with { DestinationName = ForeignPhoto.Rename(move.Name, number) } : move);
         }
 
         return Refuse(visit, folder, "photo.changed");

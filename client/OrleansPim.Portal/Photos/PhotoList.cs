@@ -88,12 +88,9 @@ internal sealed class PhotoList(IReadOnlyList<PhotoDigest> all) : IDigestList<Ph
     /// <summary>The same, ordered by the reader's clock.</summary>
     public List<PhotoDigest> TimelineOf(CollectionId folder, DateTimeZone zone) => [.. DistinctIn(folder).OrderByDescending(photo => photo.Time.In(zone))];
 
-    /// <summary>The photos in and below a folder that a timeline hides behind the chosen ones, with the videos of those that are Live Photos.</summary>
-    public List<ChosenPhoto> HiddenCopiesOf(CollectionId folder, IReadOnlyList<ChosenPhoto> chosen) =>
-    [
-        .. chosen.Select(photo => photo.Version).Distinct().SelectMany(version => CopiesIn(folder, version)).ExceptBy(chosen, copy => copy.Choice)
-            .SelectMany(copy => (ChosenPhoto?[])[copy.Choice, copy.Motion?.Choice]).OfType<ChosenPhoto>(),
-    ];
+    /// <summary>The photos in and below a folder that a timeline hides behind the chosen ones.</summary>
+    public IEnumerable<PhotoDigest> HiddenCopiesOf(CollectionId folder, IReadOnlyList<ChosenPhoto> chosen) =>
+        chosen.Select(photo => photo.Version).Distinct().SelectMany(version => CopiesIn(folder, version)).ExceptBy(chosen, copy => copy.Choice);
 
     private IEnumerable<PhotoDigest> CopiesIn(CollectionId folder, ETag version) =>
         _copies.GetValueOrDefault(version, []).Where(copy => PhotoPath.Contains(folder, copy.Collection));

@@ -131,6 +131,38 @@ public sealed partial class PhotoTimelineTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Live_photo_that_is_moved_onto_a_taken_name_stays_a_pair()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.Phone.SendAsync("MKCOL", $"{owner.Phone.Photos}Trips/");
+        await owner.PutAsync($"{owner.Phone.Photos}Trips/IMG_1.JPG", Photo("2021:03:02", "11:00:00"));
+        await PutLivePhotoAsync(owner, "IMG_1");
+
+        var question = await owner.Browser.PressAsync(await owner.Browser.GetAsync("/photos?photo=IMG_1.JPG"), "Move…");
+        await owner.Browser.PressAsync(question, "Move 1 photo", ("into", "Trips"));
+
+        Assert.Contains("Play Live Photo", await owner.ReadAsync("/photos/Trips?photo=IMG_1%20(2).JPG"), StringComparison.Ordinal);
+        Assert.Contains("video IMG_1.MOV will be moved too", question.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Deletion_names_every_video_and_its_double_click_is_undone_with_all_copies()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await PutLivePhotoAsync(owner, "IMG_1");
+        await PutLivePhotoAsync(owner, "IMG_2");
+        var question = await owner.Browser.PressAsync(await owner.Browser.GetAsync("/photos?photo=IMG_1.JPG"), "Delete…");
+
+        await owner.Browser.PressAsync(question, "Delete 1 photo");
+        var second = await owner.Browser.PressAsync(question, "Delete 1 photo");
+        var left = await owner.ReadAllAsync(owner.Phone.Photos);
+        await owner.Browser.PressAsync(second, "Undo");
+
+        Assert.Equal((0, 4), (left.Count, (await owner.ReadAllAsync(owner.Phone.Photos)).Count));
+        Assert.Matches("deleted too: IMG_1.MOV and IMG_2.MOV.*Identical copies in this folder", question.Text);
+    }
+
+    [Fact]
     public async Task Whole_page_of_live_photos_is_deleted_at_once()
     {
         using var owner = await Owner.NewAsync(host);
@@ -204,6 +236,12 @@ public sealed partial class PhotoTimelineTests(GatewayHost host)
 
     private static byte[] Photo(string day, string time = "12:00:00", ushort orientation = 1) =>
         Pictures.WithExif(Pictures.Quarters(120, 80, SKEncodedImageFormat.Jpeg), Pictures.Exif(orientation: orientation, taken: $"{day} {time}"));
+
+    private static async Task PutLivePhotoAsync(Owner owner, string name)
+    {
+        await owner.PutAsync($"{owner.Phone.Photos}{name}.JPG", Photo("2021:03:02"));
+        await owner.PutAsync($"{owner.Phone.Photos}{name}.MOV", MediaFiles.Video(100, MediaFiles.AppleMetadata("2021-03-02T12:00:00+0100")));
+    }
 
     private static List<string> ImagesOf(WebPage page) => [.. Image().Matches(page.Html).Select(match => WebUtility.HtmlDecode(match.Groups[1].Value))];
 
