@@ -118,7 +118,7 @@ internal static class GoingBack
             : words["desk.back.undone", words.Changes(result.Counts)];
         string?[] sentences =
         [
-            result.Kept > 0 ? words.Count("desk.back.kept", result.Kept) : null,
+            result.Kept > 0 ? words.Count("desk.back.skipped", result.Kept) : null,
             result.Paused is { Count: > 0 } paused ? words["desk.back.paused", press.Customer.NamesOf(paused, words)] : null,
             words["desk.back.follows"],
         ];

@@ -271,6 +271,23 @@ public sealed partial class DeskOrderTests(DeskNode desk) : IClassFixture<DeskNo
     }
 
     [Fact]
+    public async Task Result_of_an_undo_says_what_was_skipped()
+    {
+        var customer = await desk.NewCustomerAsync("skipped");
+        await customer.AddContactsAsync(2);
+        await customer.AddEventAsync("party", "Europe/Stockholm");
+        await customer.DeleteContactsAsync(2);
+        await customer.DeleteEventAsync("party");
+        using var browser = await desk.SignInAsync();
+        var restored = await browser.PressAsync(await browser.GetAsync($"{customer.Page}/back?day=2020-01-01"), "Restore 2 contacts", Why);
+        await customer.AddEventAsync("party", "Europe/London");
+
+        var undone = await browser.PressAsync(restored, "Undo", Why);
+
+        Assert.Contains("1 item was skipped", undone.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Desk_names_collections_and_merges_and_restores_no_merged_duplicate()
     {
         var customer = await desk.NewCustomerAsync("merged");
