@@ -31,12 +31,12 @@ internal sealed class EventEdit
     private bool IsTimeEdited => IsMoved || _wanted.End != _shown.End;
 
     /// <summary>A new event.</summary>
-    public static byte[] Create(string uid, DateTime now, EventFields wanted)
+    public static EditResult Create(string uid, DateTime now, EventFields wanted)
     {
         // Every event has a start: this one is none that anybody wants, and goes at once.
         var nothing = new ICalendarDate(DateTime.UnixEpoch, IsDate: false, IsUtc: false, ZoneId: null);
         var body = NewObject("VEVENT", uid, now, $"DTSTART:{DateLines.TextOf(nothing)}\r\n");
-        return ApplyToAll(body, DatabaseClock.Utc, null, new EventFields { Start = nothing, End = nothing }, wanted)!;
+        return EditAll(body, DatabaseClock.Utc, null, new EventFields { Start = nothing, End = nothing }, wanted);
     }
 
     /// <summary>A calendar object with one component and what each of them has.</summary>

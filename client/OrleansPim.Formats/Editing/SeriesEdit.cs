@@ -28,6 +28,7 @@ internal sealed record SeriesEdit(EditScope Scope, DateTime? Instance, EventFiel
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
     public EditResult Apply(byte[] body, ILocalClock floating, string newUid) => (Scope, Instance) switch
     {
+        (EditScope.One, { } name) when SeriesInstances.StartsRange(body, floating, name) => new(EditRefusal.StartsRange),
         (EditScope.One, { } name) => EventEdit.ApplyToOne(body, floating, name, Shown, Wanted) is { } edited ? new(edited) : new(EditRefusal.Gone),
         (EditScope.Following, var name) => name is not null && SeriesSplit.Find(body, floating, name.Value) is { } split
             ? ApplyToFollowing(body, split, floating, newUid)
@@ -86,6 +87,9 @@ internal enum EditRefusal
 
     /// <summary>The new rule has no instance before its last day.</summary>
     NoInstances,
+
+    /// <summary>The instance also defines the later ones.</summary>
+    StartsRange,
 }
 
 /// <summary>An edited event, or the reason why there is none.</summary>

@@ -6,6 +6,14 @@ namespace OrleansPim.Formats.Editing;
 /// <summary>Takes single instances out of a series. All that is written about the others stays.</summary>
 internal static class SeriesInstances
 {
+    /// <summary>Whether an instance's own component also defines the later ones (<c>RANGE</c>), so that it cannot be changed or deleted alone.</summary>
+    /// <exception cref="ContentFormatException">The body is malformed.</exception>
+    public static bool StartsRange(ReadOnlyMemory<byte> body, ILocalClock floating, DateTime name)
+    {
+        var series = new EventSeries(body, floating);
+        return series.Overrides.Any(one => one.Find("RECURRENCE-ID")!.Parameter("RANGE") is not null && series.NameOf(one) == name);
+    }
+
     /// <summary>Gives an instance a component of its own, if it has none: a copy of the one that held for it, at its own time.</summary>
     /// <returns><see langword="null"/> if the series has no such instance.</returns>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>

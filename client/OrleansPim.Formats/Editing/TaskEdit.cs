@@ -12,32 +12,22 @@ internal static class TaskEdit
     private const int MaximumYears = 9;
 
     /// <summary>A new task that is open.</summary>
-    public static byte[] Create(string uid, DateTime now, EventFields wanted) =>
+    public static EditResult Create(string uid, DateTime now, EventFields wanted) =>
         Apply(EventEdit.NewObject("VTODO", uid, now, "STATUS:NEEDS-ACTION\r\n"), DatabaseClock.Utc, new EventFields(), wanted);
 
     /// <summary>Changes its title, note, priority, reminders, due time and repetition.</summary>
     /// <exception cref="ContentFormatException">The body is malformed.</exception>
-    public static byte[] Apply(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted) =>
-        Apply(body, floating, shown, wanted, out _);
-
-    /// <summary>Changes a task, and counts the changed or deleted instances that its new rule no longer has.</summary>
-    /// <exception cref="ContentFormatException">The body is malformed.</exception>
-    public static byte[] Apply(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted, out int droppedExceptions)
+    public static EditResult Apply(ReadOnlyMemory<byte> body, ILocalClock floating, EventFields shown, EventFields wanted)
     {
-        droppedExceptions = 0;
-
         // Each step reads the result of the one before: the rule depends on the due time.
         var rule = new RuleEdit(shown, wanted);
         var edited = Edit(body, SetFields);
         if (wanted.End is null && shown.End is not null)
             edited = Edit(edited, RemoveDue);
         if (!rule.IsEdited)
-            return edited;
+            return new(edited);
         var fit = new RuleFit(new EventSeries(edited, floating), rule, null, floating);
-        edited = Edit(edited, SetRule);
-        var fitted = fit.Apply(edited);
-        droppedExceptions = fitted.DroppedExceptions;
-        return fitted.Body ?? edited;
+        return fit.Apply(Edit(edited, SetRule));
 
         void SetFields(EventSeries series, BodyEdit edit)
         {

@@ -126,7 +126,7 @@ internal static class GoogleTasks
             var body = rest is null ? null : TaskEdit.Create(
                 UidOf($"series {id}")!,
                 (TimeOf(task, "updated") ?? DateTimeOffset.UnixEpoch).UtcDateTime,
-                rest with { Title = known.Title, Note = NoteOf(task), Priority = IsSet(task, "starred") ? Priority.High : Priority.None });
+                rest with { Title = known.Title, Note = NoteOf(task), Priority = IsSet(task, "starred") ? Priority.High : Priority.None }).Body;
             series.Remove(id);
             return body is null ? null : new GoogleTask(list, known.Title, body);
         }

@@ -96,7 +96,10 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
         if (form.Typed["zone"].Length == 0)
             form.Typed["zone"] = zone.Id;
         var wanted = EventForm.ReadNew(form);
-        var item = await writer.CreateAsync(visit, calendar, uid => EventEdit.Create(uid, visit.Words.Now.UtcDateTime, wanted));
+        var created = EventEdit.Create(ItemWriter.UidOf(visit), visit.Words.Now.UtcDateTime, wanted);
+        if (created.Body is not { } body)
+            return ShowForm(visit, EventForm.Explain(form, visit.Words, created, wanted), null);
+        var item = await writer.CreateAsync(visit, calendar, _ => body);
         var series = new EventSeries(item.Body, new DatabaseClock(zone));
         var warning = RepetitionForm.WarnOfGaps(visit.Words, series);
         return visit.Saved(ListOf(visit, series, wanted, zone), wanted.Title, Undo.Of(visit, item.Info.Sequence), warning);
@@ -162,6 +165,8 @@ internal sealed class EventEndpoints(ItemWriter writer) : IPortalArea
             return await writer.DeleteAsync(visit, Kind, list);
         if (InstanceOf(visit) is not { } name)
             return visit.NotFound();
+        if (SeriesInstances.StartsRange(item.Body, ClockOf(visit), name))
+            return visit.Tell(list, new Notice(visit.Words["item.not-deleted"], visit.Words["event.starts-range"], null) { Kind = "wrong" });
         if (SeriesInstances.Delete(item.Body, ClockOf(visit), name) is null && item.Info.ETag == ItemWriter.VersionOf(visit))
             return await writer.DeleteAsync(visit, Kind, list);
         var edit = new ItemEdit(Kind, body => SeriesInstances.Delete(body, ClockOf(visit), name), (_, undo) => visit.Done(list, visit.Words["event.left-out", visit.Field("title")], undo));

@@ -122,6 +122,7 @@ internal static class EventForm
             EditRefusal.OtherKind => ("from", words["event.other-kind"]),
             EditRefusal.CountTooLow => ("times", words["event.times-too-low", refused.EarlierInstances]),
             EditRefusal.NoInstances => ("repeat", words["event.no-dates"]),
+            EditRefusal.StartsRange => ("which", words["event.starts-range"]),
             _ => ("which", words["event.unsupported"]),
         };
         form.Errors[field] = text;

@@ -51,8 +51,14 @@ internal sealed class MoveEndpoints(ItemWriter writer) : IPortalArea
         // A time that the clocks skip becomes the one that they show instead.
         var start = isWholeDay ? typed : words.Zone.AtLeniently(typed).LocalDateTime;
         var back = SeeOther.Local(visit.Field("back"), AgendaEndpoints.AddressOf(visit, start.Date));
-        var edit = new ItemEdit(CollectionKind.Calendar, body => Move(body, words.Zone, name, start), Done) { Gone = NotMoved, Impossible = NotMoved };
-        return writer.SaveAsync(visit, edit);
+        var startsRange = false;
+        return writer.SaveAsync(visit, new ItemEdit(CollectionKind.Calendar, Apply, Done) { Gone = NotMoved, Impossible = NotMoved });
+
+        byte[]? Apply(byte[] body)
+        {
+            startsRange = name is not null && SeriesInstances.StartsRange(body, new DatabaseClock(words.Zone), name.Value);
+            return startsRange ? null : Move(body, words.Zone, name, start);
+        }
 
         IResult Done(WholeItem item, Undo? undo)
         {
@@ -63,6 +69,7 @@ internal sealed class MoveEndpoints(ItemWriter writer) : IPortalArea
             return visit.Done(back, words["agenda.moved", title, when], undo, name is null ? null : words["agenda.moved.series"]);
         }
 
-        IResult NotMoved() => visit.Tell(back, new Notice(words["agenda.not-moved"], words["agenda.not-moved.text"], null) { Kind = "wrong" });
+        IResult NotMoved() => visit.Tell(
+            back, new Notice(words["agenda.not-moved"], words[startsRange ? "event.starts-range" : "agenda.not-moved.text"], null) { Kind = "wrong" });
     }
 }

@@ -68,7 +68,10 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
         if (visit.Chosen(form, Kind, Component) is not { } list || form.Errors.Count > 0)
             return ShowForm(visit, form, null);
         var wanted = TaskForm.ReadNew(form, visit.Words.Zone);
-        var item = await writer.CreateAsync(visit, list, uid => TaskEdit.Create(uid, visit.Words.Now.UtcDateTime, wanted));
+        var created = TaskEdit.Create(ItemWriter.UidOf(visit), visit.Words.Now.UtcDateTime, wanted);
+        if (created.Body is not { } body)
+            return ShowForm(visit, TaskForm.Explain(form, visit.Words, created), null);
+        var item = await writer.CreateAsync(visit, list, _ => body);
 
         // The next task can be typed at once, into the same list.
         visit.NextFocus = TasksView.NewField;
@@ -80,14 +83,16 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
     {
         var (form, zone) = (TaskForm.Check(visit), visit.Words.Zone);
         var destination = visit.Destination(form, Kind, Component);
+        var stored = await WholeItem.FindAsync(visit, Kind);
         if (form.Errors.Count > 0)
-            return await WholeItem.FindAsync(visit, Kind) is { } stored ? ShowForm(visit, form, stored) : ShowForm(visit, form.AsOrphan(), null);
+            return ShowForm(visit, stored is null ? form.AsOrphan() : form, stored);
         var (shown, wanted) = (TaskForm.ReadShown(form, zone), TaskForm.ReadWanted(form, zone));
-        var dropped = 0;
-        var edit = new ItemEdit(Kind, body => TaskEdit.Apply(body, new DatabaseClock(zone), shown, wanted, out dropped), Saved)
+        EditResult? result = null;
+        var edit = new ItemEdit(Kind, body => (result = TaskEdit.Apply(body, new DatabaseClock(zone), shown, wanted)).Body, Saved)
         {
             Destination = destination,
             Gone = () => ShowForm(visit, form.AsOrphan(), null),
+            Impossible = () => ShowForm(visit, TaskForm.Explain(form, visit.Words, result!), stored),
         };
         return await writer.SaveAsync(visit, edit);
 
@@ -95,6 +100,7 @@ internal sealed class TaskEndpoints(DigestCache digests, ItemWriter writer) : IP
         {
             var task = EventFields.Read(item.Body);
             var hasLost = task.End is null && (task.Reminders.Count < wanted.Reminders.Count || task.Repetition != wanted.Repetition);
+            var dropped = result?.DroppedExceptions ?? 0;
             var text = hasLost ? visit.Words["task.lost-with-day"] : dropped > 0 ? visit.Words.Count("event.dropped", dropped) : null;
             return visit.Saved(List, task.Title, undo, text);
         }

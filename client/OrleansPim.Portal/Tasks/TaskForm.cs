@@ -2,6 +2,7 @@ using System.Globalization;
 using NodaTime;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
+using OrleansPim.Pages;
 using OrleansPim.Portal.Agenda;
 using OrleansPim.Portal.Frame;
 using OrleansPim.Portal.Items;
@@ -55,6 +56,13 @@ internal static class TaskForm
             form.Errors["due"] = words["task.needs-day"];
         RepetitionForm.Check(form, words, wanted.End);
         ReminderForm.Check(form, words);
+        return form;
+    }
+
+    /// <summary>Adds the reason for a refused repetition to the form.</summary>
+    public static ItemForm Explain(ItemForm form, Words words, EditResult refused)
+    {
+        form.Errors["repeat"] = words[refused.Refusal == EditRefusal.NoInstances ? "event.no-dates" : "task.unsupported"];
         return form;
     }
 

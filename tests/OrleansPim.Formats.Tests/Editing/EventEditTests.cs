@@ -152,7 +152,7 @@ public sealed class EventEditTests
         var wanted = new EventFields { Title = "Choir", Start = start, End = Later(start, 2), Repetition = Repetition.Weekly, Until = new(2026, 12, 22) };
         wanted = wanted with { Reminders = [new(TimeSpan.Zero)], Weekdays = Weekdays.Of([DayOfWeek.Tuesday]) };
 
-        var body = EventEdit.Create("u", Third, wanted);
+        var body = EventEdit.Create("u", Third, wanted).Body!;
 
         var read = EventFields.Read(body);
         Assert.Equal(wanted with { Rule = read.Rule, Guests = read.Guests, Attendees = read.Attendees, Reminders = read.Reminders }, read);
@@ -173,7 +173,7 @@ public sealed class EventEditTests
     {
         var body = Bytes(Event("DTSTART;VALUE=DATE:20261210\nDUE;VALUE=DATE:20261220\n", "VTODO"));
 
-        var edited = EventFields.Read(TaskEdit.Apply(body, Reader, new() { End = Day(20) }, new() { End = Day(5) }));
+        var edited = EventFields.Read(TaskEdit.Apply(body, Reader, new() { End = Day(20) }, new() { End = Day(5) }).Body!);
 
         Assert.Equal((Day(5), Day(5)), (edited.Start, edited.End));
     }

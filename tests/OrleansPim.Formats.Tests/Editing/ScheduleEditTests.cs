@@ -214,5 +214,5 @@ public sealed class ScheduleEditTests
         Text(EventEdit.ApplyToAll(Bytes(body), Reader, instance, Shown(body, instance), edit(Shown(body, instance)))!);
 
     private static string EditTask(string body, Func<EventFields, EventFields> edit) =>
-        Text(TaskEdit.Apply(Bytes(body), Reader, Shown(body, null), edit(Shown(body, null))));
+        Text(TaskEdit.Apply(Bytes(body), Reader, Shown(body, null), edit(Shown(body, null))).Body!);
 }

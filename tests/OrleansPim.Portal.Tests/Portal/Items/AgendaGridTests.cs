@@ -172,6 +172,25 @@ public sealed partial class AgendaGridTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Instance_that_defines_the_later_ones_is_not_dragged_edited_or_deleted_alone()
+    {
+        using var owner = await Owner.NewAsync(host);
+        string[] range = [$"RECURRENCE-ID;RANGE=THISANDFUTURE{Local}20210323T190000", $"DTSTART{Local}20210323T200000", "DURATION:PT1H", "SUMMARY:Choir"];
+        await owner.PutEventAsync("a", [.. SeriesPagesTests.Choir, "END:VEVENT", "BEGIN:VEVENT", "UID:a", .. range]);
+        var (before, week) = (await owner.ReadAllAsync(owner.Phone.Calendar), await owner.Browser.GetAsync(Week));
+
+        WebPage[] answers =
+        [
+            await MoveAsync(owner, week, "2021-03-25T17:00"),
+            await owner.PressAsync("/agenda/calendar/a.ics/edit?at=20210323T190000", "Save", ("which", "one"), ("place", "Hall")),
+            await owner.PressAsync("/agenda/calendar/a.ics?at=20210323T190000", "Delete this event"),
+        ];
+
+        Assert.Equal(before, await owner.ReadAllAsync(owner.Phone.Calendar));
+        Assert.All(answers, page => Assert.Contains("also defines the later events", page.Notice, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Recipient_of_a_share_moves_an_event_only_with_write_access()
     {
         const string Day = "/agenda?view=day&from=2026-01-05";

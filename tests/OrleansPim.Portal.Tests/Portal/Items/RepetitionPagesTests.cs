@@ -22,6 +22,37 @@ public sealed class RepetitionPagesTests(GatewayHost host)
         Assert.Contains("1 changed or deleted occurrence is no longer part of the series", page.Notice, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("RRULE:FREQ=WEEKLY;UNTIL=20210311T000000Z", "Weekly", "has no dates")]
+    [InlineData("RRULE:RSCALE=HEBREW;FREQ=YEARLY", "Daily", "cannot edit")]
+    public async Task Refused_repetition_leaves_a_task_untouched(string rule, string repeat, string reason)
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutTaskAsync("a", "SUMMARY:Bins", Start, $"DUE;{Zone}:20210310T120000", rule, $"EXDATE;{Zone}:20220310T120000");
+        var before = await owner.ReadAllAsync(owner.Phone.Tasks);
+
+        var page = await owner.PressAsync("/tasks/tasks/a.ics", "Save", ("repeat", repeat), ("on-Wednesday", null), ("on-Friday", "on"));
+
+        Assert.Contains(reason, page.Notice, StringComparison.Ordinal);
+        Assert.Equal(before, await owner.ReadAllAsync(owner.Phone.Tasks));
+    }
+
+    [Theory, InlineData("/agenda/new"), InlineData("/tasks")]
+    public async Task New_item_whose_repetition_has_no_dates_is_refused(string address)
+    {
+        using var owner = await Owner.NewAsync(host);
+        var isTask = address == "/tasks";
+
+        // The list's short form leads to the whole form when it has an error.
+        var form = isTask ? await owner.PressAsync(address, "Add") : await owner.Browser.GetAsync(address);
+        (string, string?)[] times = isTask ? [("due", "2021-03-10")] : [("from", "2021-03-10T12:00"), ("to", "2021-03-10T13:00")];
+        var page = await owner.Browser.PressAsync(
+            form, "Save", [("title", "Bins"), .. times, ("repeat", "Weekly"), ("on-Friday", "on"), ("until", "2021-03-11")]);
+
+        Assert.Contains("has no dates", page.Notice, StringComparison.Ordinal);
+        Assert.Empty(await owner.ReadAllAsync(isTask ? owner.Phone.Tasks : owner.Phone.Calendar));
+    }
+
     [Fact]
     public async Task New_repetition_of_a_task_reports_a_removed_exception()
     {
