@@ -2,6 +2,7 @@ using System.Diagnostics;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Subscribers;
 using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Disks;
 using OrleansPim.TestKit.Programs;
@@ -93,7 +94,7 @@ public sealed class FailedSyncTests : IAsyncLifetime
         AssertFailed(await RunAsync([("BROKEN_SYNC", path)], Restore), path);
 
         Assert.Empty(await File.ReadAllTextAsync(path, Stop));
-        Assert.Equal(1, (await RunAsync([], Restore)).ExitCode);
+        Assert.Equal((int)NodeExitCode.Incomplete, (await RunAsync([], Restore)).ExitCode);
         Assert.StartsWith("bob is missing all data", await File.ReadAllTextAsync(path, Stop), StringComparison.Ordinal);
     }
 
