@@ -15,6 +15,7 @@ internal sealed class BirthdayCalendars(FeedMemory memory, GatewayLimits limits,
     private const int BytesOfCard = 400;
 
     /// <exception cref="PimException">A card cannot be read now, or there are too many dates: there is no calendar that lacks some.</exception>
+    /// <exception cref="HttpRefusal">429 or 503: there is no memory to build it now.</exception>
     public async Task<MadeCalendar> MakeAsync(SubscriberClient subscriber, SubscriberInfo info, FeedSettings settings, CancellationToken cancellationToken)
     {
         var books = info.Collections.Where(book => book.Id.Kind == CollectionKind.AddressBook && !settings.SkippedBooks.Contains(book.Id.Name)).ToList();

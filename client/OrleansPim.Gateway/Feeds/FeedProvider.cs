@@ -28,7 +28,7 @@ internal sealed class FeedProvider(BirthdayCalendars birthdays, OutsideCalendars
             {
                 return FeedSource.Describe(feed, await MakeAsync(subscriber, info, feed, OutsideCalendars.ShortPatience, cancellationToken));
             }
-            catch (PimException)
+            catch (Exception exception) when (exception is PimException or HttpRefusal)
             {
                 // Whoever asks for the calendar itself is told, and that is logged.
                 return FeedSource.Describe(feed, null);

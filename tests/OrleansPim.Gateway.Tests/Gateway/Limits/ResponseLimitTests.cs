@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.Gateway.Requests.Limits;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Phones;
@@ -76,6 +77,21 @@ public sealed class ResponseLimitTests : IAsyncLifetime
 
         async Task<int> StatusAsync() =>
             list == "birthdays" ? (await ann.SyncAsync($"{ann.Home()}feed-birthdays/", string.Empty)).Code : (await browser.GetAsync(list)).Status;
+    }
+
+    [Fact]
+    public async Task Home_lists_all_calendars_while_the_birthdays_lack_memory()
+    {
+        var ann = await _host.NewPhoneAsync("ann");
+        using var browser = await _host.SignInAsync(ann);
+        await browser.PressAsync("Turn on: Birthdays");
+        await PutAsync(ann, "a", 1_500_000);
+        using var others = Limits.Lists.Reserve(LimitHolder.Of(SubscriberId.Parse("bob")), Limits.Lists.Total);
+
+        var home = await ann.PropfindAsync(ann.Home(), 1, "<sync-token xmlns='DAV:'/>");
+
+        Assert.Equal(207, home.Code);
+        Assert.All([ann.Calendar, $"{ann.Home()}feed-birthdays/"], href => Assert.Contains(href, home.Text, StringComparison.Ordinal));
     }
 
     [Fact]
