@@ -10,7 +10,7 @@ namespace OrleansPim.Grains.History;
 
 /// <summary>Keeps a restore, undo or revert from lowering the <c>SEQUENCE</c> of an event or task, which other calendars would then ignore.</summary>
 /// <remarks>
-/// It edits the past before the first entry, one item at a time, so the entries are ordinary puts. An edited item keeps the tag of its version
+/// It edits the past before the first entry, so the entries are ordinary puts. An edited item keeps the tag of its version
 /// (<see cref="ItemTag.OfVersion"/>), so retries, previews and later undos still recognize it.
 /// </remarks>
 /// <param name="chunks">The subscriber's content.</param>
@@ -21,8 +21,11 @@ internal sealed class RestoredEvents(ContentChunks chunks, long condemnationsSee
     /// <summary>The longest item that is read into memory. A longer one is restored byte for byte.</summary>
     public const int MaximumLength = 16 * 1024 * 1024;
 
-    /// <summary>How many items are edited in one turn of the grain's scheduler.</summary>
-    private const int ItemsPerTurn = 64;
+    /// <summary>The most bytes of bodies that are read in parallel. Longer items are edited one at a time.</summary>
+    private const int MaximumParallelBytes = 1024 * 1024;
+
+    /// <summary>How many batches of items are edited in one turn of the grain's scheduler.</summary>
+    private const int BatchesPerTurn = 4;
 
     /// <summary>Returns the past with the bodies that the restore writes. Their content is on a quorum.</summary>
     public async Task<SubscriberState> MarkAsync(
@@ -31,30 +34,38 @@ internal sealed class RestoredEvents(ContentChunks chunks, long condemnationsSee
         var places = differences.Where(place => place.Collection.Kind == CollectionKind.Calendar).ToList();
         var leaving = new Dictionary<string, StoredItem>(StringComparer.Ordinal);
         await Slices.ForEachAsync(places.SelectMany(place => FindLeaving(now, past, place)), item => leaving[item.Uid] = item, cancellationToken);
-        var count = 0;
-        foreach (var place in leaving.Count == 0 ? [] : places)
+        var edits = new List<(CollectionId Collection, StoredItem Present, StoredItem Earlier)>();
+        await Slices.ForEachAsync(leaving.Count == 0 ? [] : places, Add, cancellationToken);
+        var batches = 0;
+        foreach (var some in edits.Chunk(InlineBodies.Concurrency)
+            .SelectMany(some => some.Sum(edit => edit.Present.Length + edit.Earlier.Length) > MaximumParallelBytes ? some.Chunk(1) : [some]))
         {
-            var target = now.FindCollection(place.Collection);
-            if (StoredVersion.At(past, place)?.Item is not { Uid.Length: > 0 } item
-                || (target is not null && !RestoreComparison.IsToComeBack(target, item, scope)))
-                continue;
-
-            // The item may have been renamed, or moved to another calendar.
-            var present = target?.Items.FindByUid(item.Uid) is { } holder ? target.Items.Find(holder) : leaving.GetValueOrDefault(item.Uid);
-            if (present is null || ItemTag.Of(present) == ItemTag.Of(item))
-                continue;
-            if (await MarkAsync(present, item, cancellationToken) is { } marked)
+            var items = await Task.WhenAll(some.Select(edit => MarkAsync(edit.Present, edit.Earlier, cancellationToken)));
+            foreach (var (edit, marked) in some.Zip(items).Where(pair => pair.Second is not null))
             {
-                var collection = past.FindCollection(place.Collection)!;
-                past = past.With(collection with { Items = collection.Items.Put(marked) });
+                var collection = past.FindCollection(edit.Collection)!;
+                past = past.With(collection with { Items = collection.Items.Put(marked!) });
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            if (++count % ItemsPerTurn == 0)
+            if (++batches % BatchesPerTurn == 0)
                 await Task.Yield();
         }
 
         return past;
+
+        void Add(RestoreDifference place)
+        {
+            var target = now.FindCollection(place.Collection);
+            if (StoredVersion.At(past, place)?.Item is not { Uid.Length: > 0 } item
+                || (target is not null && !RestoreComparison.IsToComeBack(target, item, scope)))
+                return;
+
+            // The item may have been renamed, or moved to another calendar.
+            var present = target?.Items.FindByUid(item.Uid) is { } holder ? target.Items.Find(holder) : leaving.GetValueOrDefault(item.Uid);
+            if (present is not null && ItemTag.Of(present) != ItemTag.Of(item))
+                edits.Add((place.Collection, present, item));
+        }
     }
 
     /// <summary>The present items that the restore overwrites or removes in a place.</summary>

@@ -66,6 +66,23 @@ public sealed class RestoredSequenceTests
         }
     });
 
+    [Fact]
+    public Task Events_that_are_stored_as_content_share_their_round_trips() => RunAsync(async () =>
+    {
+        const int Events = 64;
+        var (roundTrip, entries) = (TimeSpan.FromMilliseconds(50), new List<long>());
+        for (var number = 0; number < 2 * Events; number++)
+            entries.Add(await PutAsync(number / Events, "any", $"{number % Events}", note: 9_000));
+        foreach (var store in _cluster.Faults)
+            store.Latency = roundTrip;
+        var start = _cluster.Time.GetUtcNow();
+
+        var result = await _cluster.DriveAsync(_world.HistoryRestore.RunAsync(new RestoreRequest { Sequence = entries[Events - 1] }, Stop));
+
+        Assert.Equal(Events, result.Restored);
+        Assert.InRange((_cluster.Time.GetUtcNow() - start) / roundTrip, 1, Events / 2);
+    });
+
     [Theory, InlineData(0), InlineData(20_000)]
     public Task Older_changes_and_the_undo_itself_can_still_be_undone(int note) => RunAsync(async () =>
     {
