@@ -32,6 +32,8 @@ internal sealed class PageFailures(FailureAnswer failures)
             BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge } when IsPlainForm(guest.Http.Request) =>
                 RefuseTooLarge(guest, guest.Words["limit.form", guest.Words.Bytes(RequestBudget.Of(guest.Http).Route.BodyBytes)]),
             HttpRefusal { Limit: { } limit } busy => RefuseForNow(guest, busy, limit),
+            InvalidException { Reason: InvalidReason.HistoryReadLimit } busy =>
+                RefuseForNow(guest, FailureAnswer.Translate(busy), GatewayLimits.HistoryReadsName),
             OtherAccountException => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.other-account"),
             InvalidException { Reason: InvalidReason.CredentialRevoked } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.signed-out"),
             InvalidException { Reason: InvalidReason.NotAuthorized } => guest.Trouble(StatusCodes.Status403Forbidden, "trouble.not-owner"),

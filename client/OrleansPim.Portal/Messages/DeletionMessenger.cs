@@ -64,7 +64,8 @@ internal sealed partial class DeletionMessenger(
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
             // The edge of the host: no message is worth the end of a gateway.
-            errand.IsOver = exception is InvalidException or not (PimException or OutOfMemoryException) || ++errand.Attempts == MaximumAttempts;
+            var isPermanent = exception is InvalidException { Reason: not InvalidReason.HistoryReadLimit } or not (PimException or OutOfMemoryException);
+            errand.IsOver = isPermanent || ++errand.Attempts == MaximumAttempts;
             errand.Due = supplies.Time.GetUtcNow() + RetryInterval;
             if (errand.IsOver)
                 LogGivenUp(exception.Message);

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Options;
 using OrleansPim.Client;
 using OrleansPim.Contracts.Changes;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Contracts.Items;
 using OrleansPim.Contracts.Subscribers;
@@ -56,6 +57,31 @@ public sealed class DeletionMessageTests(AccountHost host)
         await WipeAsync(phone, CollectionId.Contacts);
 
         Assert.Equal("A device deleted 25 contacts", (await host.ReadNoticeAsync()).Subject);
+    }
+
+    [Fact]
+    public async Task Mail_comes_later_if_too_many_history_reads_wait()
+    {
+        var phone = await NewPhoneAsync(new SubscriberProfile { Email = "patient@example.org" }, CollectionId.Contacts, Many);
+        var previews = 0;
+        host.BeforeCall = call => call.MethodName == nameof(ISubscriberGrain.PreviewUndoAsync) && Interlocked.Increment(ref previews) == 1
+            ? throw new InvalidException(InvalidReason.HistoryReadLimit, "Injected.")
+            : Task.CompletedTask;
+        try
+        {
+            await WipeAsync(phone, CollectionId.Contacts);
+            await Eventually.HoldsAsync("the messenger tries again", () =>
+            {
+                host.Pass(TimeSpan.FromSeconds(10));
+                return Volatile.Read(ref previews) > 1;
+            });
+        }
+        finally
+        {
+            host.BeforeCall = null;
+        }
+
+        Assert.Equal("A device deleted 25 contacts", (await host.ReadMailToAsync("patient@example.org")).Subject);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Contracts.Errors;
 using OrleansPim.Silo.AdminApi;
 
 namespace OrleansPim.Tests.Silo.AdminApi;
@@ -20,6 +21,18 @@ public sealed class ProblemFilterTests(RunningNode node)
         var problem = Assert.IsType<ProblemHttpResult>(result);
         Assert.Equal((StatusCodes.Status503ServiceUnavailable, "2"), (problem.StatusCode, http.Response.Headers.RetryAfter.ToString()));
         Assert.Equal(isOutcomeUnknown, problem.ProblemDetails.Detail!.StartsWith("The outcome is unknown", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Full_queue_of_history_reads_is_503_and_not_bad_input()
+    {
+        var filter = ActivatorUtilities.CreateInstance<ProblemFilter>(node.Node.Services);
+        var http = new DefaultHttpContext();
+
+        var result = await filter.InvokeAsync(
+            EndpointFilterInvocationContext.Create(http), _ => throw new InvalidException(InvalidReason.HistoryReadLimit, "Too many."));
+
+        Assert.Equal((503, "2"), (Assert.IsType<ProblemHttpResult>(result).StatusCode, http.Response.Headers.RetryAfter.ToString()));
     }
 
     [Theory, InlineData("/admin/token", true), InlineData("/desk/ann", false)]

@@ -1,0 +1,29 @@
+using OrleansPim.Contracts.Errors;
+using OrleansPim.Contracts.Subscribers;
+
+namespace OrleansPim.Tests.Portal.History;
+
+/// <summary>Goal: the portal reports the limit on history reads like every other limit. Method: a grain call that is refused.</summary>
+[Collection(nameof(AccountPages))]
+public sealed class HistoryLimitTests(AccountHost host)
+{
+    [Fact]
+    public async Task Refused_history_page_names_the_limit_and_says_when_to_retry()
+    {
+        using var browser = await host.Gateway.SignInAsync(await host.Gateway.NewPhoneAsync());
+        host.BeforeCall = call => call.MethodName == nameof(ISubscriberGrain.GetHistoryAsync)
+            ? throw new InvalidException(InvalidReason.HistoryReadLimit, "Injected.")
+            : Task.CompletedTask;
+        try
+        {
+            var page = await browser.GetAsync("/history");
+
+            Assert.Equal((429, "history_reads"), (page.Status, page.Headers.GetValueOrDefault("Pim-Limit")));
+            Assert.Equal("10", page.Headers["Retry-After"]);
+        }
+        finally
+        {
+            host.BeforeCall = null;
+        }
+    }
+}
