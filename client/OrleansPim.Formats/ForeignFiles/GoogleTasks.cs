@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using NodaTime;
 using OrleansPim.Formats.Editing;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.Rfc5545ICalendar;
@@ -19,6 +20,9 @@ internal static class GoogleTasks
     /// <summary>The longest task, in bytes. Google limits a note to 8,192 characters.</summary>
     private const int MaximumTaskLength = 256 * 1024;
 
+    /// <summary>The most zones in which a due time is compared with midnight.</summary>
+    private const int MaximumZones = 8;
+
     private static readonly JsonDocumentOptions Options = new() { AllowTrailingCommas = true };
 
     /// <summary>Whether a file begins like this format. Its name and folder depend on the account's language.</summary>
@@ -26,14 +30,17 @@ internal static class GoogleTasks
 
     /// <param name="file">The whole file, in UTF-8.</param>
     /// <param name="reportLostRepetition">Gets the title of each series that cannot be continued.</param>
+    /// <param name="zone">The subscriber's zone, if it is known. Only the schedules of repeating tasks name one.</param>
     /// <exception cref="ContentFormatException">The file is truncated or malformed. The tasks before that point are returned first.</exception>
-    public static IEnumerable<GoogleTask> Read(ReadOnlyMemory<byte> file, Action<string> reportLostRepetition)
+    public static IEnumerable<GoogleTask> Read(ReadOnlyMemory<byte> file, Action<string> reportLostRepetition, DateTimeZone? zone = null)
     {
         var (parts, series) = (new List<Part>(), new Dictionary<string, Series>(StringComparer.Ordinal));
         file = file.Span.StartsWith("\uFEFF"u8) ? file["\uFEFF"u8.Length..] : file;
         var isComplete = TryFindParts(file.Span, parts);
+        var zones = parts.Where(part => part.IsRecurrence).Select(part => ZoneOf(file[part.Range])).Append(zone).OfType<DateTimeZone>()
+            .DistinctBy(one => one.Id).Take(MaximumZones).ToList();
         foreach (var part in parts.Where(part => !part.IsRecurrence))
-            yield return Convert(part.List.Title, file[part.Range], series);
+            yield return Convert(part.List.Title, file[part.Range], series, zones);
         var budget = new StepBudget(StepBudget.ForRequest);
         foreach (var part in parts.Where(part => part.IsRecurrence && isComplete))
         {
@@ -90,7 +97,22 @@ internal static class GoogleTasks
         }
     }
 
-    private static GoogleTask Convert(string? list, ReadOnlyMemory<byte> source, Dictionary<string, Series> series)
+    private static DateTimeZone? ZoneOf(ReadOnlyMemory<byte> source)
+    {
+        if (source.Length > MaximumTaskLength)
+            return null;
+        using var recurrence = JsonDocument.Parse(source, Options);
+        try
+        {
+            return DatabaseClock.Find(TextOf(Find(recurrence.RootElement, "schedule"), "time_zone"))?.Zone;
+        }
+        catch (InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    private static GoogleTask Convert(string? list, ReadOnlyMemory<byte> source, Dictionary<string, Series> series, List<DateTimeZone> zones)
     {
         if (source.Length > MaximumTaskLength)
             return new GoogleTask(list, string.Empty, null) { Error = $"A task is limited to {MaximumTaskLength} bytes." };
@@ -99,7 +121,7 @@ internal static class GoogleTasks
         try
         {
             title = TextOf(task, "title");
-            var body = IsSet(task, "deleted") ? null : Write(task, title, source.Span);
+            var body = IsSet(task, "deleted") ? null : Write(task, title, source.Span, zones);
             if (TextOf(task, "task_recurrence_id") is { Length: > 0 } id)
                 (series.GetValueOrDefault(id) ?? (series[id] = new Series())).Add(DueTimeOf(task), title, body is null ? default : source);
             return new GoogleTask(list, title, body);
@@ -139,7 +161,7 @@ internal static class GoogleTasks
     private static string NoteOf(JsonElement task) =>
         string.Join('\n', ListOf(task, "links").Select(link => TextOf(link, "link")).Prepend(TextOf(task, "notes")).Where(text => text.Length > 0));
 
-    private static byte[] Write(JsonElement task, string title, ReadOnlySpan<byte> source)
+    private static byte[] Write(JsonElement task, string title, ReadOnlySpan<byte> source, List<DateTimeZone> zones)
     {
         var isDone = TextOf(task, "status") == "completed";
         var (updated, created) = (TimeOf(task, "updated"), TimeOf(task, "created"));
@@ -151,7 +173,7 @@ internal static class GoogleTasks
             ("LAST-MODIFIED", Format(updated)),
             ("SUMMARY", LineText.Escape(title)),
             ("DESCRIPTION", LineText.Escape(NoteOf(task))),
-            DueOf(task),
+            DueOf(task, zones),
             ("PRIORITY", IsSet(task, "starred") ? "1" : null),
             ("RELATED-TO;RELTYPE=PARENT", UidOf(TextOf(task, "parent"))),
             ("STATUS", isDone ? "COMPLETED" : "NEEDS-ACTION"),
@@ -169,11 +191,17 @@ internal static class GoogleTasks
     private static DateTimeOffset? DueTimeOf(JsonElement task) => TimeOf(task, "due")
         ?? ListOf(task, "scheduled_time").OrderByDescending(time => IsSet(time, "current")).Select(time => TimeOf(time, "start")).FirstOrDefault();
 
-    /// <summary>Google writes a day as midnight in UTC.</summary>
-    private static (string Name, string? Value) DueOf(JsonElement task)
+    /// <summary>Google writes a day as midnight, in UTC or in its owner's zone.</summary>
+    private static (string Name, string? Value) DueOf(JsonElement task, List<DateTimeZone> zones)
     {
         var due = DueTimeOf(task);
         due = due?.TimeOfDay == TimeSpan.Zero ? due : due?.ToUniversalTime();
+        if (due is { TimeOfDay.Ticks: > 0, Year: > 1_900 and < 9_000 } time)
+        {
+            due = zones.Select(zone => Instant.FromDateTimeOffset(time).InZone(zone).ToDateTimeOffset())
+                .FirstOrDefault(local => local.TimeOfDay == TimeSpan.Zero, time);
+        }
+
         return due is { TimeOfDay.Ticks: 0 } day ? ("DUE;VALUE=DATE", day.ToString("yyyyMMdd", CultureInfo.InvariantCulture)) : ("DUE", Format(due));
     }
 
@@ -209,14 +237,4 @@ internal static class GoogleTasks
                 (_templateDue, Title, Template) = (due, title, source);
         }
     }
-}
-
-/// <summary>One task of the file.</summary>
-/// <param name="List">The name of its list, if that has one.</param>
-/// <param name="Title">Its title.</param>
-/// <param name="Body">The task in iCalendar; <see langword="null"/> if it was deleted or has an <see cref="Error"/>.</param>
-internal sealed record GoogleTask(string? List, string Title, byte[]? Body)
-{
-    /// <summary>Why the task cannot be converted.</summary>
-    public string? Error { get; init; }
 }

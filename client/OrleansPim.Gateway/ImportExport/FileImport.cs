@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Options;
+using NodaTime;
 using OrleansPim.Formats.ForeignFiles;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
 using OrleansPim.Gateway.Photos;
@@ -21,6 +22,9 @@ internal sealed record ImportChoices(bool Replaces, bool IsPreview, Encoding? Ch
 
     /// <summary>The name that the subscriber sees for a collection without a display name.</summary>
     public Func<CollectionId, string> DefaultNameOf { get; init; } = collection => collection.Name;
+
+    /// <summary>The subscriber's time zone, for files that name none; <see langword="null"/> if it is unknown.</summary>
+    public DateTimeZone? Zone { get; init; }
 
     /// <summary>Whether a contact is put together with the same person who is there under another UID.</summary>
     public bool Merges { get; init; } = true;
@@ -44,13 +48,16 @@ internal sealed class FileImport(LockGuard locks, ThumbnailStore thumbnails, IOp
         var photoReader = new ContactPhotoReader(call, tally, thumbnails, options.Value);
         var contacts = new ContactImport(call, collections, batch, tally, rereads, photoReader, options.Value, choices);
         var foreign = new ForeignImport(
-            call, new ForeignReader(call, tally, options.Value), contacts,
+            call, new ForeignReader(call, tally, options.Value, choices.Zone), contacts,
             new EventImport(call, collections, batch, tally, rereads, choices), tally, allowance, options.Value, choices);
         var start = await ReadStartAsync(file, call.Cancellation);
         if (start is [(byte)'P', (byte)'K', ..])
             await new ArchiveImport(call, collections, batch, foreign, tally, allowance, options.Value).ImportAsync(file);
         else
             await ImportTextAsync(foreign, file, start, call.Cancellation);
+
+        // An import of one commit cannot be left incomplete.
+        call.Progress.Marker = null;
         await batch.FlushAsync();
         return tally.Result;
     }

@@ -1,4 +1,5 @@
 using System.Text;
+using NodaTime;
 using OrleansPim.Formats.ContactTables;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Formats.ForeignFiles;
@@ -7,7 +8,7 @@ using OrleansPim.Gateway.Requests;
 namespace OrleansPim.Gateway.ImportExport;
 
 /// <summary>Splits the files of other programs into contacts, events and tasks.</summary>
-internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayOptions options)
+internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayOptions options, DateTimeZone? zone)
 {
     /// <summary>A malformed card throws only from its own <see cref="ForeignObject.Mend"/>, so the others can be read.</summary>
     public async IAsyncEnumerable<ForeignObject> ReadCardsAsync(Stream file, Encoding old, Action<string>? remark)
@@ -41,7 +42,7 @@ internal sealed class ForeignReader(ImportCall call, ImportTally tally, GatewayO
 
     public async IAsyncEnumerable<ForeignObject> ReadGoogleTasksAsync(string path, Stream file)
     {
-        foreach (var task in GoogleTasks.Read(await ReadAllAsync(file), ReportLostRepetition))
+        foreach (var task in GoogleTasks.Read(await ReadAllAsync(file), ReportLostRepetition, zone))
         {
             var source = task.Body ?? Encoding.UTF8.GetBytes($"SUMMARY:{LineText.Escape(task.Title)}");
             if (task is { Body: null, Error: null })

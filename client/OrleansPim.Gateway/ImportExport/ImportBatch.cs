@@ -118,7 +118,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
     {
         try
         {
-            var result = await call.Subscriber.ChangeAsync(call.Device, [.. items.Select(item => item.Put)], call.Cancellation);
+            var result = await call.CommitAsync([.. items.Select(item => item.Put)]);
             if (result.Refusal is not { } refusal)
             {
                 tally.Commit(result.Sequence);
@@ -209,7 +209,7 @@ internal sealed class ImportBatch(ImportCall call, ImportTally tally, LockGuard 
             };
             try
             {
-                var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
+                var result = await call.CommitAsync([change]);
                 tally.Commit(result.Sequence);
                 if (result.Refusal is { } refusal)
                     tally.Refuse(item.Path, Refusals.Translate(refusal, call.Subscriber.Id, item.Put.Collection).Message);

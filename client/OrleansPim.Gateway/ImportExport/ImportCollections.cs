@@ -67,7 +67,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, Impo
         // A folder needs the folders above it.
         if (collection.Kind == CollectionKind.Photos && collection.Name.LastIndexOf('/') is var end and > 0)
             await EnsureAsync(collection with { Name = collection.Name[..end] }, []);
-        var result = await call.Subscriber.ChangeAsync(call.Device, [creation], call.Cancellation);
+        var result = await call.CommitAsync([creation]);
         tally.Commit(result.Sequence);
         if (result.Refusal is { } refusal && refusal.Reason != RefusalReason.CollectionExists)
             throw Refusals.Translate(refusal, call.Subscriber.Id, collection);
@@ -97,7 +97,7 @@ internal sealed class ImportCollections(ImportCall call, ImportTally tally, Impo
         var change = new PutCollectionProperties { Collection = collection, Properties = properties };
         try
         {
-            var result = await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation);
+            var result = await call.CommitAsync([change]);
             tally.Commit(result.Sequence);
             if (result.Refusal is { } refusal)
                 tally.Refuse(PathOf(collection), Refusals.Translate(refusal, call.Subscriber.Id, collection).Message);

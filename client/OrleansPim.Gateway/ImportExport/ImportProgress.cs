@@ -13,8 +13,16 @@ internal sealed class ImportProgress
     /// <summary>The items that were stored, updated or found to exist.</summary>
     public int Items => Volatile.Read(ref _items);
 
-    /// <summary>The processed part of an archive; <see langword="null"/> for any other file.</summary>
-    public int? Percent => Volatile.Read(ref _total) is > 0 and var total ? (int)(100 * Volatile.Read(ref _done) / total) : null;
+    /// <summary>How many items the preview found; 0 without a preview.</summary>
+    public int ExpectedItems { get; set; }
+
+    /// <summary>The processed part of the expected items, or else of an archive's bytes; otherwise <see langword="null"/>.</summary>
+    public int? Percent => ExpectedItems > 0 ? (int)Math.Min(100, 100L * Items / ExpectedItems)
+        : Volatile.Read(ref _total) is > 0 and var total ? (int)(100 * Volatile.Read(ref _done) / total)
+        : null;
+
+    /// <summary>The marker that has yet to be committed, if any.</summary>
+    public ImportMarker? Marker { get; set; }
 
     /// <summary>Awaited between two steps of an import that has stored something, when stopping would leave it incomplete.</summary>
     public Func<ImportTally, Task> Checkpoint { get; set; } = _ => Task.CompletedTask;
@@ -27,3 +35,8 @@ internal sealed class ImportProgress
 
     private static long WeightOf(ArchiveFile file) => FileOverhead + Math.Clamp(file.Length, 0, ImportLimits.ArchiveBytes);
 }
+
+/// <summary>The change that marks an import as unfinished.</summary>
+/// <param name="Create">Creates the change for one attempt to commit it.</param>
+/// <param name="OnCommitted">Called after the attempt that succeeds.</param>
+internal sealed record ImportMarker(Func<Change> Create, Action OnCommitted);

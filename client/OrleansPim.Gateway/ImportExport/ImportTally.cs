@@ -69,7 +69,7 @@ internal sealed class ImportTally(ImportReport? report, ImportProgress progress)
     }
 
     /// <inheritdoc cref="ImportProgress.Checkpoint"/>
-    public Task CheckpointAsync() => _stored + _merged > 0 ? progress.Checkpoint(this) : Task.CompletedTask;
+    public Task CheckpointAsync() => _entries.Count > 0 ? progress.Checkpoint(this) : Task.CompletedTask;
 
     /// <summary>Counts contacts that were put together with the same people.</summary>
     public void Merge(int items)

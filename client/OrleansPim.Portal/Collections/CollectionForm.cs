@@ -24,8 +24,10 @@ internal static class CollectionForm
         ("green", "#5B9A3C"), ("yellow", "#C9A227"), ("pink", "#C2487A"), ("teal", "#0F8A83"),
     ];
 
-    public static CollectionType TypeOf(CollectionInfo collection) => collection.Id.Kind == CollectionKind.AddressBook ? CollectionType.Book
-        : collection.Components.Contains("VTODO") && !collection.Components.Contains("VEVENT") ? CollectionType.List : CollectionType.Calendar;
+    public static CollectionType TypeOf(CollectionInfo collection) => TypeOf(collection.Id, collection.Components);
+
+    public static CollectionType TypeOf(CollectionId id, IReadOnlyList<string> components) => id.Kind == CollectionKind.AddressBook ? CollectionType.Book
+        : components.Contains("VTODO") && !components.Contains("VEVENT") ? CollectionType.List : CollectionType.Calendar;
 
     /// <summary>The subscriber's own collections, then accepted shares. Feeds have their own page.</summary>
     public static List<CollectionInfo> All(Visit visit) =>

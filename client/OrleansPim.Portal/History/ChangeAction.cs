@@ -9,7 +9,7 @@ namespace OrleansPim.Portal.History;
 /// <remarks>An edit gets a name only if the name covers every visible difference, so that a row never hides one change behind another.</remarks>
 internal static class ChangeAction
 {
-    public const string Renamed = "renamed";
+    public const string Renamed = "renamed", Moved = "moved";
 
     private static readonly (string Label, string Action)[] ContactActions =
     [
@@ -65,7 +65,7 @@ internal static class ChangeAction
         if (after.IsTask && before.End != after.End && edit.IsWithinKeys("fact.start", "fact.due", "fact.reminder"))
             return after.End is null ? "date-removed" : before.End is null ? "date-added" : "date";
         if (!after.IsTask && before.Start != after.Start && edit.IsWithinKeys("fact.start", "fact.end", "fact.reminder"))
-            return "moved";
+            return Moved;
         return edit.IsWithinKeys("fact.end") ? "end" : edit.Find(CalendarActions);
     }
 

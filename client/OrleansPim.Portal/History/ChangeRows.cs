@@ -128,7 +128,11 @@ internal static class ChangeRows
         var named = new NamedChange(change, name.Length == 0 ? words["history.no-name"] : Notice.Shorten(name, NameLength), Shorten(fields));
         return former is null || body is null ? named
             : change.What.Kind == ItemKind.Event && SeriesChange.OfOccurrences(words, former, body) is { } occurrences ? Describe(named, occurrences)
-            : named with { Action = ChangeAction.Of(words, change.What.Kind, (former, body), fields) };
+            : ChangeAction.Of(words, change.What.Kind, (former, body), fields) switch
+            {
+                ChangeAction.Moved when SeriesChange.OfMove(words, former, body) is { } move => named with { Action = move.Action, ActionValues = move.Values },
+                var action => named with { Action = action },
+            };
 
         string PlaceOf(Item item) => change.What.Kind == ItemKind.Photo ? $"{visit.NameOf(item.Info.Collection)} / {item.Info.Name}" : visit.NameOf(item.Info.Collection);
     }

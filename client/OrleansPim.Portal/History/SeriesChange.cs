@@ -38,6 +38,16 @@ internal sealed record SeriesChange(string? Action, IReadOnlyList<string> Values
             one.Fields.Select(field => (words["history.field-on", field.Label, one.Values[0]], field.Before, field.After));
     });
 
+    /// <summary>Describes the move of an event that does not repeat, in the words for a moved occurrence.</summary>
+    /// <returns><see langword="null"/> if those words do not fit.</returns>
+    public static SeriesChange? OfMove(Words words, byte[] before, byte[] after) => Try(() =>
+    {
+        var (old, edited) = (Read(words, before), Read(words, after));
+        return !old.IsSeries
+            && OfOccurrence(words, new(old, old.FieldsOf(old.Main)), new(edited, edited.FieldsOf(edited.Main)))
+                is { Action: "occurrence-time" or "occurrence-day" } move ? move : null;
+    });
+
     /// <summary>Describes "this and following events".</summary>
     /// <param name="words">The reader's language and zone.</param>
     /// <param name="before">The whole series.</param>

@@ -89,7 +89,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
 
         // One change is what the person has looked at; for more, going back shows first what it would do.
         if (result is not { Span: null, Kept: 1 } || request is not { Overwrites: false, Except: [], Only: null or [_], Spans: [var only] })
-            return Answer(visit, result, anyway: null);
+            return Answer(visit, result, anyway: null, await FindEditedNameAsync(visit, author, result));
         var anyway = isShared ? null : new Undo(Undo.OfHistory, AnywayFields(visit, only)) { Label = visit.Words["history.anyway"] };
         return (request.OnlyRemovals ? null : await fields.TryAsync(visit, request, BackOf(visit))) ?? Answer(visit, result, anyway);
     }
@@ -119,7 +119,24 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         return Answer(visit, result, anyway: null);
     }
 
-    private static IResult Answer(Visit visit, UndoResult result, Undo? anyway)
+    /// <returns>The item's name if the undo reset exactly one item; otherwise <see langword="null"/>.</returns>
+    private static async Task<string?> FindEditedNameAsync(Visit visit, DeviceId? author, UndoResult result)
+    {
+        if (result is not { Span: { } span, Counts: [{ Change: ChangeKind.Changed, Count: 1 }] })
+            return null;
+        try
+        {
+            var details = await visit.HistoryOf(author).GetDetailsAsync(new DetailsRequest(span, default, OnlyRemovals: false), visit.Cancellation);
+            return await ChangeRows.NameAsync(visit, details.Changes.Take(1), withFields: false) is [var only] ? only.Name : null;
+        }
+        catch (UnavailableException)
+        {
+            // The undo is committed, so it is confirmed without the name.
+            return null;
+        }
+    }
+
+    private static IResult Answer(Visit visit, UndoResult result, Undo? anyway, string? editedName = null)
     {
         var (words, back) = (visit.Words, BackOf(visit));
         var kept = result.Kept > 0 ? words.Count("history.kept", result.Kept) : null;
@@ -137,7 +154,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
         // An item that was removed or moved has no page at its address any more.
         if (result.Counts.Any(count => count.Change is ChangeKind.Removed or ChangeKind.Moved) && !back.StartsWith("/history", StringComparison.Ordinal))
             back = AreaOf(back);
-        var sentences = ChangeWords.Sentences(words, "undid", result.Counts);
+        var sentences = editedName is null ? ChangeWords.Sentences(words, "undid", result.Counts) : [words["history.fields", editedName]];
         string?[] more =
             [ChangeWords.Paused(visit, "history.paused", result), .. sentences.Skip(1).Select(one => $"{one}."), kept, words["history.phones-follow"]];
         return visit.Done(back, sentences[0], Undo.Of(span.Author ?? visit.Author, span.First, span.Last), string.Join(' ', more.OfType<string>()));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.Options;
 using OrleansPim.Formats.Fields;
 using OrleansPim.Gateway;
@@ -94,6 +95,7 @@ internal sealed class ImportEndpoints(FileImport import, RunningImports running,
 
         return visit.Field("do") != "import" ? ToPreview(visit, file, form) : await RunAsync(visit, ItemWriter.IntentionOf(visit), file, async call =>
         {
+            call.Progress.ExpectedItems = int.TryParse(visit.Field("total"), CultureInfo.InvariantCulture, out var total) ? total : 0;
             using var spool = await file.TryReadAsync(visit.Subscriber, spools, call.Cancellation);
             return spool is null ? FileGone(visit, form) : await new ImportRun(visit, call, file, form, time).RunAsync(import, spool);
         });

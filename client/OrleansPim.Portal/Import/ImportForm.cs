@@ -23,6 +23,7 @@ internal sealed record ImportForm(Dictionary<string, string> Fields)
         {
             Book = Find(CollectionKind.AddressBook, "book") ?? CollectionId.Contacts,
             Calendar = Find(CollectionKind.Calendar, "calendar"),
+            Zone = visit.Words.Zone,
             Merges = !Fields.ContainsKey("apart"),
             DefaultNameOf = collection => visit.NameOf(collection, properties: null),
         };

@@ -27,12 +27,8 @@ internal sealed class ImportRun(Visit visit, ImportCall call, KeptFile file, Imp
     public async Task<ImportOutcome> RunAsync(FileImport import, ArchiveSpool spool)
     {
         var (choices, report) = (form.ChoicesFor(visit), new ImportReport(call));
-        call.Progress.Checkpoint = tally =>
-        {
-            // After a failure, the import can continue without another upload.
-            spool.IsKept = file.Spool is not null;
-            return RecordAsync(tally);
-        };
+        call.Progress.Marker = new ImportMarker(() => NewRecord(spool).ToChange(visit), () => _recorded = time.GetUtcNow());
+        call.Progress.Checkpoint = tally => RecordAsync(tally, spool);
         var result = await import.ImportAsync(call, spool.File, choices, report);
         spool.IsKept = false;
         var runs = (result.Undo?.Entries ?? []).Chunk(2).Select(run => (run[0], run[1])).ToList();
@@ -48,19 +44,33 @@ internal sealed class ImportRun(Visit visit, ImportCall call, KeptFile file, Imp
         return new ImportOutcome(address, notice);
     }
 
-    private async Task RecordAsync(ImportTally tally)
+    /// <summary>A long path is reduced to its file name, which is the part that people recognise.</summary>
+    private static string Shorten(string title)
+    {
+        const int Length = ItemTitle.MaximumLength / 2;
+        return ItemTitle.Shorten(title.Length > Length && Path.HasExtension(title) ? Path.GetFileName(title) : title, Length);
+    }
+
+    private UnfinishedImport NewRecord(ArchiveSpool spool)
+    {
+        // After a failure, the import can continue without another upload.
+        spool.IsKept = file.Spool is not null;
+        return new UnfinishedImport(file, form.Fields, _gateway, time.GetUtcNow(), call.Progress.Items, call.Progress.Percent);
+    }
+
+    private async Task RecordAsync(ImportTally tally, ArchiveSpool spool)
     {
         var now = time.GetUtcNow();
         if (now - _recorded < UnfinishedImport.RenewalInterval)
             return;
         _recorded = now;
-        tally.Commit(await new UnfinishedImport(file, form.Fields, _gateway, now, call.Progress.Items, call.Progress.Percent).SaveAsync(visit, call));
+        tally.Commit(await NewRecord(spool).SaveAsync(visit, call));
     }
 
     private Notice NoticeOf(ImportResultModel result, ImportReport report)
     {
         var (words, kept) = (visit.Words, result.Kept - report.Repeated);
-        var named = report.Refused.Named.Take(MaximumNamed).Select(one => ItemTitle.Shorten(visit.TitleOf(one.Title), ItemTitle.MaximumLength / 2)).ToList();
+        var named = report.Refused.Named.Take(MaximumNamed).Select(one => Shorten(visit.TitleOf(one.Title))).ToList();
         string[] more =
         [
             result.Merged == 0 ? string.Empty : words.Count("import.completed", result.Merged),

@@ -32,20 +32,27 @@ internal sealed record UnfinishedImport(KeptFile File, Dictionary<string, string
 
     /// <summary>Removes the record of a file.</summary>
     /// <returns>The sequence of the entry; 0 if there is none.</returns>
-    public static Task<long> RemoveAsync(ImportCall call, string name) => TrySetAsync(call, name, null);
+    public static Task<long> RemoveAsync(ImportCall call, string name) => TryCommitAsync(call, ChangeOf(name, null));
 
     /// <summary>Stores or renews the record.</summary>
     /// <inheritdoc cref="RemoveAsync"/>
-    public Task<long> SaveAsync(Visit visit, ImportCall call) => TrySetAsync(call, File.Name, visit.Supplies.Envelope.Close(PurposeOf(visit), this));
+    public Task<long> SaveAsync(Visit visit, ImportCall call) => TryCommitAsync(call, ToChange(visit));
+
+    /// <summary>The change that stores the record.</summary>
+    public Change ToChange(Visit visit) => ChangeOf(File.Name, visit.Supplies.Envelope.Close(PurposeOf(visit), this));
 
     private static string PurposeOf(Visit visit) => $"unfinished import {visit.Subscriber.Id}";
 
-    private static async Task<long> TrySetAsync(ImportCall call, string name, string? value)
+    private static PutCollectionProperties ChangeOf(string name, string? value) => new()
     {
-        var properties = new Dictionary<string, string?> { [Prefix + ForeignUid.Of(Encoding.UTF8.GetBytes(name))] = value };
+        Collection = CollectionId.Photos,
+        Properties = new Dictionary<string, string?> { [Prefix + ForeignUid.Of(Encoding.UTF8.GetBytes(name))] = value },
+    };
+
+    private static async Task<long> TryCommitAsync(ImportCall call, Change change)
+    {
         try
         {
-            var change = new PutCollectionProperties { Collection = CollectionId.Photos, Properties = properties };
             return (await call.Subscriber.ChangeAsync(call.Device, [change], call.Cancellation)).Sequence;
         }
         catch (InvalidException refusal) when (ImportFailure.IsOfItem(refusal))

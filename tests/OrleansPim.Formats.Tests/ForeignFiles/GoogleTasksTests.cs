@@ -46,6 +46,10 @@ public sealed class GoogleTasksTests
         Assert.Equal((2, isNamed ? "Bins" : null), (tasks.Count, lost.SingleOrDefault()));
     }
 
+    [Theory, InlineData("2030-05-07T22:00:00Z", "DUE;VALUE=DATE:20300508"), InlineData("2030-05-07T21:00:00Z", "DUE:20300507T210000Z")]
+    public void Midnight_in_the_zone_of_a_schedule_is_a_date(string due, string expected) =>
+        Assert.Contains(expected, Encoding.UTF8.GetString(Read(Daily, due).Tasks[0].Body!), StringComparison.Ordinal);
+
     private static (List<GoogleTask> Tasks, List<string> Lost) Read(string schedule, string last)
     {
         var file = $$"""

@@ -164,6 +164,16 @@ public sealed class SharesPageTests(GatewayHost host, SharedChromium chromium) :
     }
 
     [Fact]
+    public async Task Task_list_is_not_called_a_calendar()
+    {
+        using var owner = await Items.Owner.NewAsync(host);
+        var tasks = """{"kind":"tasks#taskLists","items":[{"title":"Chores","items":[{"id":"1","title":"Bins"}]}]}"""u8.ToArray();
+        await owner.SendFilesAsync(await owner.Browser.GetAsync("/import"), "Import", ("Tasks.json", tasks));
+
+        Assert.Contains("Chores (task list)", await owner.ReadAsync("/shares"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task History_names_the_recipient_to_the_owner_and_the_share_to_the_recipient()
     {
         var family = await new Family(host, await host.NewPhoneAsync(), await NewPersonAsync("Jonas Lind"), CollectionId.Calendar).ShareAsync("read-write");

@@ -22,7 +22,8 @@ public sealed class ActionTitleTests(GatewayHost host)
     [InlineData("VCARD", "TEL:1|NOTE:Alto", "TEL:1", "Sam was changed")]
     [InlineData("VCARD", "TEL:1|CATEGORIES:Choir", "TEL:1", "The groups of Sam were changed")]
     [InlineData("VEVENT", Monday, $"{Monday}|CLASS:PRIVATE", "Sam is now private")]
-    [InlineData("VEVENT", Monday, Tuesday, "Sam was moved")]
+    [InlineData("VEVENT", Monday, Tuesday, "Sam was moved from 4 January")]
+    [InlineData("VEVENT", Monday, "DTSTART:20270104T110000Z|DTEND:20270104T120000Z", "was moved from 10:00 to 12:00")]
     [InlineData("VEVENT", Monday, $"{Tuesday}|LOCATION:Hall", "Sam was changed")]
     [InlineData("VEVENT", Monday, "DTSTART:20270104T090000Z|DTEND:20270104T110000Z", "The end time of Sam was changed")]
     [InlineData("VEVENT", Monday, $"{Monday}|STATUS:CANCELLED", "Sam was cancelled")]
@@ -70,6 +71,16 @@ public sealed class ActionTitleTests(GatewayHost host)
         await owner.PressAsync("/agenda/calendar/s.ics/edit?at=20410118T140000", "Save", ("which", "following"), ("place", "Hall"));
 
         Assert.Matches("Piano was changed from 18 January 2041 onwards .* Home Hall", await owner.ReadAsync("/history"));
+    }
+
+    [Fact]
+    public async Task Undo_of_a_moved_occurrence_names_the_event()
+    {
+        using var owner = await Owner.NewAsync(host);
+        await owner.PutEventAsync("s", Piano.Split('|'));
+        await owner.PutEventAsync("s", $"{Piano}|{Second}|DTSTART:20410111T160000Z".Split('|'));
+
+        Assert.StartsWith("Change to “Piano” undone", (await owner.PressAsync("/history", "Undo this change")).Notice, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public sealed class ImportGate : IAsyncLifetime, IIncomingGrainCallFilter
     {
         var stop = (context.Request.GetArgumentCount() > 0 ? context.Request.GetArgument(0) : null) switch
         {
-            ChangeRequest { Changes: [CreateCollection creation] } => _stops.GetValueOrDefault(creation.Collection.Name),
+            ChangeRequest { Changes: [CreateCollection creation, ..] } => _stops.GetValueOrDefault(creation.Collection.Name),
             ListRequest when _listings.TryRemove($"{context.TargetId.Key}", out var listing) => listing,
             _ => null,
         };
@@ -38,12 +38,13 @@ public sealed class ImportGate : IAsyncLifetime, IIncomingGrainCallFilter
         await context.Invoke();
     }
 
-    /// <summary>An archive of 100 contacts and then a photo, before whose folder the import stops.</summary>
-    internal (byte[] Archive, Stop Stop) NewArchive()
+    /// <summary>An archive of 100 contacts or one album, and then a photo, before whose folder the import stops.</summary>
+    internal (byte[] Archive, Stop Stop) NewArchive(bool hasContacts = true)
     {
         var folder = $"Stop {Interlocked.Increment(ref _folders)}";
         var cards = string.Concat(Enumerable.Range(0, 100).Select(number => Owner.Card($"{number}", $"FN:Guest {number}")));
-        return (Imports.Archive(("all.vcf", cards), ($"{folder}/a.jpg", "a"), ("notes.pdf", "x")), _stops[folder] = new Stop());
+        var first = hasContacts ? ("all.vcf", cards) : ("First/b.jpg", "b");
+        return (Imports.Archive(first, ($"{folder}/a.jpg", "a"), ("notes.pdf", "x")), _stops[folder] = new Stop());
     }
 
     internal Stop HoldNextListing(SubscriberId subscriber) => _listings[subscriber.Value] = new Stop();

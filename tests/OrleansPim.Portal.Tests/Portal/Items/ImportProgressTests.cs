@@ -36,6 +36,21 @@ public sealed class ImportProgressTests(ImportGate gate, SharedChromium chromium
     }
 
     [Fact]
+    public async Task Progress_after_a_preview_is_the_part_of_its_items_that_is_done()
+    {
+        using var owner = await Owner.NewAsync(gate.Host);
+        var (archive, stop) = gate.NewArchive();
+
+        var import = owner.Browser.PressAsync(await SendAsync(owner, "Preview", archive), "Import");
+        await stop.Reached.Task;
+        var meanwhile = await owner.Browser.GetAsync(ImportEndpoints.Progress);
+        stop.Released.SetResult();
+        await import;
+
+        Assert.Contains("\"percent\":63", meanwhile.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Preview_of_a_large_file_can_be_reloaded_while_it_runs()
     {
         using var owner = await Owner.NewAsync(gate.Host);
@@ -69,6 +84,46 @@ public sealed class ImportProgressTests(ImportGate gate, SharedChromium chromium
     }
 
     [Fact]
+    public async Task Interruption_after_the_first_collection_is_reported_and_an_import_of_nothing_new_commits_nothing()
+    {
+        using var owner = await Owner.NewAsync(gate.Host);
+        var (archive, stop) = gate.NewArchive(hasContacts: false);
+        stop.Released.SetException(new UnavailableException("No quorum answers."));
+        Assert.Equal(503, (await SendAsync(owner, "Import", archive)).Status);
+        stop.IsOpen = true;
+
+        var today = await owner.Browser.GetAsync("/");
+        Assert.Contains(Interrupted, today.Text, StringComparison.Ordinal);
+        Assert.StartsWith("Imported 2 photos", (await owner.Browser.PressAsync(today, "Continue import")).Notice, StringComparison.Ordinal);
+
+        var subscriber = gate.Host.Client.Subscriber(owner.Phone.Subscriber);
+        var before = await subscriber.GetStandingAsync(TestContext.Current.CancellationToken);
+        await SendAsync(owner, "Import", archive);
+        Assert.Equal(before.Sequence, (await subscriber.GetStandingAsync(TestContext.Current.CancellationToken)).Sequence);
+    }
+
+    [Fact]
+    public async Task Google_task_at_the_subscribers_midnight_has_no_time()
+    {
+        using var owner = await Owner.NewAsync(gate.Host);
+        var tasks = """{"kind":"tasks#taskLists","items":[{"items":[{"id":"1","title":"Bins","due":"2041-05-07T22:00:00Z"}]}]}""";
+
+        var preview = await SendAsync(owner, "Preview", Imports.Archive(("Tasks.json", tasks)));
+
+        Assert.Matches("8 May 2041(?!, 00:00)", preview.Text);
+    }
+
+    [Fact]
+    public async Task Confirmation_has_the_whole_name_of_a_file_with_a_long_path()
+    {
+        using var owner = await Owner.NewAsync(gate.Host);
+
+        var result = await SendAsync(owner, "Import", Imports.Archive(($"../{new string('a', 40)}/IMG_4013.jpg", "x")));
+
+        Assert.Contains("Could not import: IMG_4013.jpg.", result.Notice, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Interruption_outlives_the_temporary_file_until_it_is_dismissed()
     {
         using var owner = await InterruptAsync(isPreviewed: false);
@@ -93,6 +148,7 @@ public sealed class ImportProgressTests(ImportGate gate, SharedChromium chromium
         await user.ChooseFileAsync("Select a file", "all.zip", archive);
         await user.PointAsync(page.GetByRole(AriaRole.Button, new() { Name = "Import" }));
         await page.UntilAsync("document.querySelector('.progress').innerText.includes('64 items done')");
+        Assert.False(await page.Locator("[data-keep-open]").IsVisibleAsync());
         Assert.Equal(0, await page.Locator("main button:enabled").CountAsync());
         Assert.Empty(await page.InspectAsync("import-busy"));
 
