@@ -6,13 +6,13 @@ namespace OrleansPim.Grains.Capacity;
 /// <remarks>Not thread-safe: all calls on the grain's scheduler.</remarks>
 internal sealed class Admission(SiloCapacity capacity, MemoryBudget.Account account, OpenPriority priority) : IDisposable
 {
-    /// <summary>The memory that a load needs at its peak, as a multiple of the bytes that it reads.</summary>
-    public const int PeakFactor = 2;
-
     /// <summary>A load takes one unit of the queue for each so many bytes.</summary>
     private const int BytesPerUnit = 128 * 1024;
 
     private const int MaximumUnits = 32;
+
+    /// <summary>The memory that a load needs at its peak, as a multiple of the bytes that it reads.</summary>
+    private const int PeakFactor = 2;
 
     private OpenPriority _priority = priority;
     private AdmissionQueue.Ticket? _ticket;

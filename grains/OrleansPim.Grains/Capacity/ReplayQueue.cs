@@ -12,10 +12,8 @@ internal sealed class ReplayQueue(Residency residency)
     private Task _last = Task.CompletedTask;
     private int _reads;
 
-    /// <summary>The memory of a ledger's largest past state, in bytes. It may be far larger than the present one.</summary>
-    /// <remarks>A replay starts at a snapshot, and the next snapshot is due before the state has doubled.</remarks>
-    public static long MemoryOf(LedgerHead head) =>
-        Admission.PeakFactor * head.Snapshots.Concat(head.Moments).Select(snapshot => snapshot.Length).Append(head.LoadLength).Max();
+    /// <summary>Estimates the memory of a ledger's largest past state from its snapshots, in bytes. It may be far larger than the present one.</summary>
+    public static long MemoryOf(LedgerHead head) => head.Snapshots.Concat(head.Moments).Select(snapshot => snapshot.Length).Append(head.LoadLength).Max();
 
     /// <summary>Waits until the earlier reads have ended, and reserves a past state. Disposing the result ends the turn.</summary>
     /// <exception cref="InvalidException">Too many reads wait.</exception>

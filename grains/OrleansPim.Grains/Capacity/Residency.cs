@@ -53,12 +53,13 @@ internal sealed class Residency : IDisposable
             throw _capacity.Refuse(OpenPriority.Write, SiloCapacity.BudgetIsFull);
     }
 
-    /// <summary>Reserves memory until the result is disposed. Like a load, the subscriber takes at most the share of all large subscribers.</summary>
+    /// <summary>Reserves memory until the result is disposed.</summary>
+    /// <remarks>It may be kept for minutes, so it raises the charge to at most half of the share of large subscribers. The others need the rest.</remarks>
     /// <exception cref="UnavailableException">The silo is overloaded.</exception>
     public async Task<IDisposable> BorrowAsync(long bytes, OpenPriority priority)
     {
         Listen();
-        bytes = Math.Clamp(_capacity.Memory.LargeShare - Bytes, 0, bytes);
+        bytes = Math.Clamp((_capacity.Memory.LargeShare / 2) - Bytes, 0, bytes);
         var isReserved = await _capacity.Memory.TryReserveAsync(_account, Bytes + bytes, () => priority);
         _borrowed += isReserved ? bytes : 0;
         Touch();

@@ -70,8 +70,7 @@ public sealed class ReplayQueueTests
     {
         await _silo.FillAsync(contacts: Contacts);
         await using var grain = _silo.Activate();
-        foreach (var some in Enumerable.Range(0, Contacts).Select(SiloWorld.NewContact).Chunk(100))
-            await _silo.ChangeAsync(grain, [.. some.Select(put => new DeleteItem { Collection = put.Collection, Name = put.Name })]);
+        await DeleteAsync(_silo, grain, Contacts);
         await grain.OnDeactivateAsync(default, Never);
         await grain.DisposeAsync();
         await using var next = _silo.Activate();
@@ -85,6 +84,27 @@ public sealed class ReplayQueueTests
         await _cluster.DriveAsync(call);
     });
 
+    [Theory, InlineData(2_000, 2_000), InlineData(4_500, 2_000), InlineData(4_500, 450)]
+    public Task Long_restore_leaves_room_for_another_large_account_and_its_history(int restored, int other) => GrainScheduler.RunAsync(async () =>
+    {
+        var silo = new SiloWorld(_cluster, Budget / 2);
+        await silo.FillAsync("ann", restored);
+        await silo.FillAsync("bob", other);
+        await using var ann = silo.Activate("ann");
+        await using var bob = silo.Activate("bob");
+        var before = (await silo.ChangeAsync(ann, SiloWorld.NewContact(restored))).Sequence;
+        await DeleteAsync(silo, ann, restored);
+        SetLatency(TimeSpan.FromMilliseconds(50));
+        var restore = ann.RestoreAsync(new RestoreRequest { Sequence = before }, Never);
+        await _cluster.DriveAsync(Task.Delay(TimeSpan.FromMilliseconds(300), _cluster.Time, Never));
+
+        Assert.InRange(await _cluster.DriveAsync(SiloWorld.CountAsync(bob)), 1, other);
+        Assert.NotEmpty((await _cluster.DriveAsync(bob.GetHistoryAsync(new HistoryRequest(), Never))).Events);
+        Assert.False(restore.IsCompleted);
+        SetLatency(TimeSpan.Zero);
+        await _cluster.DriveAsync(restore);
+    });
+
     [Fact]
     public Task Recipients_of_shares_cannot_fill_the_queue_of_the_owner() => GrainScheduler.RunAsync(async () =>
     {
@@ -96,6 +116,12 @@ public sealed class ReplayQueueTests
         foreach (var turn in turns.Append(residency.Replays.StartReadAsync(1_000, isRecipient: false, Never)))
             (await turn).Dispose();
     });
+
+    private static async Task DeleteAsync(SiloWorld silo, SubscriberGrain grain, int contacts)
+    {
+        foreach (var some in Enumerable.Range(0, contacts).Select(SiloWorld.NewContact).Chunk(100))
+            await silo.ChangeAsync(grain, [.. some.Select(put => new DeleteItem { Collection = put.Collection, Name = put.Name })]);
+    }
 
     private async Task WithFullBudgetAsync(Func<Task> call)
     {
