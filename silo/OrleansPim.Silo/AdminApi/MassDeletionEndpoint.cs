@@ -16,30 +16,50 @@ internal static class MassDeletionEndpoint
 {
     public static void MapMassDeletions(this IEndpointRouteBuilder routes) => routes.MapGet("/mass-deletions", ListAsync).Needs(OperatorRole.Support);
 
+    /// <summary>Returns the subscribers that have open mass deletions or cannot be read.</summary>
+    internal static async Task<IReadOnlyList<SubscriberMassDeletions>> FindAsync(
+        IReadOnlyList<string> ids, DateTimeOffset since, SubscriberRound round, PimClient client, CancellationToken cancellationToken)
+    {
+        var summaries = await round.AskAsync(
+            ids, (id, stop) => ReadAsync(client, id, since, stop), static (id, detail) => new Finding(id, [], detail), cancellationToken);
+        var suspects = summaries.Where(one => one.Deletions.Count > 0 || one.Detail is not null).ToDictionary(one => one.Id);
+
+        // A deletion whose history cannot be read in time stays on the list, because it may still need a restore.
+        var found = await round.AskAsync(
+            [.. ids.Where(suspects.ContainsKey)], (id, stop) => DropRepairedAsync(client, suspects[id], stop), (id, _) => suspects[id], cancellationToken);
+        return
+        [
+            .. found.Where(one => one.Deletions.Count > 0 || one.Detail is not null)
+                .Select(one => new SubscriberMassDeletions(one.Id, [.. one.Deletions.Select(SubscriberEndpoints.Figures)], one.Detail)),
+        ];
+    }
+
     private static async Task<Ok<MassDeletionPage>> ListAsync(
         string? since, string? after, int? limit, SubscriberListing subscribers, SubscriberRound round, TimeProvider time, PimClient client,
         CancellationToken cancellationToken)
     {
         var earliest = string.IsNullOrEmpty(since) ? DateTimeOffset.MinValue : OrderedMoment.ReadTime(since, time);
         var page = await subscribers.QueryAsync(after, limit, cancellationToken);
-        var answers = await round.AskAsync(
-            page.Subscribers, (id, stop) => AskAsync(client, id, earliest, stop), static (id, detail) => new SubscriberMassDeletions(id, [], detail),
-            cancellationToken);
-        return TypedResults.Ok(new MassDeletionPage(answers.Length, [.. answers.Where(one => one.Deletions.Count > 0 || one.Detail is not null)], page.After));
+        var found = await FindAsync(page.Subscribers, earliest, round, client, cancellationToken);
+        return TypedResults.Ok(new MassDeletionPage(page.Subscribers.Count, found, page.After));
     }
 
-    private static async Task<SubscriberMassDeletions> AskAsync(PimClient client, string id, DateTimeOffset since, CancellationToken cancellationToken)
+    private static async Task<Finding> ReadAsync(PimClient client, string id, DateTimeOffset since, CancellationToken cancellationToken)
     {
-        var subscriber = client.Subscriber(SubscriberId.Parse(id));
-        var info = await subscriber.GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
-        var open = new List<MassDeletionFigures>();
-        foreach (var deletion in MassDeletion.ToUndo(info.MassDeletions, since))
+        var info = await client.Subscriber(SubscriberId.Parse(id)).GetInfoAsync(ReadConsistency.Bounded, cancellationToken);
+        return new Finding(id, [.. MassDeletion.ToUndo(info.MassDeletions, since).Where(deletion => !deletion.IsSettled)], Detail: null);
+    }
+
+    private static async Task<Finding> DropRepairedAsync(PimClient client, Finding finding, CancellationToken cancellationToken)
+    {
+        var open = new List<MassDeletion>();
+        foreach (var deletion in finding.Deletions)
         {
-            if (!deletion.IsSettled && !await IsRepairedAsync(subscriber.History, deletion, cancellationToken))
-                open.Add(SubscriberEndpoints.Figures(deletion));
+            if (!await IsRepairedAsync(client.Subscriber(SubscriberId.Parse(finding.Id)).History, deletion, cancellationToken))
+                open.Add(deletion);
         }
 
-        return new SubscriberMassDeletions(id, open, Detail: null);
+        return finding with { Deletions = open };
     }
 
     private static async Task<bool> IsRepairedAsync(SubscriberHistory history, MassDeletion deletion, CancellationToken cancellationToken)
@@ -50,8 +70,10 @@ internal static class MassDeletionEndpoint
         }
         catch (PimException)
         {
-            // The silo is busy or the history is gone. The deletion stays on the list, because it may still need a restore.
+            // The silo is busy or the history is gone.
             return false;
         }
     }
+
+    private sealed record Finding(string Id, List<MassDeletion> Deletions, string? Detail);
 }
