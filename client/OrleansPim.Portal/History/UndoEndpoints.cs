@@ -1,6 +1,7 @@
 using OrleansPim.Client.Sharing;
 using OrleansPim.Contracts.History;
 using OrleansPim.Gateway.Dav.Rfc4918Locking;
+using OrleansPim.Gateway.Requests;
 using OrleansPim.Pages;
 using OrleansPim.Portal.Frame;
 
@@ -129,7 +130,7 @@ internal sealed class UndoEndpoints(LockGuard locks, FieldUndo fields) : IPortal
             var details = await visit.HistoryOf(author).GetDetailsAsync(new DetailsRequest(span, default, OnlyRemovals: false), visit.Cancellation);
             return await ChangeRows.NameAsync(visit, details.Changes.Take(1), withFields: false) is [var only] ? only.Name : null;
         }
-        catch (UnavailableException)
+        catch (Exception exception) when (exception is PimException or HttpRefusal)
         {
             // The undo is committed, so it is confirmed without the name.
             return null;

@@ -26,4 +26,28 @@ public sealed class HistoryLimitTests(AccountHost host)
             host.BeforeCall = null;
         }
     }
+
+    [Fact]
+    public async Task Committed_undo_is_confirmed_if_the_name_of_its_item_cannot_be_read()
+    {
+        using var owner = await Items.Owner.NewAsync(host.Gateway);
+        await owner.PutEventAsync("a", "DTSTART:20410104T090000Z", "SUMMARY:Piano");
+        await owner.PutEventAsync("a", "DTSTART:20410104T090000Z", "SUMMARY:Violin");
+        var history = await owner.Browser.GetAsync("/history");
+        host.BeforeCall = call => call.MethodName == nameof(ISubscriberGrain.GetDetailsAsync)
+            ? throw new InvalidException(InvalidReason.HistoryReadLimit, "Injected.")
+            : Task.CompletedTask;
+        try
+        {
+            var page = await owner.Browser.PressAsync(history, "Undo this change");
+
+            Assert.Contains("SUMMARY:Piano", (await owner.Phone.GetAsync($"{owner.Phone.Calendar}a.ics")).Text, StringComparison.Ordinal);
+            Assert.Equal(200, page.Status);
+            Assert.StartsWith("Change to 1 event undone", page.Notice, StringComparison.Ordinal);
+        }
+        finally
+        {
+            host.BeforeCall = null;
+        }
+    }
 }
