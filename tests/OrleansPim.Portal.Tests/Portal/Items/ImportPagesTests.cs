@@ -155,6 +155,22 @@ public sealed class ImportPagesTests(GatewayHost host)
     }
 
     [Fact]
+    public async Task Undo_of_a_part_says_that_it_keeps_a_photo_which_a_later_part_has_dated()
+    {
+        const string Photo = "Takeout/Google Photos/Lake/a.jpg";
+        using var owner = await Owner.NewAsync(host);
+        var first = await owner.Browser.PressAsync(await LookAsync(owner, Imports.Archive((Photo, "a"), ("Takeout/Google Photos/Lake/b.jpg", "b"))), "Import");
+        var preview = await LookAsync(owner, Imports.Archive(($"{Photo}.json", """{"photoTakenTime":{"timestamp":"1559995200"}}""")));
+        await owner.Browser.PressAsync(preview, "Update 1 item");
+
+        var undone = await owner.Browser.PressAsync(first, "Undo");
+
+        Assert.Contains("1 item was skipped because it was changed again later.", undone.Notice, StringComparison.Ordinal);
+        Assert.Equal("a", (await owner.Phone.GetAsync($"{owner.Phone.Photos}Lake/a.jpg")).Text);
+        Assert.Equal(404, (await owner.Phone.GetAsync($"{owner.Phone.Photos}Lake/b.jpg")).Code);
+    }
+
+    [Fact]
     public async Task Calendar_file_gets_its_own_calendar_and_a_copy_into_another_is_warned_of()
     {
         using var owner = await Owner.NewAsync(host);
