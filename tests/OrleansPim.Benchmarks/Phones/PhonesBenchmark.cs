@@ -72,7 +72,7 @@ internal static class PhonesBenchmark
         return
         [
             $"{Median(cost => cost.Reads):0.0}", Median(cost => cost.Bytes) is > 0 and var bytes ? $"{bytes:N0}" : "no metric",
-            $"{Median(cost => cost.FileBytes):N0}", $"{roundTrips:0.0}", $"{Median(cost => cost.Memory):N0}", $"{Median(cost => cost.Milliseconds):0.0}",
+            $"{Median(cost => cost.FileBytes):N0}", $"{roundTrips:0.0}", $"{Median(cost => cost.Memory):N0}", $"{Median(cost => cost.Milliseconds):0.00}",
         ];
     }
 
