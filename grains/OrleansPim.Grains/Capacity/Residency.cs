@@ -14,6 +14,7 @@ internal sealed class Residency : IDisposable
     private TaskCompletionSource<Eviction> _request = NewRequest();
     private Task? _listening;
     private long _borrowed;
+    private int _oversizedLoans;
     private bool _isEnded;
 
     /// <param name="capacity">The silo's limits.</param>
@@ -54,16 +55,22 @@ internal sealed class Residency : IDisposable
     }
 
     /// <summary>Reserves memory until the result is disposed.</summary>
-    /// <remarks>It may be kept for minutes, so it raises the charge to at most half of the share of large subscribers. The others need the rest.</remarks>
+    /// <remarks>
+    /// It may be kept for minutes, so it raises the charge to at most half of the share of large subscribers. The others need the rest. Only one subscriber
+    /// at a time gets more than that, uncounted.
+    /// </remarks>
     /// <exception cref="UnavailableException">The silo is overloaded.</exception>
     public async Task<IDisposable> BorrowAsync(long bytes, OpenPriority priority)
     {
         Listen();
-        bytes = Math.Clamp((_capacity.Memory.LargeShare / 2) - Bytes, 0, bytes);
-        var isReserved = await _capacity.Memory.TryReserveAsync(_account, Bytes + bytes, () => priority);
-        _borrowed += isReserved ? bytes : 0;
+        var counted = Math.Clamp((_capacity.Memory.LargeShare / 2) - Bytes, 0, bytes);
+        var isOversized = counted < bytes;
+        var isGranted = await _capacity.Memory.TryReserveAsync(_account, Bytes + counted, () => priority)
+            && (!isOversized || _capacity.TryStartOversized(this));
+        if (isGranted)
+            (_borrowed, _oversizedLoans) = (_borrowed + counted, _oversizedLoans + (isOversized ? 1 : 0));
         Touch();
-        return isReserved ? new Loan(this, bytes) : throw _capacity.Refuse(priority, SiloCapacity.BudgetIsFull);
+        return isGranted ? new Loan(this, counted, isOversized) : throw _capacity.Refuse(priority, SiloCapacity.BudgetIsFull);
     }
 
     /// <summary>Charges what the activation holds now, and makes it the most recently used.</summary>
@@ -77,6 +84,7 @@ internal sealed class Residency : IDisposable
     public void Dispose()
     {
         _isEnded = true;
+        _capacity.EndOversized(this);
         _capacity.Memory.EndEviction(_account, 0);
     }
 
@@ -110,13 +118,17 @@ internal sealed class Residency : IDisposable
         }
     }
 
-    private sealed class Loan(Residency residency, long bytes) : IDisposable
+    private sealed class Loan(Residency residency, long bytes, bool isOversized) : IDisposable
     {
-        private long _bytes = bytes;
+        private bool _isReturned;
 
         public void Dispose()
         {
-            (residency._borrowed, _bytes) = (residency._borrowed - _bytes, 0);
+            if (_isReturned)
+                return;
+            (_isReturned, residency._borrowed) = (true, residency._borrowed - bytes);
+            if (isOversized && --residency._oversizedLoans == 0)
+                residency._capacity.EndOversized(residency);
             residency.Touch();
         }
     }

@@ -22,6 +22,7 @@ internal sealed class SiloCapacity
     private readonly IIdSource _ids;
     private readonly Counter<long> _evictions;
     private readonly Counter<long> _refusals;
+    private Residency? _oversized;
 
     public SiloCapacity(IOptions<PimGrainsOptions> options, IMeterFactory meters, IIdSource ids, TimeProvider time)
     {
@@ -62,6 +63,12 @@ internal sealed class SiloCapacity
     /// <summary>The most units that the processors can work on and the budget can carry.</summary>
     /// <remarks>A unit stands for up to 256 KiB of memory, so the loads in progress need about half of the budget at most.</remarks>
     public static int DefaultOpenCapacity(long budget, int processors) => (int)Math.Clamp(budget / (512 * 1024), 16, 64 * processors);
+
+    /// <summary>Lets a subscriber replay a past state that the budget cannot count in full, unless another one is doing so.</summary>
+    public bool TryStartOversized(Residency subscriber) => (Interlocked.CompareExchange(ref _oversized, subscriber, null) ?? subscriber) == subscriber;
+
+    /// <summary>Ends the turn that <see cref="TryStartOversized"/> gave.</summary>
+    public void EndOversized(Residency subscriber) => Interlocked.CompareExchange(ref _oversized, null, subscriber);
 
     public void CountEviction() => _evictions.Add(1);
 

@@ -106,9 +106,24 @@ public sealed class ReplayQueueTests
     });
 
     [Fact]
+    public Task One_subscriber_at_a_time_replays_more_than_the_budget_counts() => GrainScheduler.RunAsync(async () =>
+    {
+        using var ann = NewResidency();
+        using var bob = NewResidency();
+        var (read, restore) = (await ann.BorrowAsync(Budget, OpenPriority.Read), await ann.BorrowAsync(Budget, OpenPriority.Write));
+        read.Dispose();
+
+        await Assert.ThrowsAsync<UnavailableException>(() => bob.BorrowAsync(Budget, OpenPriority.Read));
+
+        (await bob.BorrowAsync(Budget / 4, OpenPriority.Read)).Dispose();
+        restore.Dispose();
+        (await bob.BorrowAsync(Budget, OpenPriority.Read)).Dispose();
+    });
+
+    [Fact]
     public Task Recipients_of_shares_cannot_fill_the_queue_of_the_owner() => GrainScheduler.RunAsync(async () =>
     {
-        using var residency = new Residency(_silo.Capacity, () => 0, () => Pin.None, _ => Task.FromResult(false));
+        using var residency = NewResidency();
         var turns = Enumerable.Range(0, ReplayQueue.MaximumReads / 2).Select(_ => residency.Replays.StartReadAsync(1_000, isRecipient: true, Never)).ToList();
 
         await Assert.ThrowsAsync<InvalidException>(() => residency.Replays.StartReadAsync(1_000, isRecipient: true, Never));
@@ -137,6 +152,8 @@ public sealed class ReplayQueueTests
             others.ForEach(account => Memory.EndEviction(account, 0));
         }
     }
+
+    private Residency NewResidency() => new(_silo.Capacity, () => 0, () => Pin.None, _ => Task.FromResult(false));
 
     private void SetLatency(TimeSpan latency)
     {
