@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net;
 using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
@@ -83,7 +84,7 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
         }
 
         var write = await PhoneTurn.RunAsync(() => new PollingPhone(http, account, time).PutAsync(cancellationToken), time).ConfigureAwait(false);
-        return write.IsServed ? "the revoked device could still write" : null;
+        return write.Failure?.Status == HttpStatusCode.Unauthorized ? null : $"its next write was not refused with 401. {write.Failure?.Message}".TrimEnd();
     }
 
     private async Task RunAsync(TaskCompletionSource begun, CancellationToken cancellationToken)

@@ -15,8 +15,9 @@ internal sealed class NoiseTally
     private readonly ConcurrentDictionary<(string Kind, int Status), int> _counts = new();
     private readonly ConcurrentBag<string> _expected = [];
 
-    /// <summary>The kinds that were started, but never got an outcome.</summary>
-    public IReadOnlyList<string> Unanswered => [.. _expected.Except(_counts.Keys.Select(key => key.Kind)).Order(StringComparer.Ordinal)];
+    /// <summary>The kinds that were started, but never got a response.</summary>
+    public IReadOnlyList<string> Unanswered =>
+        [.. _expected.Except(_counts.Keys.Where(key => key.Status != Closed).Select(key => key.Kind)).Order(StringComparer.Ordinal)];
 
     public void Expect(string kind) => _expected.Add(kind);
 

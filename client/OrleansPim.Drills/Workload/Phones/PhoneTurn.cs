@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace OrleansPim.Drills.Workload.Phones;
 
 /// <summary>How one task of a phone ended. A task is a few requests, and ends with the first one that fails.</summary>
@@ -33,6 +35,9 @@ internal sealed record PhoneTurn(TimeSpan Duration, PhoneException? Failure)
 /// <summary>A phone got no answer, or one that it cannot use.</summary>
 internal sealed class PhoneException(string message) : Exception(message)
 {
+    /// <summary>The status of the response, if there was one.</summary>
+    public HttpStatusCode? Status { get; init; }
+
     /// <summary>The wait that a 503 asked for; <see langword="null"/> for every other failure.</summary>
     public TimeSpan? RetryAfter { get; init; }
 

@@ -173,6 +173,7 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
                 return await answer.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
             throw new PhoneException($"{method} returned status {(int)answer.StatusCode}.")
             {
+                Status = answer.StatusCode,
                 RetryAfter = answer.StatusCode == HttpStatusCode.ServiceUnavailable ? answer.Headers.RetryAfter?.Delta : null,
                 Latency = time.GetElapsedTime(start),
             };
