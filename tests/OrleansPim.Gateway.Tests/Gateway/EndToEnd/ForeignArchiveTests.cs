@@ -19,7 +19,8 @@ public sealed class ForeignArchiveTests(GatewayHost host)
 
         Assert.Equal((4, 0, 0), answer.Tally());
         Assert.Equal(2, (int)answer["skipped"]!);
-        Assert.Contains("1 .html, 1 .json", (string)answer["notes"]![0]!, StringComparison.Ordinal);
+        Assert.StartsWith("Photos without a date: 2,", (string)answer["notes"]![0]!, StringComparison.Ordinal);
+        Assert.Contains("1 .html, 1 .json", (string)answer["notes"]![1]!, StringComparison.Ordinal);
         foreach (var (path, text) in new[] { ("Fotos%20von%202025/IMG_1.jpg", "one"), ("M%C3%A1laga/IMG_2.HEIC", "two"), ("IMG_3.mov", "three"), ("Holiday/IMG_4.png", "four") })
             Assert.Equal(text, (await phone.GetAsync(phone.Photos + path)).Text);
         Assert.Equal("image/heic", (await phone.GetAsync(phone.Photos + "M%C3%A1laga/IMG_2.HEIC")).Headers["Content-Type"]);
