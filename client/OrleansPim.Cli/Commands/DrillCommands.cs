@@ -1,8 +1,8 @@
 using System.CommandLine;
+using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using OrleansPim.Cli.Drilling;
 using OrleansPim.Cli.Output;
-using OrleansPim.Client.Administration;
 using OrleansPim.Drills.Catalog;
 using OrleansPim.Drills.Reports;
 using OrleansPim.Drills.Running;
@@ -12,9 +12,6 @@ namespace OrleansPim.Cli.Commands;
 /// <summary><c>pim drill list|show|run|report</c>.</summary>
 internal static class DrillCommands
 {
-    /// <summary>The longest that all drills together may take.</summary>
-    private static readonly TimeSpan GameDay = TimeSpan.FromMinutes(45);
-
     /// <summary>How long a drill waits for what the one before it has left to be repaired.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromMinutes(2);
 
@@ -71,20 +68,13 @@ internal static class DrillCommands
                 settings = settings with { HealthPatience = Aftermath };
             var prometheus = options.PrometheusProgram(parsed, drills.Count > 1 && targets.IsLocalCluster(parsed), environment);
             var grounds = new DrillGrounds(
-                () => targets.OpenAsync(parsed, context, folder, cancellationToken),
-                (name, settings) => targets.StartNodeAsync(parsed, environment, Path.Combine(folder, name), settings, cancellationToken),
-                () => targets.StartProvidersAsync(parsed, context, Path.Combine(folder, "providers"), cancellationToken));
+                token => targets.OpenAsync(parsed, context, folder, token),
+                (name, settings, token) => targets.StartNodeAsync(parsed, environment, Path.Combine(folder, name), settings, token),
+                token => targets.StartProvidersAsync(parsed, context, Path.Combine(folder, "providers"), token));
             await using (grounds.ConfigureAwait(false))
             {
-                // A target that cannot be opened is an error of the command, and no verdict on a drill.
-                await grounds.OpenAsync(drills[0]).ConfigureAwait(false);
                 var session = new DrillSession(grounds, settings, prometheus, options.Victim(parsed), TimeProvider.System);
-                var reports = await DrillConsole.ShowAsync(environment.Error, say => RunAllAsync(session, drills, say, cancellationToken))
-                    .ConfigureAwait(false);
-                var page = ReportFile.Write(folder, DrillRunOptions.ReportName(drills), reports);
-                Print(context, parsed, reports);
-                context.NewPrinter().Hint($"Report: {page}");
-                return (int)CodeOf(reports);
+                return (int)await RunAllAsync(context, parsed, session, drills, folder, cancellationToken).ConfigureAwait(false);
             }
         });
         return command;
@@ -112,47 +102,52 @@ internal static class DrillCommands
         return command;
     }
 
-    private static async Task<IReadOnlyList<DrillReport>> RunAllAsync(
-        DrillSession session, IReadOnlyList<DrillDefinition> drills, Action<string> say, CancellationToken cancellationToken)
+    private static async Task<ExitCode> RunAllAsync(
+        CommandContext context, ParseResult parsed, DrillSession session, IReadOnlyList<DrillDefinition> drills, string folder,
+        CancellationToken cancellationToken)
     {
-        using var end = new CancellationTokenSource(GameDay);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(end.Token, cancellationToken);
-        var reports = new List<DrillReport>();
-        foreach (var drill in drills)
+        var name = DrillRunOptions.ReportName(drills);
+        var isGameDay = drills.Count > 1;
+        var day = new GameDay(drills, session.RunAsync, isGameDay ? reports => SaveProgress(context, folder, name, reports) : _ => { }, TimeProvider.System);
+        void Publish()
         {
-            try
-            {
-                reports.Add(await session.RunAsync(drill, say, either.Token).ConfigureAwait(false));
-                say($"{drill.Name}: {reports[^1].Outcome}. {reports[^1].Reason}");
-            }
-            catch (OperationCanceledException) when (either.IsCancellationRequested)
-            {
-                say($"{drill.Name}: interrupted before it started.");
-                reports.Add(NotBegun(drill, "The run was interrupted."));
-            }
-            catch (DrillRefusedException exception)
-            {
-                // Nothing was broken. Of a single drill there is nothing to write down either.
-                if (drills.Count == 1)
-                    throw new CliException(ExitCode.Unavailable, exception.Message);
-                say($"{drill.Name}: not started. {exception.Message}");
-                reports.Add(NotBegun(drill, exception.Message));
-            }
-            catch (Exception exception) when (exception is AdministrationException or CliException && drills.Count > 1)
-            {
-                say($"{drill.Name}: not started. {exception.Message}");
-                reports.Add(NotBegun(drill, exception.Message));
-            }
-
-            if (either.IsCancellationRequested)
-                break;
+            Print(context, parsed, day.Reports);
+            context.NewPrinter().Hint($"Report: {ReportFile.Write(folder, name, day.Reports)}");
         }
 
-        return reports;
+        try
+        {
+            await session.OpenAsync(drills[0], cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (isGameDay)
+        {
+            // A target that cannot be opened is an error of the command, with its own exit code.
+            var cause = exception.Message.Split('\n')[0];
+            day.SkipRemaining(cancellationToken.IsCancellationRequested ? "The run was interrupted." : $"The target could not be opened. {cause}");
+            Publish();
+            throw;
+        }
+
+        await DrillConsole.ShowAsync(context.Environment.Error, say => day.RunAsync(say, cancellationToken)).ConfigureAwait(false);
+
+        // A single drill that injected no fault has nothing to report but the error.
+        if (!isGameDay && day.Refusal is { } refusal)
+            ExceptionDispatchInfo.Throw(refusal is DrillRefusedException ? new CliException(ExitCode.Unavailable, refusal.Message) : refusal);
+        Publish();
+        return CodeOf(day.Reports);
     }
 
-    private static DrillReport NotBegun(DrillDefinition drill, string reason) => new(
-        drill, [], TimeProvider.System.GetUtcNow(), DrillOutcome.Inconclusive, $"Not started: {reason}", null, [], [], [], [], [], [], string.Empty);
+    private static void SaveProgress(CommandContext context, string folder, string name, IReadOnlyList<DrillReport> reports)
+    {
+        try
+        {
+            ReportFile.Write(folder, name, reports);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            context.NewPrinter().Hint($"The interim report could not be written: {exception.Message}");
+        }
+    }
 
     private static void Print(CommandContext context, ParseResult parsed, IReadOnlyList<DrillReport> reports)
     {

@@ -11,7 +11,7 @@ namespace OrleansPim.Cli.Commands;
 internal sealed class DrillRunOptions
 {
     private readonly Argument<string[]> _name = new("name") { Description = "The drill's name, or several names.", Arity = ArgumentArity.ZeroOrMore };
-    private readonly Option<bool> _all = new("--all") { Description = "Run all drills and write one report. Their time limits add up to 45 minutes." };
+    private readonly Option<bool> _all = new("--all") { Description = "Run all drills and write one report. It lists each drill that could not run." };
     private readonly Option<string> _file = new("--file")
     {
         Description = "Run a custom drill from a file in the format that pim drill show prints.",

@@ -8,21 +8,21 @@ namespace OrleansPim.Cli.Drilling;
 /// <remarks>Drills share no dedicated node: one drill's operators would block the next drill, and its forged vault files would keep paging.</remarks>
 /// <param name="startProviders">Starts a mixed cluster whose providers may be destroyed.</param>
 internal sealed class DrillGrounds(
-    Func<Task<DrillGround>> openNamed,
-    Func<string, IReadOnlyList<(string Name, string Value)>, Task<DrillGround>> startOwn,
-    Func<Task<DrillGround>> startProviders) : IAsyncDisposable
+    Func<CancellationToken, Task<DrillGround>> openNamed,
+    Func<string, IReadOnlyList<(string Name, string Value)>, CancellationToken, Task<DrillGround>> startOwn,
+    Func<CancellationToken, Task<DrillGround>> startProviders) : IAsyncDisposable
 {
     private (string Drill, DrillGround Ground)? _own;
     private DrillGround? _named;
 
     /// <summary>The target of one drill. Stops the dedicated node of the previous drill.</summary>
-    public async Task<DrillGround> OpenAsync(DrillDefinition drill)
+    public async Task<DrillGround> OpenAsync(DrillDefinition drill, CancellationToken cancellationToken)
     {
         if (_own?.Drill != drill.Name)
             await StopOwnAsync().ConfigureAwait(false);
         if (drill.Injection is { NeedsVault: false, NeedsSmallNode: false, NeedsProviders: false })
-            return _named ??= await openNamed().ConfigureAwait(false);
-        _own ??= (drill.Name, await StartOwnAsync(drill).ConfigureAwait(false));
+            return _named ??= await openNamed(cancellationToken).ConfigureAwait(false);
+        _own ??= (drill.Name, await StartOwnAsync(drill, cancellationToken).ConfigureAwait(false));
         return _own.Value.Ground;
     }
 
@@ -34,8 +34,9 @@ internal sealed class DrillGrounds(
             await _named.DisposeAsync().ConfigureAwait(false);
     }
 
-    private Task<DrillGround> StartOwnAsync(DrillDefinition drill) =>
-        drill.Injection.NeedsProviders ? startProviders() : startOwn($"{drill.Name}-node", drill.Injection.NodeSettings());
+    private Task<DrillGround> StartOwnAsync(DrillDefinition drill, CancellationToken cancellationToken) => drill.Injection.NeedsProviders
+        ? startProviders(cancellationToken)
+        : startOwn($"{drill.Name}-node", drill.Injection.NodeSettings(), cancellationToken);
 
     private async Task StopOwnAsync()
     {

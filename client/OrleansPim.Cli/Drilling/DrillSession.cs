@@ -12,10 +12,13 @@ namespace OrleansPim.Cli.Drilling;
 /// <param name="time">The clock.</param>
 internal sealed class DrillSession(DrillGrounds grounds, DrillSettings settings, string? prometheus, DrillVictim victim, TimeProvider time)
 {
+    /// <summary>Finds or starts the target of one drill.</summary>
+    public Task<DrillGround> OpenAsync(DrillDefinition drill, CancellationToken cancellationToken) => grounds.OpenAsync(drill, cancellationToken);
+
     /// <summary>Runs one drill.</summary>
     public async Task<DrillReport> RunAsync(DrillDefinition drill, Action<string> say, CancellationToken cancellationToken)
     {
-        var ground = await grounds.OpenAsync(drill).ConfigureAwait(false);
+        var ground = await OpenAsync(drill, cancellationToken).ConfigureAwait(false);
         Task<DrillReport> RunWithAsync(Uri? address) =>
             new DrillRunner(ground.Target, settings with { Prometheus = address }, say, time).RunAsync(drill, victim, cancellationToken);
 

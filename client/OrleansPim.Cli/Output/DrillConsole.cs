@@ -6,15 +6,15 @@ namespace OrleansPim.Cli.Output;
 internal static class DrillConsole
 {
     /// <summary>Runs something and shows what it says.</summary>
-    public static async Task<T> ShowAsync<T>(TextWriter error, Func<Action<string>, Task<T>> run)
+    public static Task ShowAsync(TextWriter error, Func<Action<string>, Task> run)
     {
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(error) });
         if (!console.Profile.Out.IsTerminal)
-            return await run(error.WriteLine).ConfigureAwait(false);
-        return await console.Status().Spinner(Spinner.Known.Dots).StartAsync("starting", context => run(text =>
+            return run(error.WriteLine);
+        return console.Status().Spinner(Spinner.Known.Dots).StartAsync("starting", context => run(text =>
         {
             console.MarkupLineInterpolated($"[grey]{text}[/]");
             context.Status(Markup.Escape(text));
-        })).ConfigureAwait(false);
+        }));
     }
 }

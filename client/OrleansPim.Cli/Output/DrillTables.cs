@@ -18,7 +18,7 @@ internal static class DrillTables
 
     public static void PrintReports(Printer printer, IReadOnlyList<DrillReport> reports)
     {
-        foreach (var report in reports)
+        foreach (var report in reports.Where(report => report.Ending != DrillEnding.NotRun))
         {
             var table = new Table().Border(TableBorder.Rounded).Title(new TableTitle(Markup.Escape(report.Drill.Name))).AddColumns("Criterion", "Met", "Measured");
             foreach (var check in report.Checks)
@@ -33,6 +33,17 @@ internal static class DrillTables
         }
 
         PrintAlertSummary(printer, reports);
+        PrintSummary(printer, reports);
+    }
+
+    private static void PrintSummary(Printer printer, IReadOnlyList<DrillReport> reports)
+    {
+        var table = new Table().Border(TableBorder.Rounded).Title("Summary")
+            .AddColumns(new TableColumn("Drill").NoWrap(), new TableColumn("Verdict").NoWrap(), new TableColumn("Cause"), new TableColumn("Reason"));
+        foreach (var report in reports)
+            table.AddRow(new Text(report.Drill.Name), new Text(RunSummary.Verdict(report)), new Text(RunSummary.Cause(report)), new Text(report.Reason));
+        printer.Show(table);
+        printer.Line($"{RunSummary.Totals(reports)} {RunSummary.DataLoss(reports)}");
     }
 
     private static void PrintAlertSummary(Printer printer, IReadOnlyList<DrillReport> reports)

@@ -13,7 +13,7 @@ internal static class AlertSummary
         reports.Any(report => report.Figures?.Monitoring is not null) ? [.. reports.Select(Row)] : [];
 
     private static IReadOnlyList<string> Row(DrillReport report) =>
-        [report.Drill.Name, report.Drill.Injection.Fault, .. Cells(report.Figures?.Monitoring), report.Outcome.ToString()];
+        [report.Drill.Name, report.Drill.Injection.Fault, .. Cells(report.Figures?.Monitoring), RunSummary.Verdict(report)];
 
     private static string[] Cells(MonitoringFigures? monitoring) => monitoring is null ? ["not checked", "-", "-", "-", "-"] :
     [

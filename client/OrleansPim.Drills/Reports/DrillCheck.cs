@@ -4,4 +4,5 @@ namespace OrleansPim.Drills.Reports;
 /// <param name="Criterion">What has to be true.</param>
 /// <param name="Passed">Whether it was; <see langword="null"/> if it was not checked.</param>
 /// <param name="Measured">What was measured.</param>
-internal sealed record DrillCheck(string Criterion, bool? Passed, string Measured);
+/// <param name="Kind">What it means if the criterion is not met.</param>
+internal sealed record DrillCheck(string Criterion, bool? Passed, string Measured, FailureKind Kind = FailureKind.Other);

@@ -30,4 +30,24 @@ internal sealed record DrillReport(
     IReadOnlyList<DrillMark> Marks,
     IReadOnlyList<DrillSecond> Seconds,
     IReadOnlyList<RegionSpan> Health,
-    string History);
+    string History)
+{
+    /// <summary>How it ended.</summary>
+    public DrillEnding Ending { get; init; }
+
+    /// <summary>The kinds of the criteria that were not met, the most serious first.</summary>
+    /// <remarks>The figures count too, because the checks in a report of 0.4.0 have no kinds.</remarks>
+    public IReadOnlyList<FailureKind> Failures =>
+    [
+        .. Checks.Where(check => check.Passed == false).Select(check => check.Kind)
+            .Concat(Figures is { Lost: > 0 } or { Deleted: > 0 } ? [FailureKind.LostData] : []).Distinct().OrderDescending(),
+    ];
+
+    /// <summary>The report of a drill that measured nothing.</summary>
+    public static DrillReport Unfinished(DrillDefinition drill, DateTimeOffset at, DrillEnding ending, string reason) =>
+        new(drill, [], at, DrillOutcome.Inconclusive, reason, null, [], [], [], [], [], [], string.Empty) { Ending = ending };
+
+    /// <summary>The report of a drill that injected no fault.</summary>
+    public static DrillReport NotRun(DrillDefinition drill, DateTimeOffset at, string reason) =>
+        Unfinished(drill, at, DrillEnding.NotRun, $"Not started: {reason}");
+}

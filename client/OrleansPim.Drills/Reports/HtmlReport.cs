@@ -33,11 +33,11 @@ internal static class HtmlReport
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
             <title>OrleansPim drills</title><style>{Style}</style></head><body>
             <h1>Drills</h1>
-            <p>{reports.Count} run: {Count(reports, DrillOutcome.Passed)} passed, {Count(reports, DrillOutcome.Failed)} failed,
-            {Count(reports, DrillOutcome.Inconclusive)} inconclusive.</p>
+            <p>{RunSummary.Totals(reports)} {Text(RunSummary.DataLoss(reports))}</p>
 
             """);
         AppendSummary(page, reports);
+        AppendReasons(page, reports);
         AppendAlertSummary(page, reports);
         foreach (var report in reports)
             AppendDrill(page, report);
@@ -54,7 +54,8 @@ internal static class HtmlReport
         {
             var figures = report.Figures;
             page.Append(CultureInfo.InvariantCulture, $"""
-                <tr><td><a href="#{Text(report.Drill.Name)}">{Text(report.Drill.Name)}</a></td><td class="{report.Outcome}">{report.Outcome}</td>
+                <tr><td><a href="#{Text(report.Drill.Name)}">{Text(report.Drill.Name)}</a></td>
+                <td class="{report.Outcome}">{RunSummary.Verdict(report)}</td>
                 <td>{figures?.Requests}</td><td>{figures?.Acknowledged}</td><td>{figures?.Unknown}</td><td>{figures?.Lost}</td>
                 <td>{Seconds(figures?.ServedAgainSeconds ?? figures?.RecoverySeconds)}</td><td>{Seconds(figures?.RepairSeconds)}</td></tr>
 
@@ -62,6 +63,24 @@ internal static class HtmlReport
         }
 
         page.Append("</table></div>\n");
+    }
+
+    private static void AppendReasons(StringBuilder page, IReadOnlyList<DrillReport> reports)
+    {
+        var others = reports.Where(report => report.Outcome != DrillOutcome.Passed).ToList();
+        if (others.Count == 0)
+            return;
+        page.Append("<h2>Drills that did not pass</h2>\n<ul>\n");
+        foreach (var report in others)
+        {
+            var cause = RunSummary.Cause(report) is { Length: > 0 } text ? $": {text}" : "";
+            page.Append(CultureInfo.InvariantCulture, $"""
+                <li>{Text(report.Drill.Name)}: <span class="{report.Outcome}">{RunSummary.Verdict(report)}{cause}.</span> {Text(report.Reason)}</li>
+
+                """);
+        }
+
+        page.Append("</ul>\n");
     }
 
     private static void AppendAlertSummary(StringBuilder page, IReadOnlyList<DrillReport> reports)
@@ -103,8 +122,19 @@ internal static class HtmlReport
     private static void AppendDrill(StringBuilder page, DrillReport report)
     {
         page.Append(CultureInfo.InvariantCulture, $"""
-            <section id="{Text(report.Drill.Name)}"><h2>{Text(report.Drill.Name)}: <span class="{report.Outcome}">{report.Outcome}</span></h2>
+            <section id="{Text(report.Drill.Name)}">
+            <h2>{Text(report.Drill.Name)}: <span class="{report.Outcome}">{RunSummary.Verdict(report)}</span></h2>
             <p>{Text(report.Drill.Hypothesis)}</p><p>{Text(report.Reason)}</p>
+
+            """);
+        if (report.Regions.Count + report.Seconds.Count + report.Checks.Count > 0)
+            AppendResults(page, report);
+        page.Append("</section>\n");
+    }
+
+    private static void AppendResults(StringBuilder page, DrillReport report)
+    {
+        page.Append(CultureInfo.InvariantCulture, $"""
             <p>{Text(report.Drill.Injection.Fault)} in {Text(string.Join(" and ", report.Regions))}, started {report.StartedAt:u}.
             {Text(report.Drill.BlastRadius)}</p>
             {TimelineChart.Render(report)}
@@ -124,8 +154,6 @@ internal static class HtmlReport
                 page.Append(CultureInfo.InvariantCulture, $"<li>{Text(finding)}</li>");
             page.Append("</ul>\n");
         }
-
-        page.Append("</section>\n");
     }
 
     private static void AppendChecks(StringBuilder page, DrillReport report)
@@ -139,8 +167,6 @@ internal static class HtmlReport
 
         page.Append("</table></div>\n");
     }
-
-    private static int Count(IReadOnlyList<DrillReport> reports, DrillOutcome outcome) => reports.Count(report => report.Outcome == outcome);
 
     private static string Seconds(double? value) => value is { } seconds ? seconds.ToString("0.0 's'", CultureInfo.InvariantCulture) : "";
 

@@ -30,10 +30,10 @@ internal sealed class DrillJudge(DrillDefinition drill)
     {
         var criteria = drill.Criteria;
         var during = requests.Where(request => faults.Any(fault => request.At >= fault.From && request.End <= fault.To)).ToList();
-        Check("no acknowledged write is lost", figures.Lost == 0, $"{figures.Lost} of {figures.Acknowledged} lost");
-        Check("every history is linearizable", figures.Violations == 0, Violations(figures));
-        Check("no item disappears without a delete request", figures.Deleted == 0, $"{figures.Deleted} deleted");
-        Check("everything can be read back", verdict.Unread.Count == 0, $"{verdict.Unread.Count} items cannot be read");
+        Check("no acknowledged write is lost", figures.Lost == 0, $"{figures.Lost} of {figures.Acknowledged} lost", FailureKind.LostData);
+        Check("every history is linearizable", figures.Violations == 0, Violations(figures), FailureKind.InconsistentData);
+        Check("no item disappears without a delete request", figures.Deleted == 0, $"{figures.Deleted} deleted", FailureKind.LostData);
+        Check("everything can be read back", verdict.Unread.Count == 0, $"{verdict.Unread.Count} items cannot be read", FailureKind.UnreadableData);
         Within("all replicas are equal", figures.RepairSeconds, criteria.EqualWithinSeconds);
         Within("the last failed request ends after the fault is removed,", figures.RecoverySeconds, criteria.RecoveredWithinSeconds);
         if (criteria.ServedAgainWithinSeconds is { } served)
@@ -48,14 +48,16 @@ internal sealed class DrillJudge(DrillDefinition drill)
             Check(
                 "a write retried with the same request id takes effect only once",
                 figures.Violations == 0,
-                $"{figures.Replayed} retried, {figures.Violations} violations");
+                $"{figures.Replayed} retried, {figures.Violations} violations",
+                FailureKind.InconsistentData);
         CheckProgress(criteria, during);
         if (criteria.AddedP99Milliseconds is { } added)
         {
             Check(
                 $"p99 grows by less than {added} ms during the fault",
                 figures is { SteadyP99: { } before, FaultP99: { } then } && then - before < added,
-                $"{Text(figures.SteadyP99)} ms before, {Text(figures.FaultP99)} ms during");
+                $"{Text(figures.SteadyP99)} ms before, {Text(figures.FaultP99)} ms during",
+                FailureKind.MissedDeadline);
         }
 
         if (criteria.NoticedWithinSeconds is { } noticed)
@@ -102,9 +104,10 @@ internal sealed class DrillJudge(DrillDefinition drill)
         + (drill.Injection.Fault == "rival" ? "; device reads may be up to 5 s stale, all other reads requested the newest state" : string.Empty);
 
     private void Within(string what, double? seconds, int limit) =>
-        Check($"{what} within {limit} s", seconds <= limit, seconds is null ? "never" : $"{Text(seconds)} s");
+        Check($"{what} within {limit} s", seconds <= limit, seconds is null ? "never" : $"{Text(seconds)} s", FailureKind.MissedDeadline);
 
-    private void Check(string criterion, bool passed, string measured) => _checks.Add(new DrillCheck(criterion, passed, measured));
+    private void Check(string criterion, bool passed, string measured, FailureKind kind = FailureKind.Other) =>
+        _checks.Add(new DrillCheck(criterion, passed, measured, kind));
 
     private static string Text(double? value) => value?.ToString("0.#", CultureInfo.InvariantCulture) ?? "none";
 }

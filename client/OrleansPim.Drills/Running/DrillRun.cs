@@ -23,7 +23,7 @@ internal sealed class DrillRun
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
     /// <summary>How long a missing page is awaited after the fault's removal: a burn-rate alert can fire minutes after a short outage.</summary>
-    private static readonly TimeSpan PageLimit = TimeSpan.FromMinutes(3);
+    public static readonly TimeSpan PageLimit = TimeSpan.FromMinutes(3);
 
     private readonly DrillDefinition _drill;
     private readonly IInjection _injection;
@@ -41,6 +41,7 @@ internal sealed class DrillRun
     private double? _injectingFrom;
     private double _watchedUntil;
     private string? _aborted;
+    private DrillEnding _ending;
 
     public DrillRun(
         DrillDefinition drill, Func<RegionWatch, IInjection> newInjection, SiloGroup silos, AlertWatch? alerts, DrillWorkload workload, Action<string> progress, TimeProvider time)
@@ -69,7 +70,7 @@ internal sealed class DrillRun
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            obstacle = "The drill was interrupted; all faults were removed.";
+            (obstacle, _ending) = ("The drill was interrupted; all faults were removed.", DrillEnding.Interrupted);
         }
         catch (AdministrationException exception)
         {
@@ -81,11 +82,17 @@ internal sealed class DrillRun
         }
         finally
         {
-            await _injection.HealAsync(Say).ConfigureAwait(false);
-            await _workload.StopAsync().ConfigureAwait(false);
-            _watchedUntil = Now;
-            await stop.CancelAsync().ConfigureAwait(false);
-            await watching.ConfigureAwait(false);
+            try
+            {
+                await _injection.HealAsync(Say).ConfigureAwait(false);
+                await _workload.StopAsync().ConfigureAwait(false);
+                _watchedUntil = Now;
+            }
+            finally
+            {
+                await stop.CancelAsync().ConfigureAwait(false);
+                await watching.ConfigureAwait(false);
+            }
         }
 
         return await ConcludeAsync(started, history, obstacle, cancellationToken).ConfigureAwait(false);
@@ -221,7 +228,7 @@ internal sealed class DrillRun
             _drill, _injection.Targets, started, DrillOutcome.Inconclusive, obstacle ?? string.Empty, null, [], [], [], [], Timeline.Of(requests), _watch.Spans, history);
         if (_watch.NoticedAt is { } noticed)
             _marks.Add(new DrillMark(Math.Round(noticed, 1), "noticed"));
-        report = report with { Marks = [.. _marks.OrderBy(mark => mark.At)] };
+        report = report with { Marks = [.. _marks.OrderBy(mark => mark.At)], Ending = _ending };
         if (obstacle is not null)
             return report;
 
@@ -245,7 +252,11 @@ internal sealed class DrillRun
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            return report with { Reason = "The drill was interrupted before everything was read back; all faults were removed." };
+            return report.Figures is not null ? report : report with
+            {
+                Reason = "The drill was interrupted before everything was read back; all faults were removed.",
+                Ending = DrillEnding.Interrupted,
+            };
         }
     }
 

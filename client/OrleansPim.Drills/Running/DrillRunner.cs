@@ -70,9 +70,25 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
         {
             var run = new DrillRun(
                 drill, watch => newInjection(workload, watch, text => progress($"{drill.Name}: {text}")), target.Silos, alerts, workload, progress, time);
-            var report = await run.ExecuteAsync(started, history, cancellationToken).ConfigureAwait(false);
+            var report = await ExecuteAsync(run, drill, started, history, cancellationToken).ConfigureAwait(false);
             await TellAsync(report).ConfigureAwait(false);
             return report;
+        }
+    }
+
+    // The fault may have been injected, so an exception must not reach the caller, which would report the drill as not run.
+    private async Task<DrillReport> ExecuteAsync(
+        DrillRun run, DrillDefinition drill, DateTimeOffset started, string history, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await run.ExecuteAsync(started, history, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            progress($"{drill.Name}: {exception}");
+            var reason = $"The drill ended with {exception.GetType().Name}: {exception.Message.TrimEnd('.')}. Check pim status for remaining faults.";
+            return DrillReport.Unfinished(drill, started, DrillEnding.Error, reason) with { History = history };
         }
     }
 
@@ -86,9 +102,7 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
 
     private async Task AnnounceAsync(DrillDefinition drill, List<DrillSilo> told, CancellationToken cancellationToken)
     {
-        var injection = drill.Injection;
-        var planned = drill.SteadyState.Seconds + (injection.Pulses * (injection.Seconds + injection.PauseSeconds)) + drill.Criteria.EqualWithinSeconds;
-        var notice = new DrillAnnouncement(drill.Name, planned + (int)Overhead.TotalSeconds);
+        var notice = new DrillAnnouncement(drill.Name, (int)(DrillDuration.Planned(drill) + Overhead).TotalSeconds);
         try
         {
             // One after the other: of two drills that begin at once, both ask the first silo first, and one is refused there.

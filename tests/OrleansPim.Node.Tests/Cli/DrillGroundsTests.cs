@@ -16,9 +16,9 @@ public sealed class DrillGroundsTests
             return Task.FromResult(DrillGround.OfAddresses([new Uri("http://node.invalid/")], "token", [], [], name));
         }
 
-        await using var grounds = new DrillGrounds(() => StartAsync("cluster"), (name, _) => StartAsync(name), () => StartAsync("providers"));
+        await using var grounds = new DrillGrounds(_ => StartAsync("cluster"), (name, _, _) => StartAsync(name), _ => StartAsync("providers"));
         foreach (var drill in "angry-employee angry-employee forged-vault silo-kill bit-rot".Split(' '))
-            await grounds.OpenAsync(DrillCatalog.Find(drill)!);
+            await grounds.OpenAsync(DrillCatalog.Find(drill)!, TestContext.Current.CancellationToken);
 
         Assert.Equal(["angry-employee-node", "forged-vault-node", "cluster"], started);
     }

@@ -11,7 +11,7 @@ internal sealed class AlertWatch : IDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long Prometheus may take to scrape the drill's announcement. Covers a scrape interval of one minute.</summary>
-    private static readonly TimeSpan ScrapeLimit = TimeSpan.FromSeconds(90);
+    public static readonly TimeSpan ScrapeLimit = TimeSpan.FromSeconds(90);
 
     private readonly HttpClient _http;
     private readonly TimeProvider _time;

@@ -39,8 +39,10 @@ internal static class MonitoringJudge
         return new MonitoringVerdict(
             figures,
             [
-                .. presence.Select(check => doubt is not null && check.Passed == false ? NotChecked(check.Criterion, doubt) : check),
-                .. absence.Select(check => doubt is not null && check.Passed == true ? NotChecked(check.Criterion, doubt) : check),
+                .. presence.Select(check => doubt is not null && check.Passed == false ? NotChecked(check.Criterion, doubt) : check)
+                    .Select(check => check with { Kind = FailureKind.MissingAlert }),
+                .. absence.Select(check => doubt is not null && check.Passed == true ? NotChecked(check.Criterion, doubt) : check)
+                    .Select(check => check with { Kind = FailureKind.FalseAlert }),
             ],
             doubt);
     }

@@ -40,7 +40,8 @@ internal sealed class HangInjection(
         new DrillCheck(
             "the first writes that the resumed silo acknowledges are stored",
             _asked.Count > 0 && _missing == 0,
-            $"{_asked.Count} changes requested, {_acknowledged} acknowledged, {_asked.Count - _acknowledged} refused or interrupted, {_missing} missing"),
+            $"{_asked.Count} changes requested, {_acknowledged} acknowledged, {_asked.Count - _acknowledged} refused or interrupted, {_missing} missing",
+            _missing > 0 ? FailureKind.LostData : FailureKind.Other),
     ]);
 
     private AdministrationClient Zombie => silos.All.First(known => known.Name == silo).Administration;

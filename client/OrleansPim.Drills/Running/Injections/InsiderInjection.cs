@@ -67,7 +67,8 @@ internal sealed class InsiderInjection(
         var after = await _pile.ListAsync(cancellationToken).ConfigureAwait(false);
         var same = _before.Count(contact => after.GetValueOrDefault(contact.Key) == contact.Value);
         _checks.Add(new DrillCheck(
-            "every contact is unchanged", _before.Count > 0 && same == _before.Count && after.Count == same, Text($"{same} of {_before.Count}")));
+            "every contact is unchanged", _before.Count > 0 && same == _before.Count && after.Count == same, Text($"{same} of {_before.Count}"),
+            same < _before.Count ? FailureKind.LostData : FailureKind.Other));
         var orders = await ListOrdersAsync(cancellationToken).ConfigureAwait(false);
         var people = orders.Where(order => order.By.StartsWith("drill-", StringComparison.Ordinal)).ToList();
         var expected = _insiders.Take(4).Sum(insider => insider.Orders);

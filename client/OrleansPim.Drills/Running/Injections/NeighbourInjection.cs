@@ -171,7 +171,8 @@ internal sealed class NeighbourInjection(DrillDefinition drill, DrillTarget targ
             new(
                 "the p99 latency of ordinary phones stays within the allowed factor",
                 drill.Criteria.PhoneP99Factor is { } factor ? noisy <= factor * quiet : null,
-                string.Create(CultureInfo.InvariantCulture, $"{noisy:0} ms with noise, {quiet:0} ms without: {noisy / quiet:0.0} times")),
+                string.Create(CultureInfo.InvariantCulture, $"{noisy:0} ms with noise, {quiet:0} ms without: {noisy / quiet:0.0} times"),
+                FailureKind.MissedDeadline),
         ];
     }
 }

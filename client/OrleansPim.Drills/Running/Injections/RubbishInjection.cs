@@ -37,7 +37,8 @@ internal sealed class RubbishInjection(SiloGroup silos, BlobPile pile, TimeProvi
         new DrillCheck(
             "every contact is restored from the vault to its earlier state",
             _damaged > 0 && _before.Count == _after.Count && _before.All(contact => _after.GetValueOrDefault(contact.Key) == contact.Value),
-            Text($"{_before.Count(contact => _after.GetValueOrDefault(contact.Key) == contact.Value)} of {_before.Count} as before")),
+            Text($"{_before.Count(contact => _after.GetValueOrDefault(contact.Key) == contact.Value)} of {_before.Count} as before"),
+            _damaged > 0 ? FailureKind.LostData : FailureKind.Other),
     ]);
 
     public async Task BreakAsync(int pulse, CancellationToken cancellationToken)

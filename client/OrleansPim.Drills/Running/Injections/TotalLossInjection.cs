@@ -48,7 +48,8 @@ internal sealed class TotalLossInjection(
     public InjectionFindings Findings => new(0, 0, true,
     [
         new DrillCheck(
-            "every history is linearizable up to the total loss", _faults.Count == 0, _faults.Count == 0 ? "no violation" : string.Join(" ", _faults)),
+            "every history is linearizable up to the total loss", _faults.Count == 0, _faults.Count == 0 ? "no violation" : string.Join(" ", _faults),
+            FailureKind.InconsistentData),
         new DrillCheck(
             restore.IsSharded
                 ? "the shards restore all subscribers, although the stores are throttled and one shard is killed"
@@ -61,7 +62,8 @@ internal sealed class TotalLossInjection(
         new DrillCheck(
             "no phone is told to delete anything, even if it was ahead of the backup",
             _phones.Count > 0 && _keeping == _phones.Count,
-            Text($"{_keeping} of {_phones.Count} phones keep their copies")),
+            Text($"{_keeping} of {_phones.Count} phones keep their copies"),
+            _seconds is not null && _keeping < _phones.Count ? FailureKind.LostData : FailureKind.Other),
         new DrillCheck(
             "phones that were ahead of the backup are listed",
             _listed == workload.Subscribers.Count,

@@ -40,7 +40,8 @@ internal sealed class RealisticSubscribers(DrillTarget target, TimeProvider time
         new(
             "realistic subscribers are restored byte for byte, with their ETags, history and photos",
             Count > 0 && _whole == Count,
-            Text($"{_whole} of {Count}, with {_all.Sum(one => one.Items.Count):N0} items and {Count * Photos} photos. {_damage}").TrimEnd(' ', '.')),
+            Text($"{_whole} of {Count}, with {_all.Sum(one => one.Items.Count):N0} items and {Count * Photos} photos. {_damage}").TrimEnd(' ', '.'),
+            _damage.Length == 0 ? FailureKind.Other : FailureKind.LostData),
         new(
             "their phones keep their sync tokens, are told of no change, and get no error except 503 with Retry-After",
             _syncs > 0 && _faults.IsEmpty,
