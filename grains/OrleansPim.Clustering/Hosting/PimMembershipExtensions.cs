@@ -29,6 +29,7 @@ public static class PimMembershipExtensions
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<JoinPatience>>(),
             provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None));
+        silo.Services.AddSingleton<WarmUpGrace>();
         silo.Services.AddSingleton<IMembershipTable>(provider => ActivatorUtilities.CreateInstance<QuorumMembershipTable>(
             provider, provider.GetRequiredService<ILocalSiloDetails>().SiloAddress));
         return silo.UseSteadyClocks();

@@ -59,6 +59,10 @@ internal sealed class MembershipTable
         return row is null ? null : (RowCodec.Read(row), TagOf(row.Change), row.Place);
     }
 
+    /// <summary>When an active silo became active, by its own clock; <see langword="null"/> if it is not active, or its version did not record it.</summary>
+    public DateTime? ActiveSince(SiloAddress silo) =>
+        RowOf(_message, silo) is { Status: (int)SiloStatus.Active, ActiveAt: > 0 } row ? RowCodec.TimeOf(row.ActiveAt) : null;
+
     /// <summary>Adds a row.</summary>
     /// <returns>The table then; <see langword="null"/> if the silo has a row, or somebody changed the table since it was read.</returns>
     public MembershipTable? Insert(MembershipEntry entry, TableVersion version)
@@ -83,6 +87,8 @@ internal sealed class MembershipTable
         var row = RowOf(next, entry.SiloAddress)!;
         RowCodec.Write(entry, row);
         row.Change = next.Change;
+        if (entry.Status == SiloStatus.Active && (SiloStatus)before.Status is SiloStatus.Created or SiloStatus.Joining)
+            row.ActiveAt = row.AliveAt;
         Attendance.Follow(next, row, (SiloStatus)before.Status);
         return new MembershipTable(next);
     }

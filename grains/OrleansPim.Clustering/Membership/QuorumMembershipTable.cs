@@ -10,10 +10,12 @@ namespace OrleansPim.Clustering.Membership;
 /// <param name="self">This silo.</param>
 /// <param name="register">Holds the table.</param>
 /// <param name="patience">Knows whether this silo has joined.</param>
+/// <param name="grace">Protects other silos while they warm up.</param>
 /// <param name="time">Tells which heartbeats are of the future.</param>
 /// <param name="logger">Is told of what Orleans would not tell.</param>
 internal sealed partial class QuorumMembershipTable(
-    SiloAddress self, MembershipRegister register, JoinPatience patience, TimeProvider time, ILogger<QuorumMembershipTable> logger) : IMembershipTable
+    SiloAddress self, MembershipRegister register, JoinPatience patience, WarmUpGrace grace, TimeProvider time, ILogger<QuorumMembershipTable> logger)
+    : IMembershipTable
 {
     /// <inheritdoc/>
     public Task InitializeMembershipTable(bool tryInitTableVersion) => InitializeMembershipTableAsync(tryInitTableVersion, CancellationToken.None);
@@ -86,8 +88,9 @@ internal sealed partial class QuorumMembershipTable(
         UpdateRowAsync(entry, etag, tableVersion, CancellationToken.None);
 
     /// <inheritdoc/>
+    /// <remarks>Orleans treats a withheld vote like one that lost a race.</remarks>
     public Task<bool> UpdateRowAsync(MembershipEntry entry, string etag, TableVersion tableVersion, CancellationToken cancellationToken) =>
-        JoinAsync(entry, table => table.Update(entry, etag, tableVersion), cancellationToken);
+        JoinAsync(entry, table => IsVote(entry) && grace.Protects(entry, table) ? null : table.Update(entry, etag, tableVersion), cancellationToken);
 
     /// <inheritdoc/>
     public Task UpdateIAmAlive(MembershipEntry entry) => UpdateIAmAliveAsync(entry, CancellationToken.None);
@@ -110,6 +113,10 @@ internal sealed partial class QuorumMembershipTable(
             patience.End();
         return isDone;
     }
+
+    // A silo also names itself as the suspector when it leaves, and when it removes its predecessor at the same address.
+    private bool IsVote(MembershipEntry entry) =>
+        !entry.SiloAddress.Endpoint.Equals(self.Endpoint) && (entry.SuspectTimes ?? []).Any(vote => vote.Item1.Equals(self));
 
     private static DateTime AsFarBehind(DateTime told, DateTime now) =>
         told <= now ? told : new DateTime(Math.Max(DateTime.MinValue.Ticks, 2 * now.Ticks - told.Ticks), DateTimeKind.Utc);

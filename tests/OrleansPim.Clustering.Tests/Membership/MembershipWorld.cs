@@ -22,7 +22,8 @@ internal sealed class MembershipWorld
         Patience = new JoinPatience(cluster.Time, NullLogger<JoinPatience>.Instance, CancellationToken.None);
         if (hasJoined)
             Patience.End();
-        Table = new QuorumMembershipTable(Self, Register, Patience, cluster.Time, NullLogger<QuorumMembershipTable>.Instance);
+        var grace = new WarmUpGrace(Options.Create(new PimMembershipOptions()), cluster.Time, NullLogger<WarmUpGrace>.Instance);
+        Table = new QuorumMembershipTable(Self, Register, Patience, grace, cluster.Time, NullLogger<QuorumMembershipTable>.Instance);
         Gateways = new QuorumGatewayList(Register, Options.Create(new GatewayOptions()));
     }
 
