@@ -60,6 +60,7 @@ internal sealed class PimNode : IAsyncDisposable
         var settings = NodeSettings.Read(builder.Configuration);
         builder.AddNode(settings);
         var application = builder.Build();
+        UnknownSettings.Report(settings, application.Services.GetRequiredService<ILogger<NodeSettings>>());
 
         // Who listens to the instruments is there before the instruments, and so hears that they begin at zero.
         application.Services.GetRequiredService<MeterProvider>();

@@ -12,6 +12,10 @@ internal sealed class NodeOptions
     /// <summary>What this process is; default <see cref="NodeRole.All"/>.</summary>
     public NodeRole Role { get; set; } = NodeRole.All;
 
+    /// <summary>The version that the settings are written for. An older process ignores that version's new settings with a warning; default none.</summary>
+    [RegularExpression(@"[0-9]{1,4}(\.[0-9]{1,4}){2}", ErrorMessage = "Pim:SettingsVersion must be a version of three numbers, such as 1.2.0.")]
+    public string? SettingsVersion { get; set; }
+
     /// <summary>Where everything lies that must survive a restart; relative to the current directory, default <c>data</c>.</summary>
     [Required(ErrorMessage = "Pim:DataPath must name a folder.")]
     public string DataPath { get; set; } = "data";

@@ -45,11 +45,15 @@ internal sealed record NodeSettings(
             .AddNodeOptions(configuration)
             .AddPimGateway(gateway => gateway.SyncTokenKey = gateway.SyncTokenKey is { Length: > 0 } key ? key : PlaceholderKey)
             .BuildServiceProvider();
-        Check(services, configuration);
+        var unknown = UnknownSettings.Find(SettingNames.Of(services.GetServices<SettingSection>()), configuration);
+        Check(services, unknown.Refusals);
         var settings = new NodeSettings(
             Get<NodeOptions>(services), Get<ReplicationOptions>(services), Get<SiloEndpointOptions>(services), Get<ClusterNameOptions>(services),
             Get<GatewayEndpointOptions>(services), Get<AdministrationOptions>(services), Get<TracesOptions>(services),
-            Get<DemoOptions>(services), Get<VaultOptions>(services));
+            Get<DemoOptions>(services), Get<VaultOptions>(services))
+        {
+            Ignored = unknown.Ignored,
+        };
         if (settings.KeepsVault && settings.Vault.IsFolder)
             VaultPath.Of(settings.Node, settings.Vault);
         settings.CheckCertificates();
@@ -66,6 +70,9 @@ internal sealed record NodeSettings(
             : settings;
     }
 
+    /// <summary>The names of a newer version's settings, which this process ignores.</summary>
+    public IReadOnlyList<string> Ignored { get; private init; } = [];
+
     /// <summary>Whether this process keeps a vault.</summary>
     public bool KeepsVault => Node.Role == NodeRole.Vault || (Node.Role == NodeRole.All && Vault.Enabled);
 
@@ -77,9 +84,8 @@ internal sealed record NodeSettings(
         nameof(NodeRole.Gateway).Equals(configuration[$"{NodeOptions.Section}:Role"], StringComparison.OrdinalIgnoreCase)
         && configuration.GetSection(SilosSetting).GetChildren().Any();
 
-    private static void Check(IServiceProvider services, IConfiguration configuration)
+    private static void Check(IServiceProvider services, IReadOnlyList<string> unknown)
     {
-        var unknown = new SettingNames(services.GetServices<SettingSection>()).FindUnknown(configuration).ToList();
         try
         {
             services.GetRequiredService<IStartupValidator>().Validate();

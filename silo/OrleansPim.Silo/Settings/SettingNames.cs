@@ -4,29 +4,48 @@ using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Settings;
 
-/// <summary>The names that a node reads under <c>Pim:</c>, as its options have them; an index is <c>N</c>.</summary>
-/// <remarks>Whoever mistypes a name must hear of it: otherwise the default counts, and looks like what was set.</remarks>
-internal sealed partial class SettingNames
+/// <summary>The setting names that a node reads under <c>Pim:</c>. A list index is written as <c>N</c>.</summary>
+/// <remarks>A misspelt name must be reported: otherwise the default applies, and the operator believes that the setting does.</remarks>
+/// <param name="names">The known names.</param>
+internal sealed partial class SettingNames(IReadOnlyList<string> names)
 {
     private const string Index = "N";
 
-    private readonly List<string> _names;
+    /// <summary>The largest edit distance at which a part of a name counts as a misspelling of a known part.</summary>
+    private const int TypoDistance = 2;
 
-    /// <summary>Collects them.</summary>
-    /// <param name="sections">What is bound, and where.</param>
-    public SettingNames(IEnumerable<SettingSection> sections) =>
-        _names = [.. sections.SelectMany(section => NamesOf(section.Path, section.Options)).Distinct(StringComparer.OrdinalIgnoreCase)];
+    /// <summary>The known names.</summary>
+    public IReadOnlyList<string> All => names;
 
-    /// <summary>One sentence for each name that nobody reads.</summary>
+    /// <summary>Collects the names of bound options.</summary>
+    public static SettingNames Of(IEnumerable<SettingSection> sections) =>
+        new([.. sections.SelectMany(section => NamesOf(section.Path, section.Options)).Distinct(StringComparer.OrdinalIgnoreCase)]);
+
+    /// <summary>Returns the names in the configuration that this version does not read.</summary>
     public IEnumerable<string> FindUnknown(IConfiguration configuration)
     {
-        // An environment variable has ':' in the place of '__' by now; in a file or on the command line nobody puts it there.
+        // Only the environment's provider replaces '__' with ':'. In a file or on the command line, it stays in the name.
         var misspelt = configuration.GetChildren().Select(child => child.Key)
             .Where(key => key.StartsWith($"{NodeOptions.Section}__", StringComparison.OrdinalIgnoreCase));
         return configuration.GetSection(NodeOptions.Section).AsEnumerable()
             .Where(setting => setting.Key != NodeOptions.Section && setting.Value is not null && !IsKnown(setting.Key, isEmpty: setting.Value.Length == 0))
-            .Select(setting => setting.Key).Where(name => !ServiceLink().IsMatch(name)).Concat(misspelt)
-            .Select(name => $"{name} is not a setting. Did you mean {FindNearest(name)}?");
+            .Select(setting => setting.Key).Where(name => !ServiceLink().IsMatch(name)).Concat(misspelt);
+    }
+
+    /// <summary>Whether an unknown name is a mistake in any version, because it is malformed or too similar to a known setting or section.</summary>
+    public bool IsMisspelt(string name)
+    {
+        var parts = name.ToUpperInvariant().Split(':');
+        var depth = names.Max(known => CommonDepth(parts, known.Split(':')));
+        return !parts.All(part => part.Length > 0 && part.All(char.IsAsciiLetterOrDigit))
+            || names.Any(known => Resembles(parts, known.ToUpperInvariant().Split(':'), depth));
+    }
+
+    /// <summary>Returns the known name with the smallest edit distance.</summary>
+    public string FindNearest(string name)
+    {
+        var typed = name.Replace("__", ":", StringComparison.Ordinal).ToUpperInvariant();
+        return names.MinBy(known => Distance(typed, known.ToUpperInvariant()))!;
     }
 
     /// <summary>Refuses a name on the command line without a value: the last one would be ignored, and any other would take the next argument for its value.</summary>
@@ -44,14 +63,25 @@ internal sealed partial class SettingNames
     private bool IsKnown(string name, bool isEmpty)
     {
         var parts = name.Split(':');
-        return _names.Select(known => known.Split(':')).Any(known => (known.Length == parts.Length || (isEmpty && known.Length > parts.Length))
-            && parts.Zip(known).All(pair => pair.Second == Index || pair.First.Equals(pair.Second, StringComparison.OrdinalIgnoreCase)));
+        return names.Select(known => known.Split(':')).Any(known => (known.Length == parts.Length || (isEmpty && known.Length > parts.Length))
+            && CommonDepth(parts, known) == parts.Length);
     }
 
-    private string FindNearest(string name)
+    private static int CommonDepth(string[] parts, string[] known) =>
+        parts.Zip(known).TakeWhile(pair => pair.Second == Index || pair.First.Equals(pair.Second, StringComparison.OrdinalIgnoreCase)).Count();
+
+    // Compares the first unknown part, which is at this depth, with the part that a known name has in the same section.
+    private static bool Resembles(string[] parts, string[] known, int depth)
     {
-        var typed = name.Replace("__", ":", StringComparison.Ordinal).ToUpperInvariant();
-        return _names.MinBy(known => Distance(typed, known.ToUpperInvariant()))!;
+        if (CommonDepth(parts, known) < depth)
+            return false;
+
+        // A section or a list is used as a value, or the reverse.
+        if (depth == parts.Length || depth == known.Length)
+            return true;
+        var (typed, meant, isSection) = (parts[depth], known[depth], depth + 1 < known.Length);
+        return Distance(typed, meant) <= TypoDistance
+            || (isSection && (typed.StartsWith(meant, StringComparison.Ordinal) || meant.StartsWith(typed, StringComparison.Ordinal)));
     }
 
     // Levenshtein's: how many characters have to be put in, left out or changed. One row of the table is enough.
