@@ -1,4 +1,5 @@
 # The cluster of one cloud region. All overlays serve the same subscribers from the same three region stores.
+# Give all clusters the same host name, and send its traffic to one of them at a time (active/passive).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: orleanspim-west
@@ -21,7 +22,7 @@ patches:
     patch: |-
       - op: replace
         path: /spec/listeners/0/hostname
-        value: west.pim.example.com
+        value: pim.example.com
       - op: replace
         path: /spec/gatewayClassName
         value: eg

@@ -1,6 +1,8 @@
 using OrleansPim.ClusterTests.Clusters;
+using OrleansPim.Contracts.Identity;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Azurite;
+using OrleansPim.TestKit.Phones;
 
 namespace OrleansPim.ClusterTests.Faults;
 
@@ -34,6 +36,33 @@ public sealed class TwoClustersTests
         await load.EndAsync(readFrom: 1);
         TestContext.Current.TestOutputHelper?.WriteLine($"Two clusters: {load.AcknowledgedAt(0)} and {load.AcknowledgedAt(1)} writes of the same subscribers acknowledged, none lost.");
     }
+
+    /// <summary>The failover that docs/cluster.md recommends. The passive cluster has served the phone before, so its memory is out of date.</summary>
+    [Fact]
+    public async Task Phone_continues_its_sync_in_the_passive_cluster_after_the_active_one_is_killed()
+    {
+        await using var processes = new ClusterProcesses();
+        await processes.InitializeRegionsAsync();
+        var (eastSilo, westSilo) = (processes.NewSilo("east"), processes.NewSilo("west"));
+        var (east, west) = (processes.NewGateway("east"), processes.NewGateway("west"));
+        await Task.WhenAll(new[] { eastSilo, westSilo, east, west }.Select(process => process.StartAsync()));
+        var account = await eastSilo.Administration.AddSubscriberAsync("ann", "phone", TestContext.Current.CancellationToken);
+        var active = new Phone(east.Gateway, SubscriberId.Parse(account.Id), account.Password);
+        var passive = active.At(west.Gateway);
+        (await passive.PutCardAsync("first.vcf", Card("first"))).EnsureSuccess();
+        (await active.PutCardAsync("synced.vcf", Card("synced"))).EnsureSuccess();
+        var token = (await active.SyncAsync(active.Contacts, "")).EnsureSuccess().SyncToken;
+        var last = (await active.PutCardAsync("last.vcf", Card("last"))).EnsureSuccess();
+
+        await Task.WhenAll(eastSilo.KillAsync(), east.KillAsync());
+
+        Assert.Equal([$"{active.Contacts}last.vcf"], (await passive.SyncAsync(passive.Contacts, token)).EnsureSuccess().Hrefs);
+        Assert.Equal(last.ETag, (await passive.GetAsync($"{passive.Contacts}last.vcf")).ETag);
+        (await passive.PutCardAsync("last.vcf", Card("last", "Edited"), ("If-Match", last.ETag!))).EnsureSuccess();
+        Assert.Equal(3, (await passive.SyncAsync(passive.Contacts, "")).EnsureSuccess().Hrefs.Count);
+    }
+
+    private static string Card(string uid, string name = "Bob") => $"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:{uid}\r\nFN:{name}\r\nN:{name};;;;\r\nEND:VCARD\r\n";
 
     private static double FencedIn(string metrics) => metrics.Split('\n')
         .Where(line => line.StartsWith("pim_writer_fenced_total", StringComparison.Ordinal))
