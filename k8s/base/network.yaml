@@ -62,7 +62,7 @@ metadata:
 spec:
   podSelector:
     matchExpressions:
-      - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
+      - {key: app.kubernetes.io/name, operator: In, values: [silo, silo-canary, collector]}
   policyTypes:
     - Ingress
     - Egress
@@ -71,15 +71,15 @@ spec:
     - from:
         - podSelector:
             matchExpressions:
-              - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
+              - {key: app.kubernetes.io/name, operator: In, values: [silo, silo-canary, collector]}
       ports:
         - port: 11111
           protocol: TCP
     # From gateways only.
     - from:
         - podSelector:
-            matchLabels:
-              app.kubernetes.io/name: gateway
+            matchExpressions:
+              - {key: app.kubernetes.io/name, operator: In, values: [gateway, gateway-canary]}
       ports:
         - port: 30000
           protocol: TCP
@@ -95,7 +95,7 @@ spec:
     - to:
         - podSelector:
             matchExpressions:
-              - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
+              - {key: app.kubernetes.io/name, operator: In, values: [silo, silo-canary, collector]}
       ports:
         - port: 11111
           protocol: TCP
@@ -114,8 +114,8 @@ metadata:
   name: orleanspim-gateway
 spec:
   podSelector:
-    matchLabels:
-      app.kubernetes.io/name: gateway
+    matchExpressions:
+      - {key: app.kubernetes.io/name, operator: In, values: [gateway, gateway-canary]}
   policyTypes:
     - Ingress
     - Egress
@@ -139,7 +139,7 @@ spec:
     - to:
         - podSelector:
             matchExpressions:
-              - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
+              - {key: app.kubernetes.io/name, operator: In, values: [silo, silo-canary, collector]}
       ports:
         - port: 30000
           protocol: TCP

@@ -20,6 +20,7 @@ spec:
           action: drop
         # The alerts tell silos, gateways and the vault apart by these names. The collector's pod runs a full silo.
         - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]
+          regex: (.+?)(?:-canary)?
           targetLabel: job
           replacement: orleanspim-$1
         - sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]

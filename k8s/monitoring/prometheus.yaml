@@ -24,6 +24,7 @@ scrape_configs:
         action: drop
       # The alerts tell silos, gateways and the vault apart by these names. The collector's pod runs a full silo.
       - source_labels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]
+        regex: (.+?)(?:-canary)?
         target_label: job
         replacement: orleanspim-$1
       - source_labels: [__meta_kubernetes_pod_label_app_kubernetes_io_name]

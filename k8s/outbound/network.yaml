@@ -7,7 +7,7 @@ metadata:
 spec:
   podSelector:
     matchExpressions:
-      - {key: app.kubernetes.io/name, operator: In, values: [silo, collector, gateway]}
+      - {key: app.kubernetes.io/name, operator: In, values: [silo, silo-canary, collector, gateway, gateway-canary]}
   policyTypes:
     - Egress
   egress:

@@ -206,7 +206,7 @@ spec:
             matchLabels:
               app.kubernetes.io/part-of: orleanspim
             matchExpressions:
-              - {key: app.kubernetes.io/name, operator: In, values: [silo, collector]}
+              - {key: app.kubernetes.io/name, operator: In, values: [silo, silo-canary, collector]}
       ports:
         - port: 8081
           protocol: TCP

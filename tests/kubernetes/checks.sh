@@ -1,4 +1,4 @@
-# Functions for both tests. They run inside the namespaces that `run` creates, in a scratch folder with a copy of k8s/.
+# Functions for all tests. They run inside the namespaces that `run` creates, in a scratch folder with a copy of k8s/.
 set -euo pipefail
 [[ -n ${SANDBOX_CONTROLLERS-} && -z $(ip route show default) ]] || { echo "Start this test with tests/kubernetes/run." >&2; exit 2; }
 
@@ -86,7 +86,7 @@ documented() {
 # The files that an operator brings: a certificate for the public host, and the namespaces of the proxy and of Prometheus.
 prepare_operator_inputs() {
     mkdir -p pim
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=east.pim.example.com -keyout pim/tls.key -out pim/tls.crt
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pim.example.com -keyout pim/tls.key -out pim/tls.crt
     kubectl create namespace envoy-gateway-system
     kubectl create namespace monitoring
 }

@@ -1,23 +1,10 @@
 # The manifests on a real API server and its controllers. No kubelet runs: the sample regions name managed identities, so their pods must never start.
 . "$HERE/checks.sh"
+. "$HERE/pods.sh"
 
 SILOS='app.kubernetes.io/name=silo'
 
 pod_count() { kubectl get pods "$@" --output name | wc -l; }
-
-# mark_ready NAMESPACE SELECTOR: reports pods as running and ready, as a kubelet would.
-mark_ready() {
-    local pod
-    for pod in $(kubectl --namespace "$1" get pods --selector "$2" --output name); do
-        kubectl --namespace "$1" patch "$pod" --subresource status --type merge \
-            --patch '{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}'
-    done
-}
-
-evict() {
-    jq -n --arg name "$1" '{apiVersion: "policy/v1", kind: "Eviction", metadata: {name: $name}}' |
-        kubectl create --raw "/api/v1/namespaces/orleanspim-west/pods/$1/eviction" --filename -
-}
 
 write_vault_inputs() {
     local name
@@ -106,28 +93,6 @@ pods_are_admitted() {
     fails_with 1 'violates PodSecurity "restricted' west run unrestricted --image none --dry-run=server
 }
 
-# selected KIND/NAME: prints the roles of the pods that a Service or a Deployment selects.
-selected() {
-    west get pods --output json --selector "$(west get "$1" --output json | jq -r '.spec.selector | .matchLabels // . | to_entries
-        | map("\(.key)=\(.value)") | join(",")')" | jq -r '[.items[].metadata.name | split("-")[1]] | join(" ")'
-}
-
-selectors_take_silos_only() {
-    local object
-    for object in deployment/orleanspim-silo service/orleanspim-silo service/orleanspim-admin; do prints 'silo silo silo' selected $object; done
-    prints 'gateway gateway' selected service/orleanspim-gateway
-}
-
-# budget_allows_one_eviction ROLE PODS
-budget_allows_one_eviction() {
-    local pods
-    mark_ready orleanspim-west "app.kubernetes.io/name in (collector,$1)"
-    await 120 prints "$2 1" west get pdb "orleanspim-$1" --output jsonpath='{.status.currentHealthy} {.status.disruptionsAllowed}'
-    read -ra pods <<<"$(west get pods --selector "app.kubernetes.io/name=$1" --output jsonpath='{.items[*].metadata.name}')"
-    evict "${pods[0]}"
-    fails_with 1 'disruption budget' evict "${pods[1]}"
-}
-
 # shard_pods JOB INDEX [OPTION...]
 shard_pods() { west get pods --selector "job-name=$1,batch.kubernetes.io/job-completion-index=$2" "${@:3}" --output name; }
 
@@ -205,6 +170,12 @@ scripts_name_the_cause() {
     fails_with 1 'orleanspim-north has no Deployment' k8s/scripts/wait-ready.sh orleanspim-north
 }
 
+# The test `canary` runs its steps.
+canary_is_valid() {
+    sed -i 's/region-east/region-west/' k8s/canary/kustomization.yaml
+    kubectl apply --server-side --dry-run=server --validate=strict --warnings-as-errors --kustomize k8s/canary | grep -c -- -canary | grep -x 5
+}
+
 deleting_one_cluster_leaves_the_other() {
     kubectl delete --kustomize k8s/overlays/region-east --wait=false
     kubectl get priorityclass orleanspim
@@ -229,5 +200,6 @@ check 'an interrupted shard is retried, and the restore succeeds' retried_shard_
 check 'a shard that finished with gaps is not retried, and the script says so' gaps_are_not_retried
 check 'a repair runs from the template of the restore' repair_of_two_subscribers_is_one_pod
 check 'the restore also runs as one shard' one_shard_is_enough
+check 'the API server accepts the canary' canary_is_valid
 check 'after one cluster is deleted, the other still gets new pods' deleting_one_cluster_leaves_the_other
 summarize

@@ -165,7 +165,7 @@ public sealed partial class ManifestTests
     {
         Assert.Empty(Manifests.Named<V1NetworkPolicy>("orleanspim-deny").Spec.PodSelector.MatchLabels ?? new Dictionary<string, string>());
 
-        Assert.Equal(["11111 silo collector", "30000 gateway", "8081 orleanspim/operators"], HeardBy("orleanspim-silo"));
+        Assert.Equal(["11111 silo silo-canary collector", "30000 gateway gateway-canary", "8081 orleanspim/operators"], HeardBy("orleanspim-silo"));
         Assert.Equal(["8080 orleanspim/ingress", "8081 orleanspim/operators"], HeardBy("orleanspim-gateway"));
 
         static IEnumerable<string> HeardBy(string name) => Manifests.Named<V1NetworkPolicy>(name).Spec.Ingress.Select(rule =>

@@ -14,10 +14,11 @@ internal static class Manifests
         "gateway.envoyproxy.io/v1alpha1/BackendTrafficPolicy",
     }.ToDictionary(kind => kind, _ => typeof(Dictionary<string, object>));
 
-    /// <summary>Every file of objects.</summary>
+    /// <summary>Every file of objects, except the canary's: kustomize completes those, and <c>tests/kubernetes</c> checks the result.</summary>
     public static IReadOnlyList<string> Files { get; } =
     [
         .. Repository.Files(".yaml").Where(path => path.StartsWith("k8s/", StringComparison.Ordinal)
+            && !path.StartsWith("k8s/canary/", StringComparison.Ordinal)
             && !path.StartsWith("k8s/monitoring/", StringComparison.Ordinal) && !path.EndsWith("/kustomization.yaml", StringComparison.Ordinal)),
     ];
 

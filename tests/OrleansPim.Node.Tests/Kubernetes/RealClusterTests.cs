@@ -17,6 +17,10 @@ public sealed class RealClusterTests
 
     [Fact]
     [Trait("Category", "Long")]
+    public Task Canary_starts_beside_the_running_pods_and_is_aborted_or_replaces_them() => RunAsync("canary");
+
+    [Fact]
+    [Trait("Category", "Long")]
     public Task Deployment_starts_and_survives_pod_deletion_a_rolling_upgrade_and_a_total_loss()
     {
         Assert.SkipWhen(AzuriteProgram.Path is null, AzuriteProgram.Missing);

@@ -28,13 +28,14 @@ public sealed partial class ScrapeTests
             from container in pod.Value.Spec.Containers.Concat(pod.Value.Spec.InitContainers ?? [])
             from port in container.Ports ?? []
             from phase in Phases
+            from suffix in pod.Key is "orleanspim-silo" or "orleanspim-gateway" ? ["", "-canary"] : (string[])[""]
             select $$"""
                   - targets: ["{{pod.Key}}:{{port.ContainerPort}}"]
                     labels:
                       __meta_kubernetes_namespace: orleanspim-east
                       __meta_kubernetes_pod_container_port_name: {{port.Name}}
-                      __meta_kubernetes_pod_label_app_kubernetes_io_name: {{pod.Value.Metadata.Labels["app.kubernetes.io/name"]}}
-                      __meta_kubernetes_pod_name: {{pod.Key}}-{{phase}}
+                      __meta_kubernetes_pod_label_app_kubernetes_io_name: {{pod.Value.Metadata.Labels["app.kubernetes.io/name"]}}{{suffix}}
+                      __meta_kubernetes_pod_name: {{pod.Key}}{{suffix}}-{{phase}}
                       __meta_kubernetes_pod_phase: {{phase}}
                       __meta_kubernetes_pod_ready: "false"
 
@@ -52,8 +53,9 @@ public sealed partial class ScrapeTests
             .Where(labels => labels.TryGetProperty("job", out _)).ToList();
         Assert.Equal(
             [
-                "orleanspim-gateway orleanspim-gateway-Running 8081", "orleanspim-silo orleanspim-collector-Running 8081",
-                "orleanspim-silo orleanspim-silo-Running 8081", "orleanspim-vault orleanspim-vault-Running 8081",
+                "orleanspim-gateway orleanspim-gateway-Running 8081", "orleanspim-gateway orleanspim-gateway-canary-Running 8081",
+                "orleanspim-silo orleanspim-collector-Running 8081", "orleanspim-silo orleanspim-silo-Running 8081",
+                "orleanspim-silo orleanspim-silo-canary-Running 8081", "orleanspim-vault orleanspim-vault-Running 8081",
             ],
             scraped.Select(labels => $"{labels.GetProperty("job")} {labels.GetProperty("instance")} {$"{labels.GetProperty("__address__")}".Split(':')[1]}")
                 .Order(StringComparer.Ordinal));
