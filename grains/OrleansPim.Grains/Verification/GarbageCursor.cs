@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Register;
@@ -11,6 +12,9 @@ internal sealed record GarbageCursor
 {
     /// <summary>The most subscribers in each list.</summary>
     public const int MaximumListed = 1_000;
+
+    /// <summary>The time from an account's deletion by which its data must have left the regions: the retention window, and five daily runs.</summary>
+    public static readonly TimeSpan ErasureDeadline = SubscriberGarbage.DefaultRetention + TimeSpan.FromDays(5);
 
     /// <summary>By how much the clocks of silos may differ before a stored time counts as being in the future.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromHours(1);
@@ -36,9 +40,28 @@ internal sealed record GarbageCursor
     /// <summary>Subscribers whose history is near its limit. One that does not fit may exceed the limit by a margin until its next examination.</summary>
     public IReadOnlyList<string> NearLimit { get; init; } = [];
 
+    /// <summary>When the last successful run began: one that was complete, and in which no subscriber failed again. Versions before 0.5.0 drop it.</summary>
+    public DateTimeOffset? Succeeded { get; init; }
+
+    /// <summary>Whether a subscriber that the previous run left unfinished has failed in the newest run.</summary>
+    public bool HasFailedAgain { get; init; }
+
+    /// <summary>The earliest deletion of an account whose data the last complete run left in the regions.</summary>
+    public DateTimeOffset? OldestDeletion { get; init; }
+
+    /// <summary>The same for the pages that the newest run has handled.</summary>
+    public DateTimeOffset? OldestDeletionSoFar { get; init; }
+
+    /// <summary><see cref="Succeeded"/>, or the last complete run of an older version; <see langword="null"/> if there was neither.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? LastSuccess => Succeeded ?? Since;
+
+    /// <summary>Whether a deleted account is known to have data in the regions after the <see cref="ErasureDeadline"/>.</summary>
+    public bool IsErasureOverdue(DateTimeOffset now) => now - OldestDeletion > ErasureDeadline || now - OldestDeletionSoFar > ErasureDeadline;
+
     /// <summary>Whether a run could have stored this value.</summary>
     public bool IsPlausible(DateTimeOffset now) =>
-        Started - now <= Tolerance && !(Since > Started) && (After is null || SubscriberId.TryParse(After, out _))
+        Started - now <= Tolerance && !(Since > Started) && !(Succeeded > Started) && (After is null || SubscriberId.TryParse(After, out _))
         && Unfinished is { Count: <= MaximumListed } && NearLimit is { Count: <= MaximumListed };
 
     /// <summary>The run to which the next page belongs: the unfinished one if it covers what is asked for, or else a new one.</summary>
@@ -53,11 +76,21 @@ internal sealed record GarbageCursor
         if (After is not null && (after ?? After) == After && since == Since && historyLimit == HistoryLimit)
             return (this, true);
         var started = since > now ? since.Value : now;
-        return (this with { Since = since, Started = started, After = after, HistoryLimit = historyLimit, HasOverflowed = false }, after is null);
+        var run = this with { Since = since, Started = started, After = after, HistoryLimit = historyLimit, HasOverflowed = false };
+        return (run with { Succeeded = LastSuccess > started ? started : LastSuccess, HasFailedAgain = false, OldestDeletionSoFar = null }, after is null);
     }
 
     /// <summary>What this run knows about a subscriber.</summary>
     public GarbageQuestion Ask(string id) => new(Unfinished.Contains(id) ? null : Since, Started, HistoryLimit, NearLimit.Contains(id));
+
+    /// <summary>This run with what monitoring needs to know about a page. Call it before <see cref="Advance"/>.</summary>
+    /// <param name="failed">The page's subscribers whose collection failed. A single failure is normal among many subscribers, such as a lost race.</param>
+    /// <param name="deletions">When each of the page's deleted accounts that still have data was deleted.</param>
+    public GarbageCursor Record(IEnumerable<string> failed, IEnumerable<DateTimeOffset?> deletions) => this with
+    {
+        HasFailedAgain = HasFailedAgain || failed.Any(Unfinished.Contains),
+        OldestDeletionSoFar = deletions.Append(OldestDeletionSoFar).Min(),
+    };
 
     /// <summary>This run after one more page.</summary>
     /// <param name="end">The last subscriber of the page; <see langword="null"/> if the run is complete.</param>
@@ -70,6 +103,8 @@ internal sealed record GarbageCursor
         return this with
         {
             Since = end is null && !hasOverflowed ? Started : Since,
+            Succeeded = end is null && !hasOverflowed && !HasFailedAgain ? Started : Succeeded,
+            OldestDeletion = end is null ? OldestDeletionSoFar : OldestDeletion,
             After = end,
             Unfinished = [.. again.Take(MaximumListed)],
             HasOverflowed = hasOverflowed,

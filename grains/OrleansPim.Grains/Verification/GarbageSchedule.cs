@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using OrleansPim.Grains.State;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Garbage;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Verification;
 
@@ -35,20 +36,26 @@ internal sealed class GarbageSchedule(LedgerSettings settings)
     /// <summary>Finds the work for one subscriber. Any doubt or failure means all of it, and the collection then reports the failure.</summary>
     public async Task<GarbageFinding> FindAsync(SubscriberId id, GarbageQuestion question, CancellationToken cancellationToken)
     {
+        DateTimeOffset? deletedAt = null;
         try
         {
             var blobs = settings.NewBlobs(new LedgerId(id.Value));
             if (await ReadHeadAsync(blobs.Keys, cancellationToken) is not { } head)
                 return GarbageFinding.Everything;
+            deletedAt = StateSummary.Read(head)?.Stored.Deletion is { } deletion ? StateViews.ToTime(deletion.AtUnixMs) : null;
             if (!await IsDueAsync(blobs, head, question, cancellationToken))
-                return new GarbageFinding(head.Condemned.Count > 0 ? GarbageWork.Collect : GarbageWork.None, IsExamined: false, question.IsNearLimit);
+            {
+                var work = head.Condemned.Count > 0 ? GarbageWork.Collect : GarbageWork.None;
+                return new GarbageFinding(work, IsExamined: false, question.IsNearLimit) { DeletedAt = deletedAt };
+            }
+
             return head.LoadLength >= LargeState
-                ? GarbageFinding.Everything
+                ? GarbageFinding.Everything with { DeletedAt = deletedAt }
                 : await new SubscriberGarbage(settings) { HistoryLimit = question.HistoryLimit, ReadsOneCopy = true }.ExamineAsync(id, cancellationToken);
         }
         catch (Exception exception) when (exception is ReplicationException or PimException or InvalidProtocolBufferException)
         {
-            return GarbageFinding.Everything;
+            return GarbageFinding.Everything with { DeletedAt = deletedAt };
         }
     }
 
@@ -83,6 +90,9 @@ internal sealed class GarbageSchedule(LedgerSettings settings)
 
     private async Task<bool> NeedsErasureAsync(LedgerBlobs blobs, LedgerHead head, DateTimeOffset since, CancellationToken cancellationToken)
     {
+        // Only an erasure truncates the whole history, and this one has blobs left.
+        if (head.Condemned.Count > 0 && head.Beginning?.Sequence == head.Sequence)
+            return true;
         var (now, retention) = (settings.Time.GetUtcNow(), SubscriberGarbage.DefaultRetention);
         var state = StateSummary.Read(head);
         if (state is null)
@@ -132,6 +142,14 @@ internal sealed record GarbageFinding([property: Id(0)] GarbageWork Work, [prope
 {
     /// <summary>The collecting silo has to examine the subscriber itself.</summary>
     public static readonly GarbageFinding Everything = new(GarbageWork.Everything, IsExamined: true, IsNearLimit: false);
+
+    /// <summary>When the account was deleted; <see langword="null"/> if it was not, or if that is unknown.</summary>
+    [Id(3)]
+    public DateTimeOffset? DeletedAt { get; init; }
+
+    /// <summary>Whether the account is deleted, and still has data in the regions after the run that began at a time has collected it.</summary>
+    public bool AwaitsErasure(CollectedGarbage collected, bool hasFailed, DateTimeOffset started) => DeletedAt is { } deletedAt
+        && (started - deletedAt <= SubscriberGarbage.DefaultRetention || hasFailed || collected.Waiting > 0 || collected.IsTruncationPending);
 }
 
 /// <summary>The part of a collection that a subscriber needs.</summary>

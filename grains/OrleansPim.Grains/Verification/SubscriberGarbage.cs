@@ -79,6 +79,10 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
             // The collector reads the whole history again, so it runs only if there is work.
             var (history, collector) = (NewHistory(), NewCollector(id));
             var hasWork = await HasWorkAsync(id, seen, history, cancellationToken);
+
+            // The grace period serves running uploads, and an account that is being erased has had none for a month. With it, a run would delete 100 blobs.
+            if (history is { IsGone: true })
+                grace = TimeSpan.Zero;
             var isTruncated = await TruncateAsync(id, history, cancellationToken);
             var collected = new CollectedGarbage();
             if (!isTruncated && history is { NeedsTruncation: true })
@@ -131,9 +135,10 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     {
         var history = NewHistory();
         var hasWork = await HasWorkAsync(id, seen: 0, history, cancellationToken);
-        if (history is { NeedsTruncation: true } or { IsLeaving: true } || IsInFuture(history?.DeletedAt))
-            return GarbageFinding.Everything;
-        return new GarbageFinding(hasWork ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
+        var finding = history is { NeedsTruncation: true } or { IsLeaving: true } || IsInFuture(history?.DeletedAt) || (hasWork && history is { IsGone: true })
+            ? GarbageFinding.Everything
+            : new GarbageFinding(hasWork ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
+        return finding with { DeletedAt = history?.DeletedAt };
     }
 
     // Either clock may be the wrong one, so an operator decides: erasing early cannot be undone.

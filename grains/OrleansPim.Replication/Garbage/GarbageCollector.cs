@@ -167,6 +167,7 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         if (!await race.CommitAsync(head => Task.FromResult((step = Decide(head, round)).Next), cancellationToken))
             return step.NeedsNewListing;
         _result.Condemned += step.Added;
+        _result.Waiting += step.Added;
         return step.Deletable is not { } deletable || await DeleteAsync(round.Listing, deletable, cancellationToken) > 0;
     }
 

@@ -27,6 +27,32 @@ public sealed class GarbageCursorTests
         Assert.Equal(Tuesday, Begin(resumed.Advance(end: null, [], []), Tuesday.AddDays(4)).Ask("ann").Since);
     }
 
+    [Fact]
+    public void Run_is_a_success_once_it_is_complete_unless_a_subscriber_fails_again()
+    {
+        var failedOnce = Begin(Done, Tuesday).Record(["ann"], []).Advance(end: null, ["ann"], []);
+        var failedAgain = Begin(failedOnce, Tuesday.AddDays(1)).Record(["ann"], []).Advance("m", ["ann"], []).Record([], []).Advance(end: null, [], []);
+        var healed = Begin(failedAgain, Tuesday.AddDays(2)).Record([], []).Advance(end: null, [], []);
+
+        Assert.Null(Begin(new GarbageCursor(), Monday).Advance("m", [], []).LastSuccess);
+        Assert.Equal([Tuesday, Tuesday, Tuesday.AddDays(2)], [failedOnce.LastSuccess, failedAgain.LastSuccess, healed.LastSuccess]);
+    }
+
+    [Fact]
+    public void Success_of_an_older_version_counts_also_during_a_full_run() =>
+        Assert.Equal(Monday, (Done with { Succeeded = null }).Continue(after: null, examinesAll: true, Limit, Tuesday).Run.LastSuccess);
+
+    [Fact]
+    public void Erasure_becomes_overdue_without_a_further_run_and_stays_so_until_a_complete_run_finds_it_done()
+    {
+        var seen = Begin(Done, Tuesday).Record([], [null, Tuesday, Monday]).Advance("m", [], []).Record([], []).Advance(end: null, [], []);
+        var late = Monday.AddDays(36);
+        var next = Begin(seen, late).Record([], []);
+
+        Assert.Equal((false, true), (seen.IsErasureOverdue(Monday.AddDays(35)), seen.IsErasureOverdue(late)));
+        Assert.Equal((true, false), (next.Advance("m", [], []).IsErasureOverdue(late), next.Advance(end: null, [], []).IsErasureOverdue(late)));
+    }
+
     [Theory, InlineData(true, Limit), InlineData(false, Limit - 1)]
     public void Full_run_or_lower_limit_begins_again_with_every_subscriber_due(bool examinesAll, long limit)
     {

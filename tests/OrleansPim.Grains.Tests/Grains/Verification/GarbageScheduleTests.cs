@@ -93,6 +93,26 @@ public sealed class GarbageScheduleTests
         Assert.False((await NextDayAsync()).IsExamined);
     });
 
+    [Fact]
+    public Task Account_with_more_blobs_than_a_head_can_condemn_is_erased_by_one_run() => GrainScheduler.RunAsync(async () =>
+    {
+        await BeginAsync();
+        for (var seed = 0; seed < 250; seed++)
+            await _world.ChangeAsync(await NewPhotoAsync(seed, length: 10));
+        await new AccountRemoval(_world.Ledger, _world.Changes, _world.HistoryRestore).DeleteAsync(Stop);
+        var deletedAt = Now;
+        await _world.Cluster.DriveAsync(_world.Ledger.FlushAsync(TimeSpan.FromMinutes(1)));
+        _world.Cluster.Time.Advance((28 * Day) + TimeSpan.FromMinutes(1));
+
+        var waiting = await NextDayAsync();
+        Assert.Equal((750, true), (CountCopies("content/"), waiting.AwaitsErasure(new(), hasFailed: false, Now)));
+        var due = await NextDayAsync();
+
+        Assert.InRange(due.DeletedAt!.Value, deletedAt.AddMinutes(-1), deletedAt);
+        Assert.Equal((0, false), (CountCopies("content/"), due.AwaitsErasure(new(), hasFailed: false, Now)));
+        Assert.Equal((true, true), (due.AwaitsErasure(new(), hasFailed: true, Now), due.AwaitsErasure(new() { Waiting = 1 }, hasFailed: false, Now)));
+    });
+
     [Theory, InlineData(400, true), InlineData(0.5, false)]
     public Task Deletion_that_is_dated_in_the_future_is_reported_by_every_run(double days, bool isReported) => GrainScheduler.RunAsync(async () =>
     {
