@@ -349,8 +349,8 @@ tests:
           - exp_labels: {severity: ticket}
             exp_annotations:
               summary: Some data has lacked a replica for 22m 0s.
-              runbook: runbooks/PimRepairStuck.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimRepairStuck.md
+              runbook: runbooks/PimUnderReplicated.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimUnderReplicated.md
   - name: PimRepairStuck is silent
     interval: 1m
     input_series:
@@ -609,8 +609,8 @@ tests:
           - exp_labels: {severity: ticket, region: beta}
             exp_annotations:
               summary: The disk of region beta is nearly full.
-              runbook: runbooks/PimRegionFillingUp.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimRegionFillingUp.md
+              runbook: runbooks/PimRoomShort.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRoomShort.md
   - name: PimRegionFillingUp is silent
     interval: 1m
     input_series:
@@ -736,7 +736,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page}
             exp_annotations:
-              summary: 1% of commits failed in the last hour; each such hour spends at least 2 % of the monthly error budget.
+              summary: 1% of commits have been failing.
               runbook: runbooks/PimCommitBudgetFastBurn.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimCommitBudgetFastBurn.md
   - name: PimCommitBudgetFastBurn is silent after the trouble, and lost races are no trouble
@@ -799,13 +799,13 @@ tests:
           - exp_labels: {severity: ticket, job: orleanspim-silo}
             exp_annotations:
               summary: orleanspim-silo has fewer processes than the usual 2.
-              runbook: runbooks/PimProcessMissing.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimProcessMissing.md
+              runbook: runbooks/PimSiloDown.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md
           - exp_labels: {severity: ticket, job: orleanspim-gateway}
             exp_annotations:
               summary: orleanspim-gateway has fewer processes than the usual 1.
-              runbook: runbooks/PimProcessMissing.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimProcessMissing.md
+              runbook: runbooks/PimSiloDown.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md
   - name: PimProcessMissing is silent while one pod after the other is replaced
     interval: 1m
     input_series:
@@ -974,8 +974,8 @@ tests:
           - exp_labels: {severity: ticket, instance: v}
             exp_annotations:
               summary: The last backup run on v failed.
-              runbook: runbooks/PimVaultFailing.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultFailing.md
+              runbook: runbooks/PimVaultBehind.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
   - name: PimVaultFailing is silent for a vault that is well, and for one that is gone
     interval: 1m
     input_series:
@@ -1039,13 +1039,13 @@ tests:
           - exp_labels: {severity: ticket, role: silo}
             exp_annotations:
               summary: The silos report a missing silo; pim status shows which, and since when.
-              runbook: runbooks/PimProcessSilent.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimProcessSilent.md
+              runbook: runbooks/PimSiloDown.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md
           - exp_labels: {severity: ticket, role: gateway}
             exp_annotations:
               summary: The silos report a missing gateway; pim status shows which, and since when.
-              runbook: runbooks/PimProcessSilent.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimProcessSilent.md
+              runbook: runbooks/PimSiloDown.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimSiloDown.md
   - name: PimProcessSilent is silent for one that is replaced at once
     interval: 1m
     input_series:

@@ -1,4 +1,5 @@
 # Prometheus rules. Each alert has a firing and a silent case in a *.test.yaml, and a runbook that its annotations name.
+# Alerts with one cause share a runbook, and alertmanager.yaml lets only one of them notify.
 #
 # severity: page    needs action now: a guarantee is violated or about to be.
 # severity: ticket  can wait for working hours: the service continues with less redundancy.
@@ -25,6 +26,15 @@ groups:
         expr: |
           sum by (namespace) (rate(pim_commits_total{outcome!~"committed|conflict"}[6h]))
           / (sum by (namespace) (rate(pim_commits_total{outcome!="conflict"}[6h])) > 0)
+      - record: pim:commit_failures:ratio_rate3d
+        expr: |
+          sum by (namespace) (rate(pim_commits_total{outcome!~"committed|conflict"}[3d]))
+          / (sum by (namespace) (rate(pim_commits_total{outcome!="conflict"}[3d])) > 0)
+      # One series for each process, to join any metric with: `... * on (namespace, job, instance) group_left (version) pim:version:info`.
+      - record: pim:version:info
+        expr: |
+          topk by (namespace, job, instance) (1, pim_build_info)
+          or on (namespace, job, instance) label_replace(group by (namespace, job, instance) (pim_ready), "version", "before 0.5.0", "", "")
       # The number of scrape targets, up or down.
       - record: pim:processes:count
         expr: count by (namespace, job) (up{job=~".*orleanspim.*"})
@@ -76,7 +86,8 @@ groups:
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimNoPhoneServed.md'
 
   # The SLOs of docs/slos.md, for each `kind` (read, write): 99.95 % of requests are served, and 99 % of the timed ones are fast.
-  # The burn rates are from the SRE Workbook, chapter 5. The minimum counts keep a few bad requests from alerting where there is little traffic.
+  # The burn rates are from the SRE Workbook, chapter 5: 14.4 and 6 page, and 1 is a ticket. The rate of 6 also needs the last five minutes, so that a
+  # page ends with its fault. The minimum counts keep a few bad requests from alerting where there is little traffic.
   - name: orleanspim-slo
     rules:
       - record: pim:slo_requests:increase5m
@@ -124,20 +135,20 @@ groups:
         expr: |
           (pim:slo_errors:ratio_rate1h > 14.4 * 0.0005 and pim:slo_errors:ratio_rate5m > 14.4 * 0.0005
             and on (namespace, kind) pim:slo_requests:increase1h{outcome="failed"} >= 10)
+          or (pim:slo_errors:ratio_rate6h > 6 * 0.0005 and pim:slo_errors:ratio_rate30m > 6 * 0.0005 and pim:slo_errors:ratio_rate5m > 6 * 0.0005
+            and on (namespace, kind) pim:slo_requests:increase6h{outcome="failed"} >= 10)
         for: 2m
         labels:
           severity: page
         annotations:
           summary: >-
-            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of {{ $labels.kind }}s failed in the last hour.
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of {{ $labels.kind }}s have been failing.
           runbook: runbooks/PimErrorBudgetFastBurn.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimErrorBudgetFastBurn.md'
 
       - alert: PimErrorBudgetSlowBurn
         expr: |
-          (pim:slo_errors:ratio_rate6h > 6 * 0.0005 and pim:slo_errors:ratio_rate30m > 6 * 0.0005
-            and on (namespace, kind) pim:slo_requests:increase6h{outcome="failed"} >= 10)
-          or (pim:slo_errors:ratio_rate3d > 0.0005 and pim:slo_errors:ratio_rate6h > 0.0005
+          (pim:slo_errors:ratio_rate3d > 0.0005 and pim:slo_errors:ratio_rate6h > 0.0005
             and on (namespace, kind) pim:slo_requests:increase3d{outcome="failed"} >= 10)
         for: 15m
         labels:
@@ -146,15 +157,17 @@ groups:
           summary: >-
             {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of {{ $labels.kind }}s have been failing for hours; the error
             budget will not last.
-          runbook: runbooks/PimErrorBudgetSlowBurn.md
-          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimErrorBudgetSlowBurn.md'
+          runbook: runbooks/PimErrorBudgetFastBurn.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimErrorBudgetFastBurn.md'
 
-      # Even if every request is slow, the window of an hour needs nine minutes. The last condition is sooner.
+      # Even if every request is slow, the window of an hour needs nine minutes. The second condition is sooner.
       - alert: PimLatencyBudgetFastBurn
         expr: |
           (pim:slo_slow:ratio_rate1h > 14.4 * 0.01 and pim:slo_slow:ratio_rate5m > 14.4 * 0.01
             and on (namespace, kind) pim:slo_requests:increase1h{outcome="slow"} >= 30)
           or (pim:slo_slow:ratio_rate5m > 0.5 and on (namespace, kind) pim:slo_requests:increase5m{outcome="slow"} >= 30)
+          or (pim:slo_slow:ratio_rate6h > 6 * 0.01 and pim:slo_slow:ratio_rate30m > 6 * 0.01 and pim:slo_slow:ratio_rate5m > 6 * 0.01
+            and on (namespace, kind) pim:slo_requests:increase6h{outcome="slow"} >= 30)
         for: 2m
         labels:
           severity: page
@@ -166,9 +179,7 @@ groups:
 
       - alert: PimLatencyBudgetSlowBurn
         expr: |
-          (pim:slo_slow:ratio_rate6h > 6 * 0.01 and pim:slo_slow:ratio_rate30m > 6 * 0.01
-            and on (namespace, kind) pim:slo_requests:increase6h{outcome="slow"} >= 30)
-          or (pim:slo_slow:ratio_rate3d > 0.01 and pim:slo_slow:ratio_rate6h > 0.01
+          (pim:slo_slow:ratio_rate3d > 0.01 and pim:slo_slow:ratio_rate6h > 0.01
             and on (namespace, kind) pim:slo_requests:increase3d{outcome="slow"} >= 30)
         for: 15m
         labels:
@@ -177,8 +188,8 @@ groups:
           summary: >-
             {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of {{ $labels.kind }}s have been slow for hours; the latency
             budget will not last.
-          runbook: runbooks/PimLatencyBudgetSlowBurn.md
-          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimLatencyBudgetSlowBurn.md'
+          runbook: runbooks/PimLatencyBudgetFastBurn.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimLatencyBudgetFastBurn.md'
 
   - name: orleanspim-safety
     rules:
@@ -421,6 +432,21 @@ groups:
           runbook: runbooks/PimVaultBehind.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultBehind.md'
 
+      # The same alert pages three hours later. A restart resets the first gauge, so the second condition follows the failures across restarts.
+      - alert: PimVaultBehind
+        expr: |
+          max by (namespace) (pim_vault_behind_seconds - 3 * pim_vault_interval_seconds) > 3 * 3600
+          or (max by (namespace) (pim_vault_failing) > 0
+            and sum_over_time(max by (namespace) (pim_vault_failing)[4h:5m]) >= 36 and avg_over_time(max by (namespace) (pim_vault_failing)[4h:5m]) > 0.9
+            and max by (namespace) (pim_vault_interval_seconds) <= 3600)
+        labels:
+          severity: page
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}No backup has completed for hours; newer changes are only in the regions.
+          runbook: runbooks/PimVaultBehind.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultBehind.md'
+
       - alert: PimVaultFailing
         expr: max by (namespace, instance) (pim_vault_failing) > 0 unless max by (namespace, instance) (pim_vault_gone) > 0
         for: 1m
@@ -429,8 +455,8 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.namespace }}{{ . }}: {{ end }}The last backup run on {{ $labels.instance }} failed.
-          runbook: runbooks/PimVaultFailing.md
-          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultFailing.md'
+          runbook: runbooks/PimVaultBehind.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultBehind.md'
 
       # Only the process that runs the backup exports the vault metrics. Without them, none of the vault alerts above can fire.
       # One vault serves all clusters of a deployment, so a namespace is expected to have one only if it has had one.
@@ -447,6 +473,38 @@ groups:
             {{ with $labels.namespace }}{{ . }}: {{ end }}No backup metrics are reported; the vault process is down or was never deployed.
           runbook: runbooks/PimVaultSilent.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimVaultSilent.md'
+
+      # A timestamp of 0 means that gc never succeeded. That is allowed for the first two days of the metric.
+      - alert: PimMaintenanceOverdue
+        expr: |
+          label_replace(
+            time() - max by (namespace) (pim_gc_last_success_timestamp_seconds) > 2 * 86400
+            and on (namespace) (pim_gc_last_success_timestamp_seconds > 0 or last_over_time(pim_gc_last_success_timestamp_seconds[1d] offset 2d)),
+            "task", "gc", "", "")
+          or label_replace(min by (namespace) (pim_vault_pruning_age_seconds) > 35 * 86400, "task", "pruning", "", "")
+        for: 1h
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}No {{ if eq $labels.task "gc" }}garbage collection has succeeded for two days{{ else }}pruning has
+            succeeded for five weeks{{ end }}.
+          runbook: runbooks/PimMaintenanceOverdue.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimMaintenanceOverdue.md'
+
+      - alert: PimErasureOverdue
+        expr: |
+          label_replace(max by (namespace) (pim_gc_erasure_overdue) > 0, "task", "gc", "", "")
+          or label_replace(max by (namespace) (pim_vault_erasures_overdue) > 0, "task", "pruning", "", "")
+        for: 1h
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}A deleted account is still in the {{ if eq $labels.task "gc" }}regions after 35{{ else }}backup
+            vault after 110{{ end }} days.
+          runbook: runbooks/PimMaintenanceOverdue.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimMaintenanceOverdue.md'
 
       - alert: PimUnderReplicated
         expr: sum by (namespace) (pim_under_replicated) > 0
@@ -467,8 +525,8 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.namespace }}{{ . }}: {{ end }}Some data has lacked a replica for {{ $value | humanizeDuration }}.
-          runbook: runbooks/PimRepairStuck.md
-          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRepairStuck.md'
+          runbook: runbooks/PimUnderReplicated.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimUnderReplicated.md'
 
       - alert: PimScrubOverdue
         expr: time() - min by (namespace, region) (pim_scrub_last_complete_timestamp_seconds) > 2 * 86400
@@ -578,8 +636,8 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.namespace }}{{ . }}: {{ end }}The disk of region {{ $labels.region }} is nearly full.
-          runbook: runbooks/PimRegionFillingUp.md
-          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRegionFillingUp.md'
+          runbook: runbooks/PimRoomShort.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRoomShort.md'
 
       - alert: PimRoomShort
         expr: max by (namespace, place) (pim_room_short) > 0
@@ -680,8 +738,8 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.namespace }}{{ . }}: {{ end }}The silos report a missing {{ $labels.role }}; pim status shows which, and since when.
-          runbook: runbooks/PimProcessSilent.md
-          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimProcessSilent.md'
+          runbook: runbooks/PimSiloDown.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimSiloDown.md'
 
       # A pod that cannot be scheduled is not a target, so it never shows as down. The usual count is the median of the last day.
       - alert: PimProcessMissing
@@ -692,8 +750,8 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $labels.job }} has fewer processes than the usual {{ $value }}.
-          runbook: runbooks/PimProcessMissing.md
-          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimProcessMissing.md'
+          runbook: runbooks/PimSiloDown.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimSiloDown.md'
 
       # Applies only where gateways run as separate processes with their own scrape job.
       - alert: PimNoGateway
@@ -734,29 +792,33 @@ groups:
       # If the gateways' writes succeed, retries have absorbed the fault.
       - alert: PimCommitBudgetFastBurn
         expr: |
-          pim:commit_failures:ratio_rate1h > 14.4 * 0.0005 and pim:commit_failures:ratio_rate5m > 14.4 * 0.0005
-          and sum by (namespace) (increase(pim_commits_total{outcome!~"committed|conflict"}[1h])) >= 10
+          ((pim:commit_failures:ratio_rate1h > 14.4 * 0.0005 and pim:commit_failures:ratio_rate5m > 14.4 * 0.0005
+              and sum by (namespace) (increase(pim_commits_total{outcome!~"committed|conflict"}[1h])) >= 10)
+            or (pim:commit_failures:ratio_rate6h > 6 * 0.0005 and pim:commit_failures:ratio_rate30m > 6 * 0.0005
+              and pim:commit_failures:ratio_rate5m > 6 * 0.0005
+              and sum by (namespace) (increase(pim_commits_total{outcome!~"committed|conflict"}[6h])) >= 10))
           unless on (namespace) pim:slo_errors:ratio_rate5m{kind="write"} <= 14.4 * 0.0005
         for: 2m
         labels:
           severity: page
         annotations:
           summary: >-
-            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of commits failed in the last hour; each such hour spends at least
-            2 % of the monthly error budget.
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of commits have been failing.
           runbook: runbooks/PimCommitBudgetFastBurn.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimCommitBudgetFastBurn.md'
 
       - alert: PimCommitBudgetSlowBurn
-        expr: pim:commit_failures:ratio_rate6h > 6 * 0.0005 and pim:commit_failures:ratio_rate30m > 6 * 0.0005
+        expr: |
+          pim:commit_failures:ratio_rate3d > 0.0005 and pim:commit_failures:ratio_rate6h > 0.0005
+          and sum by (namespace) (increase(pim_commits_total{outcome!~"committed|conflict"}[3d])) >= 10
         for: 15m
         labels:
           severity: ticket
         annotations:
           summary: >-
-            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of commits failed in the last six hours.
-          runbook: runbooks/PimCommitBudgetSlowBurn.md
-          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimCommitBudgetSlowBurn.md'
+            {{ with $labels.namespace }}{{ . }}: {{ end }}{{ $value | humanizePercentage }} of commits have been failing for hours.
+          runbook: runbooks/PimCommitBudgetFastBurn.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimCommitBudgetFastBurn.md'
 
       - alert: PimNotScraped
         # Uses a silo metric, because gateways also export region metrics and may outlive all silos.

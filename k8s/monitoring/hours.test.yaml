@@ -123,23 +123,23 @@ tests:
   - name: PimCommitBudgetSlowBurn fires
     interval: 5m
     input_series:
-      - {series: 'pim_commits_total{outcome="committed",instance="a"}', values: 0+995x100}
-      - {series: 'pim_commits_total{outcome="unknown",instance="a"}', values: 0+5x100}
+      - {series: 'pim_commits_total{outcome="committed",instance="a"}', values: 0+998x100}
+      - {series: 'pim_commits_total{outcome="unknown",instance="a"}', values: 0+2x100}
     alert_rule_test:
       - alertname: PimCommitBudgetSlowBurn
         eval_time: 7h
         exp_alerts:
           - exp_labels: {severity: ticket}
             exp_annotations:
-              summary: 0.5% of commits failed in the last six hours.
-              runbook: runbooks/PimCommitBudgetSlowBurn.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimCommitBudgetSlowBurn.md
+              summary: 0.2% of commits have been failing for hours.
+              runbook: runbooks/PimCommitBudgetFastBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimCommitBudgetFastBurn.md
 
   - name: PimCommitBudgetSlowBurn is silent
     interval: 5m
     input_series:
-      - {series: 'pim_commits_total{outcome="committed",instance="a"}', values: 0+999x100}
-      - {series: 'pim_commits_total{outcome="unknown",instance="a"}', values: 0+1x100}
+      - {series: 'pim_commits_total{outcome="committed",instance="a"}', values: 0+9996x100}
+      - {series: 'pim_commits_total{outcome="unknown",instance="a"}', values: 0+4x100}
     alert_rule_test:
       - {alertname: PimCommitBudgetSlowBurn, eval_time: 7h, exp_alerts: []}
 
@@ -208,7 +208,7 @@ tests:
     alert_rule_test:
       - {alertname: PimManyAccountsTouched, eval_time: 2h, exp_alerts: []}
 
-  - name: PimErrorBudgetSlowBurn fires for a burn rate of 10 and of 2
+  - name: PimErrorBudgetSlowBurn fires for a burn rate of 10, which also pages, and of 2
     interval: 5m
     input_series:
       - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+995x12}
@@ -222,14 +222,21 @@ tests:
           - exp_labels: {severity: ticket, kind: read}
             exp_annotations:
               summary: "0.5% of reads have been failing for hours; the error budget will not last."
-              runbook: runbooks/PimErrorBudgetSlowBurn.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetSlowBurn.md
+              runbook: runbooks/PimErrorBudgetFastBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetFastBurn.md
           - exp_labels: {severity: ticket, kind: write}
             exp_annotations:
               summary: "0.1% of writes have been failing for hours; the error budget will not last."
-              runbook: runbooks/PimErrorBudgetSlowBurn.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetSlowBurn.md
-      - {alertname: PimErrorBudgetFastBurn, eval_time: 1h, exp_alerts: []}
+              runbook: runbooks/PimErrorBudgetFastBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetFastBurn.md
+      - alertname: PimErrorBudgetFastBurn
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: page, kind: read}
+            exp_annotations:
+              summary: "0.5% of reads have been failing."
+              runbook: runbooks/PimErrorBudgetFastBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetFastBurn.md
   - name: PimErrorBudgetSlowBurn is silent within the budget, and for a few failures
     interval: 5m
     input_series:
@@ -239,7 +246,7 @@ tests:
       - {series: 'pim_slo_requests_total{kind="write",outcome="failed",instance="g"}', values: 0 1 2x10}
     alert_rule_test:
       - {alertname: PimErrorBudgetSlowBurn, eval_time: 1h, exp_alerts: []}
-  - name: PimLatencyBudgetSlowBurn fires
+  - name: PimLatencyBudgetSlowBurn fires, and a burn rate of 10 also pages
     interval: 5m
     input_series:
       - {series: 'pim_slo_requests_total{kind="read",outcome="fast",instance="g"}', values: 0+900x12}
@@ -251,9 +258,16 @@ tests:
           - exp_labels: {severity: ticket, kind: read}
             exp_annotations:
               summary: "10% of reads have been slow for hours; the latency budget will not last."
-              runbook: runbooks/PimLatencyBudgetSlowBurn.md
-              runbook_url: http://127.0.0.1:8081/runbooks/PimLatencyBudgetSlowBurn.md
-      - {alertname: PimLatencyBudgetFastBurn, eval_time: 1h, exp_alerts: []}
+              runbook: runbooks/PimLatencyBudgetFastBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimLatencyBudgetFastBurn.md
+      - alertname: PimLatencyBudgetFastBurn
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: page, kind: read}
+            exp_annotations:
+              summary: "10% of reads are slow."
+              runbook: runbooks/PimLatencyBudgetFastBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimLatencyBudgetFastBurn.md
   - name: PimLatencyBudgetSlowBurn is silent within the budget
     interval: 5m
     input_series:
@@ -343,3 +357,140 @@ tests:
     alert_rule_test:
       - {alertname: PimBackgroundTaskFailing, eval_time: 10m, exp_alerts: []}
       - {alertname: PimBackgroundTaskFailing, eval_time: 40m, exp_alerts: []}
+
+  - name: PimCommitBudgetFastBurn fires for a burn rate of 10
+    interval: 5m
+    input_series:
+      - {series: 'pim_commits_total{outcome="committed"}', values: 0+995x12}
+      - {series: 'pim_commits_total{outcome="unknown"}', values: 0+5x12}
+    alert_rule_test:
+      - alertname: PimCommitBudgetFastBurn
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: "0.5% of commits have been failing."
+              runbook: runbooks/PimCommitBudgetFastBurn.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimCommitBudgetFastBurn.md
+
+  - name: PimVaultBehind fires as a page after three more hours
+    interval: 5m
+    input_series:
+      - {series: 'pim_vault_behind_seconds{instance="a"}', values: 0+300x41}
+      - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x41}
+    alert_rule_test:
+      - alertname: PimVaultBehind
+        eval_time: 3h15m
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: "The backup on a has missed three runs."
+              runbook: runbooks/PimVaultBehind.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
+      - alertname: PimVaultBehind
+        eval_time: 3h20m
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations:
+              summary: "The backup on a has missed three runs."
+              runbook: runbooks/PimVaultBehind.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: "No backup has completed for hours; newer changes are only in the regions."
+              runbook: runbooks/PimVaultBehind.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
+  - name: PimVaultBehind fires as a page although the failing process is restarted all the time
+    interval: 5m
+    input_series:
+      - {series: 'pim_vault_behind_seconds{instance="a"}', values: 60x20 stale}
+      - {series: 'pim_vault_interval_seconds{instance="a"}', values: 300x20 stale}
+      - {series: 'pim_vault_failing{instance="a"}', values: 1x20 stale}
+      - {series: 'pim_vault_behind_seconds{instance="b"}', values: _x21 60x20}
+      - {series: 'pim_vault_interval_seconds{instance="b"}', values: _x21 300x20}
+      - {series: 'pim_vault_failing{instance="b"}', values: _x21 0 1x19}
+    alert_rule_test:
+      - {alertname: PimVaultBehind, eval_time: 2h50m, exp_alerts: []}
+      - alertname: PimVaultBehind
+        eval_time: 3h10m
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: "No backup has completed for hours; newer changes are only in the regions."
+              runbook: runbooks/PimVaultBehind.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimVaultBehind.md
+
+  - name: PimMaintenanceOverdue fires for a gc that has stopped or never ran, and for a pruning
+    interval: 5m
+    input_series:
+      - {series: 'pim_gc_last_success_timestamp_seconds{namespace="stopped",instance="a"}', values: 1x600}
+      - {series: 'pim_gc_last_success_timestamp_seconds{namespace="never",instance="a"}', values: 0x300 stale}
+      - {series: 'pim_gc_last_success_timestamp_seconds{namespace="never",instance="b"}', values: _x310 0x290}
+      - {series: 'pim_gc_last_success_timestamp_seconds{namespace="daily"}', values: 1x287 86400x287 172800x24}
+      - {series: 'pim_vault_pruning_age_seconds{namespace="vault"}', values: 2880000+300x600}
+    alert_rule_test:
+      - {alertname: PimMaintenanceOverdue, eval_time: 40h, exp_alerts: []}
+      - alertname: PimMaintenanceOverdue
+        eval_time: 49h30m
+        exp_alerts:
+          - exp_labels: {severity: ticket, namespace: stopped, task: gc}
+            exp_annotations:
+              summary: "stopped: No garbage collection has succeeded for two days."
+              runbook: runbooks/PimMaintenanceOverdue.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimMaintenanceOverdue.md
+          - exp_labels: {severity: ticket, namespace: never, task: gc}
+            exp_annotations:
+              summary: "never: No garbage collection has succeeded for two days."
+              runbook: runbooks/PimMaintenanceOverdue.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimMaintenanceOverdue.md
+          - exp_labels: {severity: ticket, namespace: vault, task: pruning}
+            exp_annotations:
+              summary: "vault: No pruning has succeeded for five weeks."
+              runbook: runbooks/PimMaintenanceOverdue.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimMaintenanceOverdue.md
+  - name: PimMaintenanceOverdue is silent in a new deployment
+    interval: 5m
+    input_series:
+      - {series: 'pim_gc_last_success_timestamp_seconds', values: 0x20}
+      - {series: 'pim_vault_pruning_age_seconds', values: 0+300x20}
+    alert_rule_test:
+      - {alertname: PimMaintenanceOverdue, eval_time: 90m, exp_alerts: []}
+  - name: PimErasureOverdue fires for the regions and for the vault
+    interval: 5m
+    input_series:
+      - {series: 'pim_gc_erasure_overdue{instance="a"}', values: 1x20}
+      - {series: 'pim_vault_erasures_overdue{instance="a"}', values: 3x20}
+    alert_rule_test:
+      - alertname: PimErasureOverdue
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: {severity: ticket, task: gc}
+            exp_annotations:
+              summary: "A deleted account is still in the regions after 35 days."
+              runbook: runbooks/PimMaintenanceOverdue.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimMaintenanceOverdue.md
+          - exp_labels: {severity: ticket, task: pruning}
+            exp_annotations:
+              summary: "A deleted account is still in the backup vault after 110 days."
+              runbook: runbooks/PimMaintenanceOverdue.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimMaintenanceOverdue.md
+  - name: PimErasureOverdue is silent once the jobs have run
+    interval: 5m
+    input_series:
+      - {series: 'pim_gc_erasure_overdue', values: 1x14 0x6}
+      - {series: 'pim_vault_erasures_overdue', values: 0x20}
+    alert_rule_test:
+      - {alertname: PimErasureOverdue, eval_time: 90m, exp_alerts: []}
+
+  - name: Each process has one version, also one that reports none
+    interval: 5m
+    input_series:
+      - {series: 'pim_build_info{job="orleanspim-silo",instance="new",version="0.5.0"}', values: 1x2}
+      - {series: 'pim_ready{job="orleanspim-silo",instance="new"}', values: 1x2}
+      - {series: 'pim_ready{job="orleanspim-silo",instance="old"}', values: 0x2}
+    promql_expr_test:
+      - expr: pim:version:info
+        eval_time: 5m
+        exp_samples:
+          - {labels: 'pim:version:info{job="orleanspim-silo",instance="new",version="0.5.0"}', value: 1}
+          - {labels: 'pim:version:info{job="orleanspim-silo",instance="old",version="before 0.5.0"}', value: 1}

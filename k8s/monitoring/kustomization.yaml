@@ -20,6 +20,7 @@ configMapGenerator:
       - dashboards/safety.json
       - dashboards/gateway.json
       - dashboards/slos.json
+      - dashboards/rollout.json
     options:
       disableNameSuffixHash: true
       labels:

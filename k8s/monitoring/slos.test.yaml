@@ -58,7 +58,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, namespace: east, kind: read}
             exp_annotations:
-              summary: "east: 2% of reads failed in the last hour."
+              summary: "east: 2% of reads have been failing."
               runbook: runbooks/PimErrorBudgetFastBurn.md
               runbook_url: http://127.0.0.1:8081/runbooks/PimErrorBudgetFastBurn.md
       - alertname: PimLatencyBudgetFastBurn

@@ -7,7 +7,13 @@ public sealed partial class AlertRules
 {
     private const string Folder = "k8s/monitoring";
     private static readonly string Rules = Repository.Read($"{Folder}/alerts.yaml");
-    private static readonly string[] Alerts = [.. Alert().Matches(Rules).Select(match => match.Groups[1].Value)];
+    private static readonly string[] Alerts = [.. Alert().Matches(Rules).Select(match => match.Groups[1].Value).Distinct()];
+
+    private static readonly string[] Pages = [.. Repository.Files(".md").Where(path => path.StartsWith($"{Folder}/runbooks/", StringComparison.Ordinal))];
+
+    // The title of a runbook lists its alerts.
+    private static readonly Dictionary<string, string> RunbookOf = Pages
+        .SelectMany(page => Repository.Read(page).Split('\n')[0]["# ".Length..].Split(", "), (page, alert) => (alert, Path.GetFileName(page))).ToDictionary();
 
     [Fact]
     public void Every_alert_has_a_firing_and_a_silent_case()
@@ -32,19 +38,30 @@ public sealed partial class AlertRules
     [Fact]
     public void Every_alert_has_a_page_and_every_page_an_alert()
     {
-        var pages = Repository.Files(".md").Where(path => path.StartsWith($"{Folder}/runbooks/", StringComparison.Ordinal));
-
-        Assert.Equal(Alerts.Order(StringComparer.Ordinal), pages.Select(Path.GetFileNameWithoutExtension));
-        Assert.All(Alerts, alert => Assert.Contains($"runbook: runbooks/{alert}.md", Rules, StringComparison.Ordinal));
-        Assert.All(pages, page => Assert.All((string[])["## Look", "## Do", "## Never"], part => Assert.Contains(part, Repository.Read(page), StringComparison.Ordinal)));
+        Assert.Equal(Alerts.Order(StringComparer.Ordinal), RunbookOf.Keys.Order(StringComparer.Ordinal));
+        Assert.All(Pages, page => Assert.Equal(Path.GetFileName(page), RunbookOf[Path.GetFileNameWithoutExtension(page)]));
+        Assert.All(Pages, page => Assert.All(
+            (string[])["## Look", "## Do", "## Never"], part => Assert.Contains(part, Repository.Read(page), StringComparison.Ordinal)));
     }
 
     [Fact]
     public void Every_alert_names_its_cluster_and_links_to_its_runbook() => Assert.All(Rules.Split("- alert: ").Skip(1), rule =>
     {
         Assert.Contains("{{ with $labels.namespace }}{{ . }}: {{ end }}", rule, StringComparison.Ordinal);
-        Assert.Matches($@"runbook_url: '.*\$externalLabels\.runbook_base .*/{rule[..rule.IndexOf('\n', StringComparison.Ordinal)]}\.md'", rule);
+        var runbook = RunbookOf[rule[..rule.IndexOf('\n', StringComparison.Ordinal)]];
+        Assert.Contains($"runbook: runbooks/{runbook}", rule, StringComparison.Ordinal);
+        Assert.Matches($@"runbook_url: '.*\$externalLabels\.runbook_base .*/{runbook}'", rule);
     });
+
+    [Fact]
+    public void An_alert_inhibits_only_alerts_of_its_own_runbook_and_cluster()
+    {
+        var inhibitions = Repository.Read($"{Folder}/alertmanager.yaml").Split("- source_matchers:")[1..];
+
+        Assert.NotEmpty(inhibitions);
+        Assert.All(inhibitions, rule => Assert.Single(AlertName().Matches(rule).Select(match => RunbookOf[match.Groups[1].Value]).Distinct()));
+        Assert.All(inhibitions, rule => Assert.Contains("equal: [namespace", rule, StringComparison.Ordinal));
+    }
 
     [Fact]
     public void No_rule_adds_up_clusters() => Assert.Empty(AcrossClusters().Matches(Rules).Select(match => match.Value));
@@ -78,6 +95,9 @@ public sealed partial class AlertRules
 
     [GeneratedRegex(@"- alert: (\w+)")]
     private static partial Regex Alert();
+
+    [GeneratedRegex(@"alertname=""(\w+)")]
+    private static partial Regex AlertName();
 
     [GeneratedRegex(@"^  - name: (.+)$", RegexOptions.Multiline)]
     private static partial Regex Case();

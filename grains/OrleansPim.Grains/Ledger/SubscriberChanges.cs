@@ -175,6 +175,7 @@ internal sealed class SubscriberChanges(SubscriberLedger subscriber)
             var entry = await ledger.AppendAsync(draft, cancellationToken);
             subscriber.Instruments.Committed(CommitOutcome.Committed, time.GetElapsedTime(start));
             subscriber.Marks.Record(ledger.Committed, entry.Sequence);
+            subscriber.Instruments.Changed(ItemEffects.Of(before, decision.Mutations));
             OnCommitted?.Invoke(before, ledger.Committed, requestId, device, now);
             if (ledger.Committed.Deletions.Marked.Any(window => window.MarkedSequence == entry.Sequence))
             {

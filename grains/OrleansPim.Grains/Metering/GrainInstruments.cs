@@ -15,6 +15,8 @@ internal sealed class GrainInstruments
     private readonly Counter<long> _amnesiaGuardTrips;
     private readonly Counter<long> _massDeletions;
     private readonly Counter<long> _summaryMisses;
+    private readonly Counter<long> _itemsOverwritten;
+    private readonly Counter<long> _itemsDeleted;
 
     /// <summary>Makes the instruments.</summary>
     /// <param name="meters">Owns the meter.</param>
@@ -29,7 +31,9 @@ internal sealed class GrainInstruments
         _massDeletions = meter.CreateCounter<long>("pim.mass_deletions", description: "Mass deletions: times one device deleted a large part of a collection.");
         _amnesiaGuardTrips = meter.CreateCounter<long>(
             "pim.amnesia_guard_trips", description: "Times a subscriber was put on hold because its state was lost, corrupt or rolled back.");
-        _summaryMisses = meter.CreateCounter<long>("pim.summary_misses", description: "Polls that loaded a ledger because its head had no usable summary.");
+        _summaryMisses = meter.CreateCounter<long>("pim.poll_misses", description: "Polls that loaded a ledger because its head had no usable summary.");
+        _itemsOverwritten = meter.CreateCounter<long>("pim.items.overwritten", description: "Existing items that committed entries replaced.");
+        _itemsDeleted = meter.CreateCounter<long>("pim.items.deleted", description: "Items that committed entries deleted, alone or with their collection.");
         BeginAtZero();
     }
 
@@ -45,6 +49,13 @@ internal sealed class GrainInstruments
         _commits.Add(1, new KeyValuePair<string, object?>("outcome", NameOf(outcome)));
         if (outcome == CommitOutcome.Committed)
             _commitDuration.Record(duration.TotalSeconds);
+    }
+
+    /// <summary>Counts the items that a committed entry replaced or deleted.</summary>
+    public void Changed(ItemEffects effects)
+    {
+        _itemsOverwritten.Add(effects.Overwritten);
+        _itemsDeleted.Add(effects.Deleted);
     }
 
     /// <summary>An activation found itself superseded.</summary>
@@ -76,6 +87,7 @@ internal sealed class GrainInstruments
         _writerFenced.Add(0);
         _massDeletions.Add(0);
         _summaryMisses.Add(0);
+        Changed(default);
     }
 
     private static string NameOf(CommitOutcome outcome) => outcome switch

@@ -12,6 +12,9 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
     /// <summary>Whether the entry references content. The caller must have checked that content on a quorum before the decision.</summary>
     public bool ReferencesContent { get; private init; }
 
+    /// <summary>The mutations of the entry.</summary>
+    public IReadOnlyList<Mutation> Mutations { get; private init; } = [];
+
     /// <summary>The software version of the sender; empty if it is unknown.</summary>
     public string SenderRelease { get; init; } = string.Empty;
 
@@ -29,7 +32,11 @@ internal sealed record Decision<TResult>(ReadOnlyMemory<byte>? Content, Func<lon
     {
         var bytes = content.ToByteArray();
         return bytes.Length <= Replication.Ledger.Entry.MaximumContentLength
-            ? new Decision<TResult>(bytes, answer) { ReferencesContent = content.Mutations.Any(mutation => mutation.ItemPut?.Item?.Content is not null) }
+            ? new Decision<TResult>(bytes, answer)
+            {
+                Mutations = content.Mutations,
+                ReferencesContent = content.Mutations.Any(mutation => mutation.ItemPut?.Item?.Content is not null),
+            }
             : throw new InvalidException(
                 InvalidReason.TooLarge,
                 $"The request needs a ledger entry of {bytes.Length} bytes; the limit is {Replication.Ledger.Entry.MaximumContentLength}.");

@@ -6,6 +6,7 @@ using OrleansPim.Vault.Index;
 using OrleansPim.Vault.Keys;
 using OrleansPim.Vault.Notes;
 using OrleansPim.Vault.Packs;
+using OrleansPim.Vault.Pruning;
 using OrleansPim.Vault.Reading;
 using OrleansPim.Vault.Rehearsing;
 using OrleansPim.Vault.Secrets;
@@ -220,6 +221,10 @@ internal sealed class VaultWriter : IAsyncDisposable
             _lacksPacks |= !await Index.Packs.IsWithinAsync(PackFiles.ListAsync(_store, DateOnly.MinValue, cancellationToken), cancellationToken);
         return note;
     }
+
+    /// <inheritdoc cref="PruningStatus.ReadAsync"/>
+    public Task<PruningStatus> ReadPruningAsync(CancellationToken cancellationToken) =>
+        PruningStatus.ReadAsync(_store, _keys.Seals, Index, _settings.Time.GetUtcNow(), cancellationToken);
 
     /// <summary>Deletes the scratch files.</summary>
     public ValueTask DisposeAsync()

@@ -64,6 +64,8 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
     private const int DeleteConcurrency = 16;
 
+    private IReadOnlyList<string> _keptKeys = [];
+
     /// <summary>Takes the names of the packs, the milestones, and the pieces of the packs that have no run.</summary>
     public ScratchSpace Scratch { get; init; } = ScratchSpace.In();
 
@@ -72,6 +74,9 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
 
     /// <summary>What <see cref="RunAsync"/> has done so far. After a failure, it tells what was deleted before.</summary>
     public PruningResult Progress { get; private set; } = new(default);
+
+    /// <summary>The record of this pruning, which the caller stores once <see cref="RunAsync"/> has succeeded.</summary>
+    public PruningNote Note => new(PruningNote.CurrentFormat, Progress.Horizon + retention, _keptKeys);
 
     /// <summary>Prunes the oldest packs, and repeats that if they are more than one step takes.</summary>
     /// <param name="isDryRun">Whether the plan is only computed. Nothing is written or deleted then.</param>
@@ -122,6 +127,7 @@ internal sealed class VaultPruner(IPrunableVault vault, TimeProvider time, TimeS
     {
         var plan = await SheetExpiry.PlanAsync(vault, seals, endedKeys, now, cancellationToken);
         var (gone, before) = (new HashSet<string>(StringComparer.Ordinal), plan.EndedKeysWithout([]).Count);
+        _keptKeys = [.. plan.EndedKeysWithout(plan.KeyFiles).Order(StringComparer.Ordinal)];
         try
         {
             foreach (var name in plan.KeyFiles)

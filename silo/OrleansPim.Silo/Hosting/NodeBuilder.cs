@@ -13,6 +13,7 @@ using OrleansPim.Silo.Regions.Start;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
+using OrleansPim.Silo.Subscribers;
 using OrleansPim.Silo.Vault;
 
 namespace OrleansPim.Silo.Hosting;
@@ -89,6 +90,7 @@ internal static class NodeBuilder
         services.AddSingleton<DemoSubscriber>();
         services.AddProcessWatches(role);
         services.AddCapacity(settings);
+        services.AddGarbageJobs(settings);
         services.AddVaultContact(settings);
     }
 

@@ -13,6 +13,7 @@ internal sealed partial class GatewayWatch : IPeriodicJob
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private volatile GatewaysReport? _report;
+    private volatile IReadOnlyList<string> _versions = [];
 
     public GatewayWatch(IGrainFactory grains, IMeterFactory meters, TimeProvider time, ILogger<GatewayWatch> logger)
     {
@@ -27,6 +28,9 @@ internal sealed partial class GatewayWatch : IPeriodicJob
     /// <summary>As it was found last; <see langword="null"/> as long as nobody could look.</summary>
     public GatewaysReport? Report => _report;
 
+    /// <summary>The version of each running silo and gateway, from the same check.</summary>
+    public IReadOnlyList<string> Versions => _versions;
+
     /// <summary>Also the timeout of one check.</summary>
     public TimeSpan Period => TimeSpan.FromSeconds(2);
 
@@ -40,7 +44,9 @@ internal sealed partial class GatewayWatch : IPeriodicJob
     {
         var answer = _grains.GetGrain<IProcessListGrain>(0).GetAsync(cancellationToken);
         answer.Ignore();
-        var report = _attendance.Hear(await answer.WaitAsync(Period, _time, cancellationToken), _time.GetUtcNow());
+        var processes = await answer.WaitAsync(Period, _time, cancellationToken);
+        _versions = [.. processes.Where(seen => !seen.HasEnded).Select(seen => seen.Process.Release)];
+        var report = _attendance.Hear(processes, _time.GetUtcNow());
         if (report.Missing.Count > (_report?.Missing.Count ?? 0))
             LogMissing(report.Describe());
         _report = report;

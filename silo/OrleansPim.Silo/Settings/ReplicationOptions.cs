@@ -46,6 +46,9 @@ internal sealed class ReplicationOptions
     /// <summary>Whether a quarantined store is remade and rebuilt by itself; default true.</summary>
     public bool RebuildsByItself { get; set; } = Supervisor.RebuildsByItself;
 
+    /// <summary>Whether a single node collects garbage once a day; default true. The silos of a cluster never do.</summary>
+    public bool AutomaticGc { get; set; } = true;
+
     /// <summary>Whether a new deployment is finalized from the start; default true. It has no effect on existing regions.</summary>
     public bool FormsFinalized { get; set; } = Supervisor.FormsFinalized;
 

@@ -80,6 +80,9 @@ internal sealed class VaultOptions
     /// </summary>
     public bool IncludeUnsealed { get; set; }
 
+    /// <summary>Whether a single node prunes its vault every four weeks; default false. The vault process of a cluster refuses it.</summary>
+    public bool AutomaticPruning { get; set; }
+
     /// <summary>Whether a pruning only tells what it would delete; default false.</summary>
     public bool DryRun { get; set; }
 }

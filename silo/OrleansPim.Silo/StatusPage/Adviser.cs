@@ -16,6 +16,7 @@ internal static class Adviser
 
     private static readonly TimeSpan LongLag = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan StuckRepair = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan StoppedVault = TimeSpan.FromHours(3);
     private static readonly TimeSpan ScrubDeadline = TimeSpan.FromDays(2);
     private static readonly TimeSpan RehearsalDeadline = TimeSpan.FromDays(30);
 
@@ -85,7 +86,9 @@ internal static class Adviser
             yield return Soon("PimVaultNotRehearsed",
                 $"Restore tests are overdue: none has run for {Ages.Duration(untried.SinceRehearsal)}, and not all subscribers were tested within "
                 + $"{Ages.Duration(untried.RehearsedWithin)}.");
-        if (view.Vault is { } late && late.Behind > LateVault * late.Interval)
+        if (view.Vault is { } stopped && stopped.Behind > StoppedVault + (LateVault * stopped.Interval))
+            yield return Now("PimVaultBehind", $"No backup has completed for {Ages.Duration(stopped.Behind)}.");
+        else if (view.Vault is { } late && late.Behind > LateVault * late.Interval)
             yield return Soon("PimVaultBehind", $"The backup is {Ages.Duration(late.Behind)} behind.");
         else if (view.Vault is { IsGone: false, Error: { } error } && view.Voting >= view.Quorum)
             yield return Soon("PimVaultFailing", $"The last backup run failed: {error}");

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Options;
+using OrleansPim.Grains.Hosting;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Settings.Certificates;
@@ -5,7 +7,8 @@ using OrleansPim.Silo.Settings.Certificates;
 namespace OrleansPim.Silo.StatusPage;
 
 /// <summary>What the page of a gateway shows that knows no regions.</summary>
-internal sealed class GatewayStatus(SiloContact contact, Readiness readiness, CertificateWatch certificates, TimeProvider time)
+internal sealed class GatewayStatus(
+    SiloContact contact, Readiness readiness, CertificateWatch certificates, IOptions<PimGrainsOptions> grains, TimeProvider time)
 {
     private static readonly SafetyView Nothing = new(0, 0, 0, 0, TimeSpan.Zero, 0, 0);
 
@@ -14,6 +17,7 @@ internal sealed class GatewayStatus(SiloContact contact, Readiness readiness, Ce
     /// <summary>How the gateway is now.</summary>
     public StatusView Read() => new(time.GetUtcNow(), _began, readiness.IsStarted, Quorum: 0, Voting: 0, [], Nothing, [], [], HoldsLedgers: false)
     {
+        Version = grains.Value.WriterRelease,
         Silos = contact.Count,
         Certificates = certificates.Troubles,
     };

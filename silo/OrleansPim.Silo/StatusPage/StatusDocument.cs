@@ -37,7 +37,8 @@ internal static class StatusDocument
             <section id="safety" data-live aria-labelledby="safety-title"><h2 id="safety-title">Subscriber safety</h2>{(view.HoldsLedgers ? Safety(view.Safety) : Markup.Of($"<p>A {NameOf(view)} holds no ledgers; the silos' status pages show missing data, holds and repairs.</p>"))}{(view.Vault is { } vault ? Vault(vault, view.Now) : new Markup(""))}{Elsewhere(view)}{(view.People is { NeedsTwo: false } ? OnePerson : new Markup(""))}</section>
             <section id="drills" data-live aria-labelledby="drills-title"><h2 id="drills-title">Drills</h2>{Drills(view)}</section>
             </main>
-            <footer><p>Time zone data: {ZoneDatabase.Current.Version}.
+            <footer><p id="versions" data-live>Version: {view.Version}.{ClusterVersions(view)}</p>
+            <p>Time zone data: {ZoneDatabase.Current.Version}.
             Statistics of this node since it started. This page shows no data about individual subscribers. <a href="/metrics">Metrics</a> <a href="/health/ready">Readiness</a></p></footer>
             """));
     }
@@ -55,6 +56,12 @@ internal static class StatusDocument
     // Whoever is missing stands among the advice.
     private static string Processes(StatusView view) =>
         (view.Cluster is { IsComplete: true } silos ? $" {silos.Describe()}" : "") + (view.Gateways is { IsComplete: true, Serving: > 0 } gateways ? $" {gateways.Describe()}" : "");
+
+    private static string ClusterVersions(StatusView view)
+    {
+        var counts = view.ClusterVersions.Order(StringComparer.Ordinal).CountBy(version => version).Select(one => $"{one.Value} on {one.Key}");
+        return view.ClusterVersions.Count == 0 ? "" : $" Silos and gateways of this cluster: {string.Join(", ", counts)}.";
+    }
 
     private static string NameOf(StatusView view) => view switch
     {

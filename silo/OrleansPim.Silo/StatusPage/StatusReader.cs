@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Client.Administration;
+using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Cluster;
@@ -31,6 +32,7 @@ internal sealed class StatusReader(
     IOptions<NodeOptions> options,
     TimeProvider time,
     CertificateWatch certificates,
+    IOptions<PimGrainsOptions> grains,
     VaultKeeper? vault = null,
     ApprovalWatch? approvals = null,
     SiloWatch? silos = null,
@@ -78,6 +80,8 @@ internal sealed class StatusReader(
             drills.Results,
             options.Value.Role.HoldsLedgers())
         {
+            Version = grains.Value.WriterRelease,
+            ClusterVersions = gateways?.Versions ?? [],
             Certificates = certificates.Troubles,
             RecoveringSince = regions.Recovery?.Since,
             Restoring = report.Restoring,

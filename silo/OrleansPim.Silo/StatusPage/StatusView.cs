@@ -27,6 +27,12 @@ internal sealed record StatusView(
     IReadOnlyList<DrillResult> Drills,
     bool HoldsLedgers = true)
 {
+    /// <summary>The version of this process.</summary>
+    public string Version { get; init; } = "unknown";
+
+    /// <summary>The version of each silo and gateway of the cluster; empty in all but silos.</summary>
+    public IReadOnlyList<string> ClusterVersions { get; init; } = [];
+
     /// <summary>Since when the deployment recovers from a loss; <see langword="null"/> if it does not.</summary>
     public DateTimeOffset? RecoveringSince { get; init; }
 

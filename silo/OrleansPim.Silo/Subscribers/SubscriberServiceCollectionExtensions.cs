@@ -43,6 +43,15 @@ internal static class SubscriberServiceCollectionExtensions
         services.AddSingleton<GarbageSweep>();
     }
 
+    /// <summary>Adds the metrics of the garbage collection, and its schedule on a single node. The silos of a cluster never delete by themselves.</summary>
+    public static void AddGarbageJobs(this IServiceCollection services, NodeSettings settings)
+    {
+        if (settings.Node.Role.HoldsLedgers())
+            services.AddPeriodicJob<GarbageWatch>();
+        if (settings.Node.Role == NodeRole.All && settings.Replication.AutomaticGc)
+            services.AddPeriodicJob<GarbageJob>();
+    }
+
     /// <summary>Passes on the services that the admin API needs.</summary>
     public static void ShareSubscribers(this SharedServices shared, NodeRole role)
     {

@@ -1,12 +1,13 @@
 using System.Diagnostics.Metrics;
 using OrleansPim.Silo.Runtime;
+using OrleansPim.Vault.Pruning;
 
 namespace OrleansPim.Silo.Vault;
 
 /// <summary>Shows how far the vault is behind, and how it grows.</summary>
 internal sealed class VaultGauges
 {
-    public VaultGauges(IMeterFactory meters, VaultKeeper keeper)
+    public VaultGauges(IMeterFactory meters, VaultKeeper keeper, TimeProvider time)
     {
         var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge(
@@ -36,5 +37,16 @@ internal sealed class VaultGauges
         meter.CreateObservableGauge(
             "pim.vault.restore.objective", () => keeper.Options.RestoreObjective.TotalSeconds, "s", "The time within which a full restore is to serve all phones.");
         meter.CreateObservableCounter("pim.vault.failures", () => keeper.State.Failures, description: "Backup runs that did not bring the vault up to date.");
+        meter.CreateObservableGauge(
+            "pim.vault.pruning.age",
+            () => Measure(pruning => (time.GetUtcNow() - pruning.Since).TotalSeconds),
+            "s",
+            "The time since the last successful pruning, or else since the vault was created.");
+        meter.CreateObservableGauge(
+            "pim.vault.erasures_overdue",
+            () => Measure(pruning => pruning.OverdueErasures),
+            description: "Accounts that were deleted over 110 days ago, and whose keys are still in the vault.");
+
+        IEnumerable<Measurement<double>> Measure(Func<PruningStatus, double> read) => keeper.State.Pruning is { } pruning ? [new(read(pruning))] : [];
     }
 }

@@ -285,7 +285,7 @@ internal sealed partial class VaultKeeper(
         var orders = await CopyOrdersAsync(cancellationToken);
         await _vault.Writer.AdoptAsync(await _orders.FindKnownAsync(_vault.Writer.Unsealed, cancellationToken), cancellationToken);
         _vault.Sync();
-        var state = _state.After(run, _vault.Writer) with { Orders = orders };
+        var state = _state.After(run, _vault.Writer) with { Orders = orders, Pruning = await _vault.Writer.ReadPruningAsync(cancellationToken) };
         if (state.Orders is { } cut && cut != _state.Orders)
         {
             LogOrders(cut);

@@ -6,23 +6,22 @@ using OrleansPim.Vault.Storage;
 
 namespace OrleansPim.Silo.Vault;
 
-/// <summary><c>pim vault prune</c>: deletes the backups that no restore within the retention needs. No other role deletes in a vault.</summary>
+/// <summary><c>pim vault prune</c>: deletes the backups that no restore within the retention needs. Nothing else deletes in a vault.</summary>
 internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
 {
-    /// <summary>Prunes, and prints the result.</summary>
+    /// <summary>Prunes, records the success in the vault, and prints the result.</summary>
     /// <exception cref="StartRefusedException">The pruning did not finish; the message says why, and what it deleted before.</exception>
     public async Task RunAsync(TextWriter console, CancellationToken cancellationToken)
     {
         var vault = VaultPlace.Open(settings, time, isPaced: true);
         using var connection = vault;
-        using var scratch = ScratchSpace.ForJob(settings.Vault.ScratchPath);
+        using var scratch = settings.Node.Role.ServesPhones() ? ScratchSpace.In(settings.Vault.ScratchPath) : ScratchSpace.ForJob(settings.Vault.ScratchPath);
         var (pruner, isDryRun) = (new VaultPruner(vault, time, settings.Vault.Retention) { Scratch = scratch }, settings.Vault.DryRun);
         try
         {
             var folder = isDryRun ? null : vault.Folder;
             folder?.RequireOwner();
-            await new BusyReport(vault, regions: null, time).RunAsync(
-                async output => await output.WriteLineAsync(PruningText.Describe(await pruner.RunAsync(isDryRun, cancellationToken), isDryRun)), console);
+            await new BusyReport(vault, regions: null, time).RunAsync(PruneAsync, console);
             if (folder?.DeletedLinks is > 0 and var links)
                 await console.WriteLineAsync($"Deleted files that were symbolic links: {links}. Their targets still use space, and hold the expired data.");
         }
@@ -30,6 +29,14 @@ internal sealed class VaultPruning(NodeSettings settings, TimeProvider time)
         {
             var deleted = isDryRun ? string.Empty : PruningText.DescribeInterrupted(pruner.Progress);
             throw new StartRefusedException(NodeExitCode.Failed, $"{exception.Message} {deleted}".TrimEnd(), exception);
+        }
+
+        async Task PruneAsync(TextWriter output)
+        {
+            var result = await pruner.RunAsync(isDryRun, cancellationToken);
+            if (!isDryRun)
+                await pruner.Note.WriteAsync(vault, cancellationToken);
+            await output.WriteLineAsync(PruningText.Describe(result, isDryRun));
         }
     }
 }

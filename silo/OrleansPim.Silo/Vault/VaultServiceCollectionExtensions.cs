@@ -39,6 +39,17 @@ internal static class VaultServiceCollectionExtensions
         services.AddHostedService(node => node.GetRequiredService<VaultKeeper>());
         services.AddSingleton(node => new VaultLock((LockedVault)node.GetRequiredService<IVaultStore>(), node.GetRequiredService<VaultKeeper>(), settings));
         services.AddSingleton<VaultGauges>();
+        if (!settings.Vault.AutomaticPruning)
+            return;
+        if (settings.Node.Role != NodeRole.All)
+        {
+            throw new StartRefusedException(
+                NodeExitCode.WrongSetting,
+                "Pim:Vault:AutomaticPruning is only for a single node. The vault process must not be able to delete: "
+                + "schedule 'pim vault prune' with a credential of its own.");
+        }
+
+        services.AddPeriodicJob<PruningJob>();
     }
 
     /// <summary>Passes on the services that the admin API needs, in a process that keeps the vault.</summary>

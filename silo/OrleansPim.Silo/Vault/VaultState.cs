@@ -1,6 +1,7 @@
 using OrleansPim.Vault.History;
 using OrleansPim.Vault.Intake;
 using OrleansPim.Vault.Notes;
+using OrleansPim.Vault.Pruning;
 using OrleansPim.Vault.Rehearsing;
 
 namespace OrleansPim.Silo.Vault;
@@ -59,6 +60,9 @@ internal sealed record VaultState(DateTimeOffset? CompleteAt)
 
     /// <summary>The time since which every pack has been verified or written; <see langword="null"/> before the first run.</summary>
     public DateTimeOffset? VerifiedSince { get; init; }
+
+    /// <summary>The last pruning and the overdue erasures; <see langword="null"/> before the first run.</summary>
+    public PruningStatus? Pruning { get; init; }
 
     /// <summary>After a run that came to its end.</summary>
     public VaultState After(VaultRun run, VaultWriter writer)

@@ -8,7 +8,7 @@ internal static class Dashboard
     /// <summary>What stands for Grafana's choice of a range; with a scrape every second there are enough samples in it.</summary>
     private const string RateInterval = "30s";
 
-    /// <summary>Every query of every panel of every dashboard, with where it stands.</summary>
+    /// <summary>Every query of every panel of every dashboard, with where it stands. All clusters are selected, as by default.</summary>
     public static IReadOnlyList<(string Panel, string Expression)> Queries(string folder) =>
         [.. Directory.GetFiles(folder, "*.json").Order(StringComparer.Ordinal).SelectMany(Read)];
 
@@ -21,5 +21,6 @@ internal static class Dashboard
     }
 
     private static string ExpressionOf(JsonElement target) =>
-        target.GetProperty("expr").GetString()!.Replace("$__rate_interval", RateInterval, StringComparison.Ordinal);
+        target.GetProperty("expr").GetString()!
+            .Replace("$__rate_interval", RateInterval, StringComparison.Ordinal).Replace("$cluster", ".*", StringComparison.Ordinal);
 }

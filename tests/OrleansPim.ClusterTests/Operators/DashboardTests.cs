@@ -20,6 +20,7 @@ public sealed class DashboardTests
         var account = await node.Administration.AddSubscriberAsync("fritz", "phone", TestContext.Current.CancellationToken);
         var phone = PhoneSteps.NewPhone(node.Gateway, account);
         await node.AllRegionsVoteAsync();
+        await node.Administration.CollectGarbagePageAsync(null, 10, examinesAll: false, TimeSpan.FromMinutes(10), TestContext.Current.CancellationToken);
         await using var prometheus = await PrometheusProcess.StartNewAsync(node.AdministrationAddress, Path.Combine(Checkout.Monitoring, "alerts.yaml"));
 
         await EveryQueryAnswersAsync(prometheus, phone);

@@ -24,6 +24,9 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
     /// <inheritdoc cref="VaultKeeper.HasUnlockedSecrets"/>
     public bool HasUnlockedSecrets { get; init; }
 
+    /// <summary>The time since the last successful pruning; <see langword="null"/> if none is recorded.</summary>
+    public TimeSpan? SincePruning { get; init; }
+
     // The limit of the alert PimVaultNotVerified, in seconds.
     private double VerificationDeadline => (1.1 * Vault.SecondsOfVerificationInterval) + (2 * Settings.Vault.Interval.TotalSeconds);
 
@@ -34,6 +37,7 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
         return new VaultFacts(node.GetRequiredService<NodeSettings>(), VaultReporter.Describe(keeper, state), Adviser.Judge(view), view.Now - state.OldestPack)
         {
             HasUnlockedSecrets = keeper.HasUnlockedSecrets,
+            SincePruning = state.Pruning is { IsRecorded: true } pruning ? view.Now - pruning.Since : null,
         };
     }
 
@@ -85,11 +89,12 @@ internal sealed record VaultFacts(NodeSettings Settings, VaultReport Vault, IRea
             : Pass(detail);
     }
 
-    // A pruning that deletes no pack leaves no trace, so only a missed one can be observed.
     public CheckFinding CheckPruning() => OldestPackAge is { } age && age > Settings.Vault.Retention + VaultPruner.Batch + PruningDelay
         ? Fail($"The oldest pack is {Ages.Duration(age)} old. No pruning ran, or a fork or damage keeps the pack.")
-        : Settings.Vault.IsFolder ? Unverified("No pack is known to be overdue, but the service cannot see the job's schedule.")
-        : Unverified("No pack is known to be overdue, but the service sees neither the job's schedule nor the storage's lifecycle rules.") with
+        : SincePruning > PruningDelay ? Fail($"The last successful pruning began {Ages.Duration(SincePruning.Value)} ago.")
+        : Settings.Vault.IsFolder && SincePruning is { } since ? Pass($"The last successful pruning began {Ages.Duration(since)} ago.")
+        : Settings.Vault.IsFolder ? Unverified("No pack is known to be overdue, but no pruning is recorded.")
+        : Unverified("No pack is known to be overdue, but the service does not see the storage's lifecycle rules.") with
         {
             Step = "Schedule pim vault prune, and read the output of its last run. In S3, and on Azure with versioning, "
                 + "a pruning frees and erases nothing without the lifecycle rule in docs/reference/vault-storage.md.",

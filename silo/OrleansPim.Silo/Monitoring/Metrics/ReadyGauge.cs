@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Options;
+using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Runtime;
@@ -8,7 +10,7 @@ namespace OrleansPim.Silo.Monitoring.Metrics;
 /// <summary>Shows whether the process does its work, from its first moment on: one that waits for its regions answers Prometheus, and has no other figure.</summary>
 internal sealed class ReadyGauge
 {
-    public ReadyGauge(IMeterFactory meters, Readiness readiness)
+    public ReadyGauge(IMeterFactory meters, Readiness readiness, IOptions<PimGrainsOptions> options)
     {
         var meter = meters.Create(SiloMeter.Name);
         meter.CreateObservableGauge(
@@ -16,5 +18,7 @@ internal sealed class ReadyGauge
             () => readiness.Obstacles().Count == 0 ? 1 : 0,
             description: "1 while the process has started and, unless it is a gateway, can use a quorum of regions.");
         meter.CreateObservableGauge("pim.blob.format", () => (int)RegionSet.NewestBlobFormat, description: "The newest blob format that this version reads.");
+        var version = new KeyValuePair<string, object?>("version", options.Value.WriterRelease);
+        meter.CreateObservableGauge("pim.build_info", () => new Measurement<int>(1, version), description: "Always 1. The label names the process's version.");
     }
 }

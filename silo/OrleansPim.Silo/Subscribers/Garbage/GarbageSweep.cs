@@ -47,7 +47,11 @@ internal sealed partial class GarbageSweep(
             (id, stop) => HandleAsync(id, findings[id], grace, stop),
             (id, failure) => new Outcome(id, new CollectedGarbage { IsNearLimit = findings[id].IsNearLimit }, [$"{id}: {failure}"]),
             cancellationToken);
-        var next = run.Advance(
+        var recorded = run.Record(
+            outcomes.Where(outcome => outcome.Failures.Count > 0).Select(outcome => outcome.Id),
+            outcomes.Where(outcome => findings[outcome.Id].AwaitsErasure(outcome.Collected, outcome.Failures.Count > 0, run.Started))
+                .Select(outcome => findings[outcome.Id].DeletedAt));
+        var next = recorded.Advance(
             page.After,
             outcomes.Where(outcome => outcome.Failures.Count > 0 || outcome.Collected.IsTruncationPending).Select(outcome => outcome.Id),
             outcomes.Where(outcome => outcome.Collected.IsNearLimit).Select(outcome => outcome.Id));

@@ -115,7 +115,7 @@ public sealed class HeadSummaryTests
 
         Assert.NotNull((await grain.AuthenticateAsync(password, Never)).Device);
         Assert.Equal(100, (await grain.GetCollectionsAsync(Never)).Sum(one => one.ItemCount));
-        Assert.Equal(1, _silo.Meters.Read("pim.summary_misses"));
+        Assert.Equal(1, _silo.Meters.Read("pim.poll_misses"));
     });
 
     [Fact]
@@ -196,11 +196,11 @@ public sealed class HeadSummaryTests
 
         Assert.NotNull((await grain.AuthenticateAsync(password, Never)).Device);
         Assert.Empty((await grain.SyncAsync(unchanged, Never))!.Changes);
-        Assert.Equal((3, 0), (_silo.Reads - before, _silo.Meters.Read("pim.summary_misses")));
+        Assert.Equal((3, 0), (_silo.Reads - before, _silo.Meters.Read("pim.poll_misses")));
 
         // Equal values compress to one. Distinct ones are only in the ledger.
         Assert.Equal(values, (await grain.GetCollectionsAsync(Never)).Select(one => one.Properties.GetValueOrDefault("{x}zone")).OfType<string>());
-        Assert.Equal((areDistinct, areDistinct ? 1 : 0), (_silo.Reads - before > 3, _silo.Meters.Read("pim.summary_misses")));
+        Assert.Equal((areDistinct, areDistinct ? 1 : 0), (_silo.Reads - before > 3, _silo.Meters.Read("pim.poll_misses")));
     });
 
     [Fact]

@@ -83,6 +83,14 @@ public sealed class AdviserTests
         Assert.Equal(3, Adviser.Judge(StatusViews.Healthy with { Regions = late }).Count(advice => advice.Runbook == "PimScrubOverdue"));
     }
 
+    [Theory, InlineData(195, false), InlineData(196, true)]
+    public void Backup_that_has_stopped_for_hours_needs_an_operator_now(int minutes, bool isUrgent)
+    {
+        var view = StatusViews.Healthy with { Vault = new VaultView(TimeSpan.FromMinutes(minutes), TimeSpan.FromMinutes(5), Forked: 0, "No space.") };
+
+        Assert.Equal(isUrgent ? Urgency.Now : Urgency.Soon, Assert.Single(Adviser.Judge(view)).Urgency);
+    }
+
     [Fact]
     public void Repair_that_takes_long_is_stuck()
     {

@@ -10,7 +10,10 @@ public sealed class RunbookTests
     public void Every_page_of_the_repository_is_carried() => Assert.Equal(
         Repository.Files(".md").Where(path => path.StartsWith("k8s/monitoring/runbooks/", StringComparison.Ordinal))
             .Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal),
-        Runbook.All.Keys.Order(StringComparer.Ordinal));
+        Runbook.All.Values.Select(runbook => runbook.Name).Distinct().Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void Alert_that_shares_a_runbook_still_finds_it_under_its_own_name() => Assert.Same(Runbook.All["PimVaultBehind"], Runbook.All["PimVaultFailing"]);
 
     [Fact]
     public void Every_page_says_what_to_do_and_what_never() => Assert.All(Runbook.All.Values, runbook =>
@@ -25,7 +28,7 @@ public sealed class RunbookTests
         var page = RunbookMarkup.Of(runbook).Text;
 
         Assert.All((string[])["`", "](", "**", "<p># ", "<p>- ", ".md"], left => Assert.DoesNotContain(left, page, StringComparison.Ordinal));
-        Assert.StartsWith($"<h1>{runbook.Name}</h1>", page, StringComparison.Ordinal);
+        Assert.StartsWith($"<h1>{runbook.Name}", page, StringComparison.Ordinal);
     });
 
     [Fact]

@@ -9,6 +9,12 @@ namespace OrleansPim.Tests.Silo.StatusPage;
 /// <summary>Goal: the page says what is the case and what to do. Method: write it for each state and read its words.</summary>
 public sealed partial class StatusDocumentTests
 {
+    [Fact]
+    public void Page_names_its_own_version_and_those_of_the_cluster_as_text() => Assert.Contains(
+        "Version: 0.5.0. Silos and gateways of this cluster: 2 on 0.5.0, 1 on &lt;b&gt;.",
+        StatusDocument.Of(StatusViews.Healthy with { Version = "0.5.0", ClusterVersions = ["0.5.0", "<b>", "0.5.0"] }).Text,
+        StringComparison.Ordinal);
+
     [Theory]
     [InlineData("healthy", "All is well", "No action needed: all regions are available", "gamma healthy", "Ledgers not in every region 0")]
     [InlineData("region-lost", "The service is running, but needs attention", "beta does not answer", "SQLite error 5: database is locked",

@@ -13,7 +13,10 @@ internal static class FolderCases
     private const string Handles = "open files";
 
     private static readonly string[] VaultFolders =
-        ["", "packs", "keys", "seals", "secrets", "orders", "lists", "runs", "run-files", "bases", "prunings", "rehearsals", "checkpoints", "verifications"];
+    [
+        "", "packs", "keys", "seals", "secrets", "orders", "lists", "runs", "run-files", "bases", "prunings", "pruning-notes", "rehearsals", "checkpoints",
+        "verifications",
+    ];
 
     public static IReadOnlyList<FolderCase> All { get; } =
     [

@@ -122,6 +122,8 @@ public sealed class ChecklistTests(RunningNode node)
         Assert.Equal("fail", (facts with { Vault = well with { SecondsToRestore = 3601 } }).CheckRestoreTime().Result);
         Assert.Equal("unverified", (facts with { OldestPackAge = TimeSpan.FromDays(431) }).CheckPruning().Result);
         Assert.Equal("fail", (facts with { OldestPackAge = TimeSpan.FromDays(432) }).CheckPruning().Result);
+        Assert.Equal("pass", (facts with { SincePruning = TimeSpan.FromDays(35) }).CheckPruning().Result);
+        Assert.Equal("fail", (facts with { SincePruning = TimeSpan.FromDays(36) }).CheckPruning().Result);
     }
 
     [Theory]

@@ -1,0 +1,43 @@
+using OrleansPim.Grains.Accounts;
+using OrleansPim.Vault.History;
+using OrleansPim.Vault.Index;
+using OrleansPim.Vault.Notes;
+using OrleansPim.Vault.Seals;
+using OrleansPim.Vault.Storage;
+
+namespace OrleansPim.Vault.Pruning;
+
+/// <summary>What the vault process knows about the prunings, which other processes may run.</summary>
+/// <param name="Since">When the last successful pruning began, or else when the vault was created.</param>
+/// <param name="IsRecorded">Whether a successful pruning is recorded.</param>
+/// <param name="OverdueErasures">The number of ended accounts whose keys are still in the vault after the <see cref="ErasureDeadline"/>.</param>
+internal sealed record PruningStatus(DateTimeOffset Since, bool IsRecorded, int OverdueErasures)
+{
+    /// <summary>
+    /// The time from an account's deletion by which its key must be gone: 31 days until it ends, 7 until the key files are renewed, 35 until the old files
+    /// expire, 31 until the next monthly pruning, and a margin.
+    /// </summary>
+    public static readonly TimeSpan ErasureDeadline = TimeSpan.FromDays(110);
+
+    /// <summary>Reads the newest note, and compares it with the ended accounts. An unreadable note counts as none, so it raises an alert.</summary>
+    public static async Task<PruningStatus> ReadAsync(
+        IVaultStore store, VaultSeals seals, VaultIndex index, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        PruningNote? note = null;
+        try
+        {
+            note = await PruningNote.ReadAsync(store, seals, now, cancellationToken);
+        }
+        catch (VaultUnavailableException)
+        {
+            // No backup depends on the note.
+        }
+
+        var kept = (note?.KeptKeys ?? []).ToHashSet(StringComparer.Ordinal);
+        return new PruningStatus(note?.StartedAt ?? index.Identity.CreatedAt, note is not null, index.Tips.Subscribers.Values.Count(IsOverdue));
+
+        // The time of a deletion is forgotten with its packs, which is long after the deadline. A pruning before the key could expire says nothing about it.
+        bool IsOverdue(SubscriberTip tip) => tip is { IsEnded: true, EndedKeys.Count: > 0 } && !(now - tip.DeletedAt <= ErasureDeadline)
+            && (note is null || note.StartedAt - tip.DeletedAt < AccountRemoval.Grace + SheetExpiry.Patience || tip.EndedKeys.Any(kept.Contains));
+    }
+}

@@ -1,0 +1,114 @@
+using Microsoft.Extensions.DependencyInjection;
+using OrleansPim.Client;
+using OrleansPim.Contracts.Identity;
+using OrleansPim.Contracts.Subscribers;
+using OrleansPim.Silo.Faults;
+using OrleansPim.Silo.Hosting;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Subscribers.Garbage;
+using OrleansPim.Silo.Vault;
+using OrleansPim.TestKit;
+using OrleansPim.Tests.Cli;
+
+namespace OrleansPim.Tests.Silo.Runtime;
+
+/// <summary>Goal: a single node maintains itself and reports that; a cluster's processes never do. Method: the real jobs in a whole node.</summary>
+[Trait("Category", "Integration")]
+public sealed class ScheduledMaintenanceTests
+{
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(true, false), InlineData(false, true, "--Pim:Replication:AutomaticGc=false", "--Pim:Vault:AutomaticPruning=true")]
+    [InlineData(false, false, "--Pim:Role=silo", "--Pim:Vault:AutomaticPruning=true"), InlineData(false, false, "--Pim:Role=vault")]
+    public async Task Only_a_single_node_has_the_jobs(bool collects, bool prunes, params string[] settings)
+    {
+        await using var folders = new RunningNode { MoreArguments = settings };
+        await using var node = PimNode.Build(folders.Arguments, TextWriter.Null);
+        var services = node.Services.GetRequiredService<IServiceProviderIsService>();
+
+        Assert.Equal((collects, prunes), (services.IsService(typeof(GarbageJob)), services.IsService(typeof(PruningJob))));
+    }
+
+    [Fact]
+    public async Task Vault_process_refuses_to_prune()
+    {
+        await using var folders = new RunningNode { MoreArguments = ["--Pim:Role=vault", "--Pim:Vault:AutomaticPruning=true"] };
+
+        Assert.Equal(NodeExitCode.WrongSetting, Assert.Throws<StartRefusedException>(() => PimNode.Build(folders.Arguments, TextWriter.Null)).ExitCode);
+    }
+
+    [Fact]
+    public async Task Node_collects_and_prunes_when_due_and_remembers_both_after_a_restart()
+    {
+        await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Faults:Allowed=true"] };
+        await node.InitializeAsync();
+        var phone = await CommandLine.AddPhoneAsync(node, "ann");
+        foreach (var name in (string[])["Bob", "Robert"])
+            (await phone.PutCardAsync("b.vcf", $"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:b\r\nFN:{name}\r\nEND:VCARD\r\n")).EnsureSuccess();
+        await Get<IGrainFactory>().GetGrain<ISubscriberGrain>("ann").WriteChunkAsync(new([1, 2, 3]), Stop);
+        await AwaitMetricsAsync("pim_gc_last_success_timestamp_seconds{} 0", "pim_items_overwritten_total{} 1");
+        await Get<VaultKeeper>().RunAsync();
+
+        await RunAsync<PruningJob>();
+        await RunAsync<GarbageJob>();
+        Assert.False(Get<VaultKeeper>().State.Pruning!.IsRecorded);
+        Assert.Contains("unreferenced blobs: 1 ", (await CommandLine.RunAsync(node, "gc", "--dry-run")).Output, StringComparison.Ordinal);
+        Get<ShiftedClock>().Offset = TimeSpan.FromDays(29);
+        await Get<VaultKeeper>().RunAsync();
+        await RunAsync<PruningJob>();
+        await RunAsync<GarbageJob>();
+        Assert.Contains("unreferenced blobs: 0 ", (await CommandLine.RunAsync(node, "gc", "--dry-run")).Output, StringComparison.Ordinal);
+        var (collected, pruned) = (Get<GarbageWatch>().Cursor!.LastSuccess!.Value, Get<VaultKeeper>().State.Pruning!);
+
+        await node.StopAsync();
+        await node.StartAsync();
+        await node.AwaitReadyAsync();
+        Get<ShiftedClock>().Offset = TimeSpan.FromDays(29);
+        await Get<VaultKeeper>().RunAsync();
+        await RunAsync<PruningJob>();
+        await RunAsync<GarbageJob>();
+
+        Assert.Equal((true, pruned), (pruned.IsRecorded, Get<VaultKeeper>().State.Pruning));
+        await AwaitMetricsAsync($"pim_gc_last_success_timestamp_seconds{{}} {collected.ToUnixTimeSeconds()}", "pim_vault_erasures_overdue{} 0");
+
+        T Get<T>()
+            where T : notnull => node.Node.Services.GetRequiredService<T>();
+
+        Task AwaitMetricsAsync(params string[] lines) => node.AwaitAsync("/metrics", (_, text) => lines.All(text.Split('\n').Contains));
+
+        // The job has a clock of its own, on which its waits pass at once.
+        async Task RunAsync<TJob>()
+            where TJob : IPeriodicJob
+        {
+            await Get<GarbageWatch>().RunAsync(Stop);
+            var clock = new TestClock(Get<TimeProvider>().GetUtcNow());
+            var job = ActivatorUtilities.CreateInstance<TJob>(node.Node.Services, clock);
+            await job.RunAsync(Stop);
+            clock.Advance(MaintenanceSchedule.ClockDelay);
+            await job.RunAsync(Stop);
+        }
+    }
+
+    [Fact]
+    public async Task Account_that_no_run_erases_is_reported_until_one_does()
+    {
+        await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Faults:Allowed=true", "--Pim:Vault:Enabled=false"] };
+        await node.InitializeAsync();
+        await CommandLine.AddPhoneAsync(node, "ann");
+        await node.Node.Services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann")).DeleteAccountAsync(Stop);
+        await CommandLine.RunAsync(node, "gc");
+        await AwaitOverdueAsync(0);
+
+        node.Node.Services.GetRequiredService<ShiftedClock>().Offset = TimeSpan.FromDays(36);
+        await AwaitOverdueAsync(1);
+        await CommandLine.RunAsync(node, "gc");
+        await AwaitOverdueAsync(0);
+
+        async Task AwaitOverdueAsync(int value)
+        {
+            await node.Node.Services.GetRequiredService<GarbageWatch>().RunAsync(Stop);
+            await node.AwaitAsync("/metrics", (_, text) => text.Contains($"\npim_gc_erasure_overdue{{}} {value}", StringComparison.Ordinal));
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace OrleansPim.Tests.Tidy;
+
+/// <summary>Goal: every dashboard shows only the selected clusters, and by default all. Method: read the variable, and each metric of each query.</summary>
+public sealed partial class DashboardRules
+{
+    public static TheoryData<string> Dashboards =>
+        [.. Repository.Files(".json").Where(path => path.StartsWith("k8s/monitoring/dashboards/", StringComparison.Ordinal))];
+
+    /// <summary>The pattern for all clusters also matches a single node, which has no such label.</summary>
+    [Theory, MemberData(nameof(Dashboards))]
+    public void Dashboard_has_a_cluster_selector_that_begins_with_all(string path)
+    {
+        var cluster = Assert.Single(JsonNode.Parse(Repository.Read(path))!["templating"]!["list"]!.AsArray(), one => (string?)one!["name"] == "cluster")!;
+
+        Assert.Equal((true, ".*", "$__all"), ((bool)cluster["includeAll"]!, (string?)cluster["allValue"], (string?)cluster["current"]!["value"]![0]));
+    }
+
+    [Theory, MemberData(nameof(Dashboards))]
+    public void Every_metric_of_every_query_obeys_the_selector(string path)
+    {
+        var queries = JsonNode.Parse(Repository.Read(path))!["panels"]!.AsArray().SelectMany(panel => panel!["targets"]!.AsArray()).ToList();
+
+        Assert.NotEmpty(queries);
+        Assert.Empty(queries.SelectMany(query => FindUnselected((string)query!["expr"]!)));
+    }
+
+    [Fact]
+    public void Metric_without_the_selector_is_found() => Assert.Equal(
+        ["b", "c:d"], FindUnselected("""sum by (le) (rate(a{namespace=~"$cluster",x="y"}[5m])) / b{x="y"} or on (job) group_left (version) c:d"""));
+
+    // Without label lists, ranges, functions, keywords and selected metrics, the only names left in a query are other metrics.
+    private static IEnumerable<string> FindUnselected(string query) => Name().Matches(NoUnselectedMetric().Replace(query, " ")).Select(match => match.Value);
+
+    [GeneratedRegex(@"[\w:]+\{namespace=~""\$cluster""[^}]*\}|\{[^}]*\}|\[[^\]]*\]"
+        + @"|\b((sum|min|max|avg|count) )?(by|without|on|group_left) \([^)]*\)|\b\w+\(|\b(and|or|unless|bool)\b")]
+    private static partial Regex NoUnselectedMetric();
+
+    [GeneratedRegex(@"\b[A-Za-z_][\w:]*")]
+    private static partial Regex Name();
+}
