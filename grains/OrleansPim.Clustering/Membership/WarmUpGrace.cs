@@ -21,7 +21,8 @@ internal sealed partial class WarmUpGrace(IOptions<PimMembershipOptions> options
     public static readonly TimeSpan LongestGrace = TimeSpan.FromSeconds(30);
 
     /// <summary>The time that a silo needed to start, divided by this number, is the silence that its warm-up may cause.</summary>
-    private const int StartPerSilence = 3;
+    /// <remarks>A smaller number delays the failover on machines that are merely busy, where a start can take half a minute.</remarks>
+    private const int StartPerSilence = 10;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<SiloAddress, (DateTime Heartbeat, long FirstVote)> _suspects = [];

@@ -27,7 +27,7 @@ public sealed class WarmUpGraceTests
     [Fact]
     public async Task Silo_that_started_slowly_is_not_declared_dead_until_its_warm_up_is_over()
     {
-        await StartAsync(seconds: 60);
+        await StartAsync(seconds: 200);
 
         for (var passed = TimeSpan.Zero; passed < WarmUpGrace.WarmUp; passed += TimeSpan.FromSeconds(15))
         {
@@ -41,7 +41,7 @@ public sealed class WarmUpGraceTests
     }
 
     /// <summary>The probes have allowed 4 s before the first vote.</summary>
-    [Theory, InlineData(60, 16), InlineData(3_600, 30)]
+    [Theory, InlineData(200, 16), InlineData(3_600, 30)]
     public async Task Silo_that_dies_while_it_warms_up_is_declared_dead_after_a_limited_silence(int start, int grace)
     {
         await StartAsync(start);
@@ -54,7 +54,7 @@ public sealed class WarmUpGraceTests
     }
 
     /// <summary>A negative duration stands for a clock that was set back during the start.</summary>
-    [Theory, InlineData(12), InlineData(-3_600)]
+    [Theory, InlineData(40), InlineData(-3_600)]
     public async Task Silo_that_started_quickly_gets_no_extra_time(int start)
     {
         await StartAsync(start);
@@ -65,7 +65,7 @@ public sealed class WarmUpGraceTests
     [Fact]
     public async Task Silo_that_warms_up_may_declare_itself_dead()
     {
-        await StartAsync(seconds: 60);
+        await StartAsync(seconds: 200);
 
         Assert.True(await VoteAsync(_suspect, SiloStatus.Dead));
     }
