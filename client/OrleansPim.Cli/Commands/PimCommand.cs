@@ -28,6 +28,7 @@ internal static class PimCommand
         root.Subcommands.Add(ImpactCommand.Create(context));
         root.Subcommands.Add(RecoverCommand.Create(context));
         root.Subcommands.Add(ReleaseCommands.Create(context));
+        root.Subcommands.Add(RolloutCommands.Create(context));
         root.Subcommands.Add(UpgradeCommands.Create(context));
         root.Subcommands.Add(VerifyCommand.Create(context));
         root.Subcommands.Add(ScrubCommand.Create(context));

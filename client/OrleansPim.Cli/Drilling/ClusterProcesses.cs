@@ -43,10 +43,10 @@ internal sealed class ClusterProcesses(ClusterStateFile file, ClusterState state
         || (Version.TryParse(FileVersionInfo.GetVersionInfo(program).FileVersion, out var version) && version >= FirstWithS3);
 
     /// <inheritdoc/>
-    public void ChooseProgram(string member, string? program)
+    public void ChooseProgram(string member, string? program, params IReadOnlyList<string> arguments)
     {
         if (Find(member) is { } known)
-            ReleaseChoice.Of(known.Log).Set(program);
+            ReleaseChoice.Of(known.Log).Set(program, arguments);
     }
 
     /// <inheritdoc/>

@@ -20,7 +20,7 @@ internal sealed class DrillGrounds(
     {
         if (_own?.Drill != drill.Name)
             await StopOwnAsync().ConfigureAwait(false);
-        if (drill.Injection is { NeedsVault: false, NeedsSmallNode: false, NeedsProviders: false })
+        if (drill.Injection is { NeedsVault: false, NeedsSmallNode: false, NeedsProviders: false, Fault: not "rollout" })
             return _named ??= await openNamed(cancellationToken).ConfigureAwait(false);
         _own ??= (drill.Name, await StartOwnAsync(drill, cancellationToken).ConfigureAwait(false));
         return _own.Value.Ground;
@@ -34,9 +34,13 @@ internal sealed class DrillGrounds(
             await _named.DisposeAsync().ConfigureAwait(false);
     }
 
-    private Task<DrillGround> StartOwnAsync(DrillDefinition drill, CancellationToken cancellationToken) => drill.Injection.NeedsProviders
-        ? startProviders(cancellationToken)
-        : startOwn($"{drill.Name}-node", drill.Injection.NodeSettings(), cancellationToken);
+    private Task<DrillGround> StartOwnAsync(DrillDefinition drill, CancellationToken cancellationToken) => drill.Injection switch
+    {
+        // With --start, this starts a second cluster, because the drill's crowd would slow the repairs of later drills.
+        { Fault: "rollout" } => openNamed(cancellationToken),
+        { NeedsProviders: true } => startProviders(cancellationToken),
+        _ => startOwn($"{drill.Name}-node", drill.Injection.NodeSettings(), cancellationToken),
+    };
 
     private async Task StopOwnAsync()
     {

@@ -45,6 +45,8 @@ internal static class StatusTable
             printer.Line(Describe(seals));
         if (report.Upgrade is { Finalized: false } upgrade)
             printer.Line(upgrade.Describe());
+        if (report.Rollout is { } rollout)
+            printer.Line($"{rollout} See pim rollout status.");
         if (report.Silos is { IsComplete: false } silos)
             printer.Line($"{silos.Describe()} {SilosReport.Step}");
         if (report.Gateways is { IsComplete: false } gateways)

@@ -1,7 +1,7 @@
 namespace OrleansPim.Cli.Processes;
 
 /// <summary>The program that a process of a local cluster is started with, where somebody chose another release for it: a file beside its log.</summary>
-/// <param name="path">The file; it holds the path of a program.</param>
+/// <param name="path">The file; it holds the path of a program or an empty line, and then one argument on each line.</param>
 internal sealed class ReleaseChoice(string path)
 {
     /// <summary>The choice for a process.</summary>
@@ -10,15 +10,18 @@ internal sealed class ReleaseChoice(string path)
 
     /// <summary>Chooses for its next starts.</summary>
     /// <param name="program">The program; <see langword="null"/> for the cluster's own.</param>
-    public void Set(string? program)
+    /// <param name="arguments">Further arguments.</param>
+    public void Set(string? program, params IReadOnlyList<string> arguments)
     {
-        if (program is null)
+        if (program is null && arguments.Count == 0)
             File.Delete(path);
         else
-            File.WriteAllText(path, program);
+            File.WriteAllLines(path, [program ?? string.Empty, .. arguments]);
     }
 
     /// <summary>A command with the program that was chosen.</summary>
     public IReadOnlyList<string> Apply(IReadOnlyList<string> command) =>
-        command is ["dotnet", _, ..] && File.Exists(path) ? ["dotnet", File.ReadAllText(path).Trim(), .. command.Skip(2)] : command;
+        !File.Exists(path) || File.ReadAllLines(path) is not [var program, .. var arguments] ? command
+        : command is ["dotnet", _, ..] && program.Trim().Length > 0 ? ["dotnet", program.Trim(), .. command.Skip(2), .. arguments]
+        : [.. command, .. arguments];
 }

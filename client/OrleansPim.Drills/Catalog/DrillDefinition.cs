@@ -12,6 +12,7 @@ namespace OrleansPim.Drills.Catalog;
 /// <param name="PendingAlerts">Those that wait for longer than the drill lasts: they must be pending, or fire.</param>
 /// <param name="SilentAlerts">Those that would be false: they must not fire.</param>
 /// <param name="Monitoring">Whether the fault should page; <see langword="null"/> if that is not documented.</param>
+/// <param name="Fallback">The drill that runs under this name instead, on a target whose silos cannot be restarted.</param>
 internal sealed record DrillDefinition(
     string Name,
     string Hypothesis,
@@ -23,7 +24,8 @@ internal sealed record DrillDefinition(
     IReadOnlyList<string> Alerts,
     IReadOnlyList<string>? PendingAlerts = null,
     IReadOnlyList<string>? SilentAlerts = null,
-    DrillMonitoring? Monitoring = null)
+    DrillMonitoring? Monitoring = null,
+    string? Fallback = null)
 {
     /// <summary>The drill as it runs while alerts are checked: its fault lasts long enough for them to fire.</summary>
     public DrillDefinition HeldForAlerts() =>

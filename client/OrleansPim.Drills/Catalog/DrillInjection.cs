@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace OrleansPim.Drills.Catalog;
 
 /// <summary>What a drill breaks.</summary>
-/// <param name="Fault">The kind of fault, as the administration names it; or kill, hang, clock, rival, upgrade or release.</param>
+/// <param name="Fault">The kind of fault, as the administration names it; or kill, hang, clock, rival, upgrade, rollout or release.</param>
 /// <param name="Seconds">How long it lasts; where something is to be repaired, the longest.</param>
 /// <param name="Regions">In how many regions at once.</param>
 /// <param name="Pulses">How many times.</param>
@@ -12,8 +12,9 @@ namespace OrleansPim.Drills.Catalog;
 /// <param name="Blobs">For corruption and release, how many contacts are there to be damaged.</param>
 /// <param name="AgeSeconds">For rollback, how old the copy is.</param>
 /// <param name="OffsetsSeconds">For clock, how far it is set wrong each time.</param>
-/// <param name="Subscribers">For heap, overload and neighbour, the size of the crowd. For total and forged, the number of realistic subscribers.</param>
+/// <param name="Subscribers">For heap, overload, neighbour and rollout, the crowd. For total and forged, the number of realistic subscribers.</param>
 /// <param name="Shards">For total and forged, the number of processes that share the restore. The last one is killed and run again.</param>
+/// <param name="Defects">For rollout, the defect of the new version in each pulse, as in the setting <c>Pim:Faults:Release</c>.</param>
 internal sealed record DrillInjection(
     string Fault,
     int Seconds,
@@ -25,7 +26,8 @@ internal sealed record DrillInjection(
     int? AgeSeconds = null,
     IReadOnlyList<int>? OffsetsSeconds = null,
     int? Subscribers = null,
-    int? Shards = null)
+    int? Shards = null,
+    IReadOnlyList<string>? Defects = null)
 {
     /// <summary>Whether it ends by itself as soon as the cluster has repaired what was broken.</summary>
     public bool EndsWithRepair => Fault is "wipe" or "rollback" || DamagesBlobs;
@@ -34,7 +36,7 @@ internal sealed record DrillInjection(
     public bool DamagesBlobs => Fault is "corruption" or "forgery";
 
     /// <summary>Whether regions are broken; otherwise silos, or their processes.</summary>
-    public bool IsOfRegions => Fault is not ("kill" or "hang" or "clock" or "rival" or "upgrade" or "release" or "rubbish" or "insider") && !NeedsSmallNode;
+    public bool IsOfRegions => Fault is not ("clock" or "release" or "rubbish" or "insider") && !NeedsProcesses && !NeedsSmallNode;
 
     /// <summary>Whether it needs a node of its own that keeps a vault.</summary>
     public bool NeedsVault => Fault is "total" or "forged" or "rubbish" or "insider";
@@ -62,5 +64,5 @@ internal sealed record DrillInjection(
     };
 
     /// <summary>Whether it needs the processes of a cluster.</summary>
-    public bool NeedsProcesses => Fault is "kill" or "hang" or "rival" or "upgrade";
+    public bool NeedsProcesses => Fault is "kill" or "hang" or "rival" or "upgrade" or "rollout";
 }

@@ -12,8 +12,10 @@ internal static class DrillRules
     private static readonly string[] Faults =
     [
         "latency", "blackhole", "errors", "full", "fsync", "denied", "corruption", "forgery", "wipe", "rollback", "loss", "kill", "hang", "clock", "rival",
-        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "neighbour", "provider",
+        "upgrade", "release", "total", "forged", "rubbish", "insider", "heap", "overload", "neighbour", "provider", "rollout",
     ];
+
+    private static readonly string[] Defects = ["good", "overwrite", "delete", "fail", "rare", "slow"];
 
     /// <summary>Finds what is wrong with a drill.</summary>
     /// <returns>What, in a sentence; <see langword="null"/> if nothing is.</returns>
@@ -38,6 +40,12 @@ internal static class DrillRules
             return "Faults that simulate a bad version or an insider need blobs to damage.";
         if (injection.NeedsSmallNode && injection is not { Subscribers: > 0 and <= MaximumCrowd, Pulses: 1 })
             return $"A crowd must have 1 to {MaximumCrowd} subscribers and exactly one pulse.";
+        if (injection.Fault == "rollout" && (injection is not { Subscribers: > 0 and <= MaximumCrowd, Defects: { } defects }
+            || defects.Count != injection.Pulses || defects.Except(Defects).Any()))
+        {
+            return $"A rollout needs 1 to {MaximumCrowd} subscribers, and for each pulse one defect from {string.Join(", ", Defects)}.";
+        }
+
         if (injection is { IsTotalLoss: true, Subscribers: not null } and not { Subscribers: > 0 and <= MaximumCrowd, Pulses: 1 })
             return $"A total loss with realistic subscribers must have 1 to {MaximumCrowd} of them and exactly one pulse.";
         if (injection.Shards is { } shards && !(injection.IsTotalLoss && shards is >= 2 and <= MaximumShards && injection.Subscribers >= shards))

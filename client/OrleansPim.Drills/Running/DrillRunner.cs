@@ -28,6 +28,12 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
     /// <exception cref="AdministrationException">The cluster did not answer before anything was begun.</exception>
     public async Task<DrillReport> RunAsync(DrillDefinition drill, DrillVictim victim, CancellationToken cancellationToken)
     {
+        if (target.Processes is not { Restarts: true } && drill.Fallback is { } name && DrillCatalog.Find(name) is { } fallback)
+        {
+            progress($"{drill.Name}: the silos of this target cannot be restarted, so {name} runs instead; pass --start for the whole drill");
+            drill = fallback with { Name = drill.Name };
+        }
+
         if (settings.Prometheus is not null)
             drill = drill.HeldForAlerts();
         var report = await ReadyAsync(cancellationToken).ConfigureAwait(false);

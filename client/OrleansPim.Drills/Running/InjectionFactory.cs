@@ -4,6 +4,7 @@ using OrleansPim.Drills.Running.Injections;
 using OrleansPim.Drills.Running.Insiders;
 using OrleansPim.Drills.Targets;
 using OrleansPim.Drills.Workload;
+using OrleansPim.Drills.Workload.Phones;
 
 namespace OrleansPim.Drills.Running;
 
@@ -15,6 +16,7 @@ namespace OrleansPim.Drills.Running;
 internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target, DrillSettings settings, TimeProvider time) : IDisposable
 {
     private RestoreUnderLoad? _restore;
+    private RolloutCrowd? _crowd;
 
     private DrillInjection Injection => drill.Injection;
 
@@ -57,6 +59,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
             "kill" => (_, _, _) => new KillInjection(silo.Name, processes, back),
             "hang" => (workload, _, _) => new HangInjection(Injection, silo.Name, workload.Subscribers, target.Silos, processes, back, time),
             "rival" => (workload, _, _) => new RivalInjection(processes, workload),
+            "rollout" => Rollout(regions[0], back),
             _ => Upgrade(processes, back, report),
         };
     }
@@ -65,6 +68,12 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
     /// <exception cref="DrillRefusedException">The node did not store it.</exception>
     public async Task PrepareAsync(Action<string> say, CancellationToken cancellationToken)
     {
+        if (_crowd is not null)
+        {
+            say($"{drill.Name}: storing the contacts and events of {Injection.Subscribers} subscribers");
+            await _crowd.FillAsync(Injection.Subscribers!.Value, cancellationToken).ConfigureAwait(false);
+        }
+
         if (_restore is null || Injection.Subscribers is not { } count)
             return;
         say($"{drill.Name}: storing the contacts, events and photos of {count} realistic subscribers");
@@ -72,7 +81,11 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _restore?.Dispose();
+    public void Dispose()
+    {
+        _restore?.Dispose();
+        _crowd?.Dispose();
+    }
 
     private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> ChooseVault(RegionsReport report)
     {
@@ -114,6 +127,12 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
         return (_, _, say) => new UpgradeInjection(previous, target.Silos, processes, back, say);
     }
 
+    private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> Rollout(string region, SiloReturn back)
+    {
+        var crowd = _crowd = new RolloutCrowd(target, time);
+        return (_, _, say) => new RolloutInjection(Injection.Defects!, region, target, crowd, back, say, time);
+    }
+
     private IClusterProcesses Processes()
     {
         if (target.Processes is not { } processes)
@@ -122,7 +141,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
                 $"{drill.Name} needs a cluster that runs on this machine. Specify its folder with --cluster, or pass --start to start one.");
         }
 
-        if (Injection.Fault is "kill" or "hang" or "upgrade" && !processes.Restarts)
+        if (Injection.Fault is not "rival" && !processes.Restarts)
             throw new DrillRefusedException($"{drill.Name} needs a cluster that restarts exited processes. Start it with pim cluster up --restart.");
         if (target.Silos.All.Count < 2 && Injection.Fault is not "rival")
             throw new DrillRefusedException($"{drill.Name} needs at least two silos, because it takes one of them down.");

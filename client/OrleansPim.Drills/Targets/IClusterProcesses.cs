@@ -27,7 +27,8 @@ internal interface IClusterProcesses
     /// <summary>Names the program that a member is started with from now on.</summary>
     /// <param name="member">Which.</param>
     /// <param name="program">The node's program of another release; <see langword="null"/> for the cluster's own.</param>
-    void ChooseProgram(string member, string? program);
+    /// <param name="arguments">Further arguments, such as settings.</param>
+    void ChooseProgram(string member, string? program, params IReadOnlyList<string> arguments);
 
     /// <summary>Starts a second cluster on the same regions.</summary>
     /// <returns>The cluster, to be disposed.</returns>

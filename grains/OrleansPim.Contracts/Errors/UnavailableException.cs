@@ -16,4 +16,8 @@ public sealed class UnavailableException(string message, Exception? innerExcepti
     /// <summary>Gets the estimated time until all subscribers are served, if a full restore has not reached this subscriber yet.</summary>
     [Id(1)]
     public TimeSpan? RemainingRestoreTime { get; init; }
+
+    /// <summary>Gets a value indicating whether the subscriber is on hold. A silo before version 0.5.0 does not set it.</summary>
+    [Id(2)]
+    public bool IsOnHold { get; init; }
 }

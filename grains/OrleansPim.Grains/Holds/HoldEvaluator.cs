@@ -186,7 +186,11 @@ internal sealed record Hold(HeldReason Reason, DateTimeOffset Since, long Checke
 
     /// <summary>Creates the error with which requests are refused.</summary>
     public UnavailableException ToException(LedgerId id) =>
-        new($"Subscriber {id} is on hold ({Reason}): its state exists but cannot be trusted at the moment.") { RemainingRestoreTime = RemainingRestoreTime };
+        new($"Subscriber {id} is on hold ({Reason}): its state exists but cannot be trusted at the moment.")
+        {
+            IsOnHold = true,
+            RemainingRestoreTime = RemainingRestoreTime,
+        };
 
     /// <summary>Converts the hold to the form that operators see.</summary>
     public SubscriberHold ToContract() => new()

@@ -158,6 +158,15 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
         return true;
     }
 
+    /// <summary>Moves the activation to the silo that placement chooses now. Unless the move is urgent, a busy or held subscriber stays.</summary>
+    internal void Move(bool isUrgent)
+    {
+        if (!isUrgent && (_calls > 0 || _ledger.Hold is not null))
+            return;
+        _wait.Close();
+        MigrateOnIdle();
+    }
+
     /// <inheritdoc/>
     public Task PauseAsync(TimeSpan duration, CancellationToken cancellationToken)
     {

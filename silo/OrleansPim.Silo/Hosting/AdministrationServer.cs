@@ -12,6 +12,7 @@ using OrleansPim.Silo.Monitoring;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Regions;
+using OrleansPim.Silo.Rollouts;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Security;
 using OrleansPim.Silo.Security.Roles;
@@ -129,6 +130,8 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
             shared.Share<UpgradeWatch>();
         }
 
+        if (Role == NodeRole.Silo)
+            shared.Share<RolloutControl>();
         node.GetRequiredService<SingleSignOn>().AddTo(builder.Services);
 
         var gate = node.GetRequiredService<OperatorGate>();
@@ -194,6 +197,7 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
             administration.MapVerification();
             administration.MapRepair();
             administration.MapUpgrade();
+            administration.MapRollout();
             new ProductionCheck(node).Map(administration);
             administration.MapRecovery();
             administration.MapMissingData();

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Console;
 using Microsoft.Extensions.Options;
 using OrleansPim.Client;
 using OrleansPim.Gateway.Push;
+using OrleansPim.Grains.Hosting;
 using OrleansPim.Silo.Faults;
 using OrleansPim.Silo.Hosting.Demo;
 using OrleansPim.Silo.Monitoring.Capacity;
@@ -57,6 +58,7 @@ internal static class NodeBuilder
         services.AddCertificates(settings);
         builder.AddListener(settings);
         services.AddSingleton(settings);
+        services.Configure<PimGrainsOptions>(grains => grains.WriterRelease = settings.Version);
         services.AddOptions<PimClientOptions>().PostConfigure<IOptions<ReplicationOptions>>(LetRegionsBeWaitedFor);
         if (!settings.KnowsRegions)
         {

@@ -8,6 +8,8 @@ using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Register;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Cluster.Placement;
+using OrleansPim.Silo.Faults;
+using OrleansPim.Silo.Rollouts;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
@@ -51,6 +53,8 @@ internal static class OrleansRuntime
             // What carries a trace from caller to grain costs every call something, so it is there only for who asked for traces.
             if (settings.Traces.IsOn)
                 silo.AddActivityPropagation();
+            if (settings.Faults.Release is not (ReleaseDefect.None or ReleaseDefect.Good))
+                silo.AddIncomingGrainCallFilter<DefectiveRelease>();
             if (settings.Node.Role == NodeRole.All)
             {
                 silo.UseLocalhostClustering(siloPort, gatewayPort);
@@ -64,6 +68,8 @@ internal static class OrleansRuntime
             if (settings.UsesClusterTls)
                 silo.UseClusterTls();
         });
+        if (settings.Node.Role == NodeRole.Silo)
+            builder.Services.AddSiloRollouts(settings);
     }
 
     /// <summary>A client that finds the silos of its own cluster through the regions or by name, and waits for the first.</summary>
@@ -84,6 +90,7 @@ internal static class OrleansRuntime
             if (settings.Traces.IsOn)
                 client.AddActivityPropagation();
         });
+        builder.Services.AddGatewayRollouts();
     }
 
     private static void UseNamedSilos(this IClientBuilder client, NodeSettings settings)

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.AdminApi.Checks;
 using OrleansPim.Silo.Processes;
@@ -61,7 +60,7 @@ internal sealed class ProcessBeat(
         Environment.MachineName,
         Advertise(address.ToString()),
         settings.Node.Role.ServesPhones() ? phones.Features.Get<IServerAddressesFeature>()?.Addresses.Select(Advertise).FirstOrDefault() : null,
-        new PimGrainsOptions().WriterRelease,
+        settings.Version,
         startedAt)
     {
         Silo = silo?.SiloAddress,

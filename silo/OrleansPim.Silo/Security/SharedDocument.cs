@@ -68,6 +68,14 @@ internal sealed class SharedDocument<T>(DocumentPool documents, string key, T em
         throw new QuorumUnavailableException($"{_name} was changed concurrently {MaximumRaces} times; try again.");
     }
 
+    /// <summary>Overwrites the document, even if it cannot be parsed.</summary>
+    /// <exception cref="ReplicationException">It was not overwritten, or the outcome is unknown.</exception>
+    public async Task ReplaceAsync(T value, CancellationToken cancellationToken)
+    {
+        if (!await TryWriteAsync((await documents.ReadAsync(_name, cancellationToken))?.Version ?? 0, value, cancellationToken))
+            throw new OutcomeUnknownException($"{_name} was changed concurrently, or the response was lost.");
+    }
+
     // Whether it was done is seen in what is there next: the change finds its own work.
     private async Task<bool> TryWriteAsync(long expected, T value, CancellationToken cancellationToken)
     {

@@ -23,6 +23,9 @@ internal sealed class FaultOptions
     /// <summary>The percentage of a restore's or repair's requests that regions and vault refuse as busy, 0 to 50. It needs <see cref="Allowed"/>.</summary>
     public int ThrottledPercent { get; set; }
 
+    /// <summary>The version that the process simulates, for drills of a rollout. It needs <see cref="Allowed"/>.</summary>
+    public ReleaseDefect Release { get; set; }
+
     /// <summary>Whether one permission does not suffice.</summary>
     public bool LacksSecondPermission =>
         Allowed && !AllowedInProduction && string.Equals(Environment, Production, StringComparison.OrdinalIgnoreCase);
@@ -38,5 +41,32 @@ internal sealed class FaultOptionsValidator : IValidateOptions<FaultOptions>
             + "purpose, confirm with Pim:Faults:AllowedInProduction.")
         : options.ThrottledPercent is < 0 or > 50 || (options.ThrottledPercent > 0 && !options.Allowed)
         ? ValidateOptionsResult.Fail("Pim:Faults:ThrottledPercent must be 0 to 50, and needs Pim:Faults:Allowed.")
+        : !Enum.IsDefined(options.Release) || (options.Release != ReleaseDefect.None && !options.Allowed)
+        ? ValidateOptionsResult.Fail("Pim:Faults:Release must be good, overwrite, delete, fail, rare or slow, and needs Pim:Faults:Allowed.")
         : ValidateOptionsResult.Success;
+}
+
+/// <summary>The defect of a simulated version. It affects only subscribers whose ids begin with <c>drill-rollout-</c>.</summary>
+internal enum ReleaseDefect
+{
+    /// <summary>The process simulates no version.</summary>
+    None,
+
+    /// <summary>Another version without a defect.</summary>
+    Good,
+
+    /// <summary>Each change also overwrites another item.</summary>
+    Overwrite,
+
+    /// <summary>Each change also deletes another item.</summary>
+    Delete,
+
+    /// <summary>One call in ten fails.</summary>
+    Fail,
+
+    /// <summary>One change in a hundred also overwrites another item.</summary>
+    Rare,
+
+    /// <summary>Each call takes 1.5 s longer.</summary>
+    Slow,
 }

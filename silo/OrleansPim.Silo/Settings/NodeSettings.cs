@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Gateway;
+using OrleansPim.Grains.Hosting;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings.Certificates;
 using OrleansPim.Silo.Settings.Secrets;
@@ -34,6 +35,13 @@ internal sealed record NodeSettings(
 
     private const string SilosSetting = $"{GatewayEndpointOptions.Section}:Silos";
 
+    /// <summary>Which faults may be injected.</summary>
+    public FaultOptions Faults { get; init; } = new();
+
+    /// <summary>The version that this process reports and writes into ledger entries.</summary>
+    public string Version =>
+        Faults.Release == ReleaseDefect.None ? new PimGrainsOptions().WriterRelease : $"drill+{Faults.Release.ToString().ToLowerInvariant()}";
+
     /// <summary>Reads and checks them all.</summary>
     /// <exception cref="StartRefusedException">At least one is wrong; the message names each, one on a line.</exception>
     public static NodeSettings Read(IConfiguration configuration)
@@ -53,6 +61,7 @@ internal sealed record NodeSettings(
             Get<DemoOptions>(services), Get<VaultOptions>(services))
         {
             Ignored = unknown.Ignored,
+            Faults = Get<FaultOptions>(services),
         };
         if (settings.KeepsVault && settings.Vault.IsFolder)
             VaultPath.Of(settings.Node, settings.Vault);

@@ -11,6 +11,7 @@ using OrleansPim.Silo.Monitoring.Capacity;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Monitoring.Metrics;
 using OrleansPim.Silo.Processes;
+using OrleansPim.Silo.Rollouts;
 using OrleansPim.Silo.Security.Approvals;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.Settings.Certificates;
@@ -41,6 +42,7 @@ internal sealed class StatusReader(
     SiloContact? contact = null,
     CapacityWatch? room = null,
     UpgradeWatch? upgrade = null,
+    RolloutWatch? rollouts = null,
     MassDeletionWatch? deletions = null)
 {
     /// <summary>How the node is now.</summary>
@@ -61,6 +63,7 @@ internal sealed class StatusReader(
             OrdersUnapproved = view.People?.Waiting ?? 0,
             Room = view.Room,
             Upgrade = view.Upgrade,
+            Rollout = view.Rollout is { } rollout ? string.Join(' ', [rollout.Describe(), .. rollout.Problems]) : null,
             MassDeletions = Adviser.WaveOfDeletions(view),
             Advice = Adviser.Judge(view) is [var first, ..] ? new AdviceReport(first.Runbook, first.Finding, first.FirstStep) : null,
         };
@@ -91,6 +94,9 @@ internal sealed class StatusReader(
             SettingsFault = report.SettingsFault,
             Room = room?.Report,
             Upgrade = upgrade?.Report,
+            Rollout = rollouts?.Report() is { } rollout and ({ State: RolloutState.Running or RolloutState.Stopped } or { Problems.Count: > 0 })
+                ? rollout
+                : null,
             VaultElsewhere = elsewhere?.Report,
             Vault = vault is null ? null : Read(vault),
             People = approvals?.Notice is { } notice ? new PeopleView(notice.NeedsTwo, notice.Waiting.Count) { OpenSpares = notice.OpenSpares } : null,

@@ -207,9 +207,9 @@ public sealed class DrillTests(DrilledNode drilled) : IClassFixture<DrilledNode>
         using var folder = new TemporaryFolder();
         await _node.AllRegionsVoteAsync();
 
-        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, "bad-upgrade", 3), "--json");
+        await RunAsync(_node, folder, Ok, "drill", "run", "--file", ShortDrill.Write(folder, "release-revert", 3), "--json");
 
-        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "bad-upgrade-*.json"))));
+        var report = Assert.Single(ReportFile.Read(Assert.Single(Directory.EnumerateFiles(folder.Path, "release-revert-*.json"))));
         Assert.True(report.Figures is { Acknowledged: > 0, Lost: 0, Violations: 0, Deleted: 0 }, $"{report.Figures}");
         Assert.Contains(report.Checks, check => check is { Passed: true, Criterion: "exactly the subscribers that the version damaged are listed" });
         Assert.Contains(

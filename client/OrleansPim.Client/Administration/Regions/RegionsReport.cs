@@ -32,6 +32,9 @@ public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool Ha
     /// <summary>Gets whether the upgrade is finalized or can be, or <see langword="null"/> if the process is not a silo or is older than 0.3.0.</summary>
     public UpgradeReport? Upgrade { get; init; }
 
+    /// <summary>Gets the state and the problems of the cluster's staged rollout as text, or <see langword="null"/> if it needs no attention.</summary>
+    public string? Rollout { get; init; }
+
     /// <summary>Gets the region replacement last requested in this process or started by another process, or <see langword="null"/> if there is none.</summary>
     public ReplacementReport? Replacement { get; init; }
 

@@ -31,7 +31,8 @@ internal sealed class ReleaseInjection(SiloGroup silos, BlobPile pile, TimeProvi
         new DrillCheck(
             "every damaged contact is restored to its state before the bad version",
             _damaged > 0 && _before.Count == _after.Count && _before.All(contact => _after.GetValueOrDefault(contact.Key) == contact.Value),
-            string.Create(CultureInfo.InvariantCulture, $"{_damaged} damaged, {_before.Count(contact => _after.GetValueOrDefault(contact.Key) == contact.Value)} of {_before.Count} as before")),
+            $"{_damaged} damaged, {_before.Count(contact => _after.GetValueOrDefault(contact.Key) == contact.Value)} of {_before.Count} as before",
+            FailureKind.LostData),
     ]);
 
     public async Task BreakAsync(int pulse, CancellationToken cancellationToken)

@@ -63,6 +63,19 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
     public Task PutAsync(CancellationToken cancellationToken) =>
         SendAsync("PUT", $"{_contacts.Path}changed.vcf", SampleItems.Contact("changed"), "text/vcard", cancellationToken);
 
+    /// <summary>Syncs the contacts, and returns whether any has changed other than the one that <see cref="PutAsync"/> writes.</summary>
+    public async Task<bool> FindsOtherChangesAsync(CancellationToken cancellationToken) =>
+        (await SyncAsync(_contacts, _contacts.Token, cancellationToken).ConfigureAwait(false)).Exists(href => href != $"{_contacts.Path}changed.vcf");
+
+    /// <summary>Deletes all contacts, one request each, and returns their number.</summary>
+    public async Task<int> DeleteContactsAsync(CancellationToken cancellationToken)
+    {
+        var contacts = await SyncAsync(_contacts, "", cancellationToken).ConfigureAwait(false);
+        foreach (var href in contacts)
+            await SendAsync("DELETE", href, body: null, Xml, cancellationToken).ConfigureAwait(false);
+        return contacts.Count;
+    }
+
     /// <summary>Downloads one event, for which the silo has to load the calendar.</summary>
     public Task GetAsync(CancellationToken cancellationToken) => SendAsync("GET", _firstEvent, body: null, Xml, cancellationToken);
 
@@ -81,11 +94,16 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
     ];
 
     /// <summary>Downloads all contacts and events, and returns a digest of each one's address, ETag and text.</summary>
-    public async Task<IReadOnlySet<string>> ReadItemsAsync(CancellationToken cancellationToken)
+    public Task<IReadOnlySet<string>> ReadItemsAsync(CancellationToken cancellationToken) => ReadItemsAsync(_shape, cancellationToken);
+
+    /// <summary>The same, even if imported items are missing.</summary>
+    public Task<IReadOnlySet<string>> ListItemsAsync(CancellationToken cancellationToken) => ReadItemsAsync(new SubscriberShape(0, 0), cancellationToken);
+
+    private async Task<IReadOnlySet<string>> ReadItemsAsync(SubscriberShape expected, CancellationToken cancellationToken)
     {
         var digests = new HashSet<string>(StringComparer.Ordinal);
-        await DownloadAsync(_contacts, _shape.Contacts, Add, cancellationToken).ConfigureAwait(false);
-        await DownloadAsync(_calendar, _shape.Events, Add, cancellationToken).ConfigureAwait(false);
+        await DownloadAsync(_contacts, expected.Contacts, Add, cancellationToken).ConfigureAwait(false);
+        await DownloadAsync(_calendar, expected.Events, Add, cancellationToken).ConfigureAwait(false);
         return digests;
 
         void Add(XElement response) => digests.Add(Digest(Encoding.UTF8.GetBytes(response.Value)));

@@ -11,9 +11,10 @@ internal sealed partial class PlacementPlanner(
 
     public TimeSpan Period => Interval;
 
-    /// <summary>Adds the placement to a silo of a cluster.</summary>
+    /// <summary>Adds the placement to a silo of a cluster. It is also the default, so that a rollout keeps the shared grains on old silos.</summary>
     public static void AddTo(IServiceCollection services) => services
         .AddSingleton<BalancedLocalPlacement>()
+        .AddSingleton<PlacementStrategy, PreferLocalPlacement>()
         .AddPeriodicJob<PlacementPlanner>()
         .AddPlacementDirector<PreferLocalPlacement>(node => node.GetRequiredService<BalancedLocalPlacement>());
 

@@ -1,0 +1,24 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using System.Text;
+
+namespace OrleansPim.Silo.Rollouts;
+
+/// <summary>The subscribers that the new version hosts. A cohort contains every smaller cohort of the same rollout.</summary>
+/// <remarks>Two versions must compute the same cohort, so the hash never changes.</remarks>
+/// <param name="Rollout">The rollout's id.</param>
+/// <param name="Share">The percentage of all subscribers.</param>
+/// <param name="Listed">Further subscribers.</param>
+[GenerateSerializer, Immutable, Alias("pim.Cohort")]
+internal sealed record Cohort([property: Id(0)] Guid Rollout, [property: Id(1)] double Share, [property: Id(2)] HashSet<string> Listed)
+{
+    private const int Buckets = 1_000_000;
+
+    public bool Contains(string subscriber) => Hash(subscriber) % Buckets < Share * (Buckets / 100) || Listed.Contains(subscriber);
+
+    /// <summary>The subscriber's group in <see cref="CallCounts"/>, which is independent of its place in the cohort.</summary>
+    public int GroupOf(string subscriber) => (int)(Hash(subscriber) / Buckets % CallCounts.Groups);
+
+    private ulong Hash(string subscriber) =>
+        XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(subscriber), BinaryPrimitives.ReadInt64LittleEndian(Rollout.ToByteArray()));
+}

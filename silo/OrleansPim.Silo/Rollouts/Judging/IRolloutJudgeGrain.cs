@@ -1,0 +1,37 @@
+namespace OrleansPim.Silo.Rollouts.Judging;
+
+/// <summary>Judges the new version of a rollout by what the gateways report, and stops the rollout. A cluster has one, with key 0, on an old silo.</summary>
+[Alias("pim.IRolloutJudgeGrain")]
+internal interface IRolloutJudgeGrain : IGrainWithIntegerKey
+{
+    /// <summary>The most receipts in one call.</summary>
+    const int MaximumReceipts = 256;
+
+    /// <summary>Takes a gateway's calls since its last report.</summary>
+    /// <param name="version">The gateway's version. A gateway of the new version is no witness.</param>
+    /// <param name="observed">The cohort that the gateway observed; <see langword="null"/> if none.</param>
+    /// <param name="counts">Its calls; <see langword="null"/> if it observed nothing.</param>
+    /// <param name="dropped">The number of receipts that it had to drop.</param>
+    /// <param name="cancellationToken">Stops the wait.</param>
+    /// <returns>The cohort to observe from now on; <see langword="null"/> for none.</returns>
+    [Alias("Report"), ResponseTimeout("00:00:05")]
+    Task<Cohort?> ReportAsync(string version, Cohort? observed, CallCounts? counts, int dropped, CancellationToken cancellationToken);
+
+    /// <summary>Compares receipts with the ledgers. When the call returns, any damage is in the rollout's record.</summary>
+    /// <returns>The subscribers whose ledgers cannot be read now.</returns>
+    [Alias("Check")]
+    Task<IReadOnlyList<string>> CheckAsync(IReadOnlyList<ChangeReceipt> receipts, CancellationToken cancellationToken);
+
+    /// <summary>Returns the counts of the current step.</summary>
+    [Alias("GetFindings"), ResponseTimeout("00:00:05")]
+    Task<JudgeFindings> GetFindingsAsync(CancellationToken cancellationToken);
+}
+
+/// <summary>The judge's counts of the current step.</summary>
+/// <param name="Calls">The totals of each <see cref="CallSignal"/>, first for the cohort and then for the others.</param>
+/// <param name="Checked">The receipts that were compared with their entries.</param>
+/// <param name="Unchecked">The receipts that gateways dropped.</param>
+/// <param name="HasWitness">Whether a gateway of the old version has reported recently, or may not have had the time.</param>
+[GenerateSerializer, Immutable, Alias("pim.JudgeFindings")]
+internal sealed record JudgeFindings(
+    [property: Id(0)] long[] Calls, [property: Id(1)] long Checked, [property: Id(2)] long Unchecked, [property: Id(3)] bool HasWitness);

@@ -1,0 +1,25 @@
+using Orleans.Configuration;
+using OrleansPim.Silo.Rollouts.Judging;
+using OrleansPim.Silo.Runtime;
+using OrleansPim.Silo.Settings;
+
+namespace OrleansPim.Silo.Rollouts;
+
+/// <summary>Adds staged rollouts to the silos and gateways of a cluster.</summary>
+internal static class RolloutServiceCollectionExtensions
+{
+    public static void AddSiloRollouts(this IServiceCollection services, NodeSettings settings)
+    {
+        services.PostConfigure<SiloOptions>(silo => silo.SiloName = SiloVersion.ToName(silo.SiloName, settings.Version));
+        services.AddSingleton<RolloutStore>().AddSingleton<RolloutControl>().AddSingleton<RolloutInstruments>().AddSingleton<LocalSubscribers>();
+        services.AddSingleton<IConfigureGrainContextProvider>(node => node.GetRequiredService<LocalSubscribers>());
+        services.AddHostedService(node => node.GetRequiredService<RolloutInstruments>());
+        services.AddPeriodicJob<RolloutWatch>().AddPeriodicJob<SubscriberMover>();
+    }
+
+    public static void AddGatewayRollouts(this IServiceCollection services)
+    {
+        services.AddSingleton<CallObserver>().AddSingleton<IOutgoingGrainCallFilter>(node => node.GetRequiredService<CallObserver>());
+        services.AddPeriodicJob<CallReportJob>().AddPeriodicJob<ReceiptJob>();
+    }
+}

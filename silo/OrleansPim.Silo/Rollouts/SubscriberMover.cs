@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using Orleans.Metadata;
+using OrleansPim.Grains.Subscribers;
+using OrleansPim.Silo.Runtime;
+
+namespace OrleansPim.Silo.Rollouts;
+
+/// <summary>Migrates the subscribers that are active on this silo, but belong on a silo of the other version.</summary>
+/// <remarks>Subscribers leave a new version all at once. They leave the old one slowly and only while they are idle, so that no call fails.</remarks>
+internal sealed class SubscriberMover(LocalSubscribers subscribers, RolloutWatch watch, ILocalSiloDetails silo) : IPeriodicJob
+{
+    private const int MaximumPlannedMoves = 200;
+
+    private int _offset;
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    /// <inheritdoc/>
+    public Task RunAsync(CancellationToken cancellationToken)
+    {
+        var (plan, local) = (watch.Plan, silo.SiloAddress);
+        if (!plan.IsConfining || plan.Rollout.Id == Guid.Empty || !plan.Silos.ContainsKey(local))
+            return Task.CompletedTask;
+        var isUrgent = !plan.IsOld(local);
+        var misplaced = subscribers.All.Where(context => plan.IsMisplaced(context.GrainId.Key.ToString()!, local)).ToArray();
+
+        // Busy subscribers stay, and must not keep the same others waiting in every run.
+        _offset = (_offset + MaximumPlannedMoves) % Math.Max(1, misplaced.Length);
+        foreach (var context in isUrgent ? misplaced : misplaced.Skip(_offset).Concat(misplaced.Take(_offset)).Take(MaximumPlannedMoves))
+            context.Scheduler.QueueAction(() => (context.GrainInstance as SubscriberGrain)?.Move(isUrgent));
+        return Task.CompletedTask;
+    }
+}
+
+/// <summary>Lists the activations of subscribers on this silo. Thread-safe.</summary>
+internal sealed class LocalSubscribers : IConfigureGrainContextProvider, IConfigureGrainContext
+{
+    /// <summary>The grain type that Orleans derives from the name of <see cref="SubscriberGrain"/>.</summary>
+    public static readonly GrainType Type = GrainType.Create("subscriber");
+
+    private readonly ConcurrentDictionary<IGrainContext, bool> _contexts = new(ReferenceEqualityComparer.Instance);
+
+    public IEnumerable<IGrainContext> All => _contexts.Select(entry => entry.Key);
+
+    /// <inheritdoc/>
+    public bool TryGetConfigurator(GrainType grainType, GrainProperties properties, [NotNullWhen(true)] out IConfigureGrainContext? configurator) =>
+        (configurator = grainType == Type ? this : null) is not null;
+
+    /// <inheritdoc/>
+    public void Configure(IGrainContext context)
+    {
+        _contexts[context] = true;
+        context.Deactivated.ContinueWith(
+            _ => _contexts.TryRemove(context, out var _), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default).Ignore();
+    }
+}
