@@ -257,6 +257,28 @@ groups:
           runbook: runbooks/PimMassDeletions.md
           runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimMassDeletions.md'
 
+      - alert: PimRolloutStopped
+        expr: max by (namespace) (pim_rollout_stopped) > 0
+        labels:
+          severity: page
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}A rollout was stopped automatically; pim rollout status prints the reason and the revert command.
+          runbook: runbooks/PimRolloutStopped.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRolloutStopped.md'
+
+      # A restart of a silo, or the start of the next step's silos, is no reason for a ticket.
+      - alert: PimRolloutUnprotected
+        expr: max by (namespace) (pim_rollout_unprotected) > 0
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: >-
+            {{ with $labels.namespace }}{{ . }}: {{ end }}A rollout's record or silos do not match its plan; pim rollout status names the problem.
+          runbook: runbooks/PimRolloutUnprotected.md
+          runbook_url: '{{ or $externalLabels.runbook_base "http://127.0.0.1:8081/runbooks" }}/PimRolloutUnprotected.md'
+
       - alert: PimLostEverywhere
         expr: max by (namespace) (pim_incomplete_ledgers) > 0
         labels:

@@ -494,3 +494,44 @@ tests:
         exp_samples:
           - {labels: 'pim:version:info{job="orleanspim-silo",instance="new",version="0.5.0"}', value: 1}
           - {labels: 'pim:version:info{job="orleanspim-silo",instance="old",version="before 0.5.0"}', value: 1}
+
+  - name: PimRolloutStopped fires once for a cluster
+    interval: 5m
+    input_series:
+      - {series: 'pim_rollout_stopped{namespace="east",instance="a"}', values: 0 1}
+      - {series: 'pim_rollout_stopped{namespace="east",instance="b"}', values: 0 1}
+    alert_rule_test:
+      - alertname: PimRolloutStopped
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: page, namespace: east}
+            exp_annotations:
+              summary: "east: A rollout was stopped automatically; pim rollout status prints the reason and the revert command."
+              runbook: runbooks/PimRolloutStopped.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRolloutStopped.md
+  - name: PimRolloutStopped is silent after an abort
+    interval: 5m
+    input_series:
+      - {series: 'pim_rollout_stopped', values: 1 0}
+    alert_rule_test:
+      - {alertname: PimRolloutStopped, eval_time: 5m, exp_alerts: []}
+  - name: PimRolloutUnprotected fires
+    interval: 5m
+    input_series:
+      - {series: 'pim_rollout_unprotected', values: 1x2}
+    alert_rule_test:
+      - alertname: PimRolloutUnprotected
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: "A rollout's record or silos do not match its plan; pim rollout status names the problem."
+              runbook: runbooks/PimRolloutUnprotected.md
+              runbook_url: http://127.0.0.1:8081/runbooks/PimRolloutUnprotected.md
+  - name: PimRolloutUnprotected is silent while a silo restarts
+    interval: 5m
+    input_series:
+      - {series: 'pim_rollout_unprotected', values: 1 1 0}
+    alert_rule_test:
+      - {alertname: PimRolloutUnprotected, eval_time: 5m, exp_alerts: []}
+      - {alertname: PimRolloutUnprotected, eval_time: 10m, exp_alerts: []}
