@@ -69,9 +69,12 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
     /// <param name="parsed">The command line.</param>
     /// <param name="timeout">How long one call may take.</param>
     /// <exception cref="CliException">An option is wrong, or there is no token.</exception>
-    public (HttpClient Http, AdministrationClient Client) Connect(ParseResult parsed, TimeSpan timeout)
+    public (HttpClient Http, AdministrationClient Client) Connect(ParseResult parsed, TimeSpan timeout) => Connect(parsed, Address(parsed), timeout);
+
+    /// <summary>The same for another process of the deployment, with the same token.</summary>
+    public (HttpClient Http, AdministrationClient Client) Connect(ParseResult parsed, Uri address, TimeSpan timeout)
     {
-        var http = NodeConnection.Open(Address(parsed), timeout, Authority(parsed));
+        var http = NodeConnection.Open(address, timeout, Authority(parsed));
         if (parsed.GetValue(_reason) is { Length: > 0 } reason)
             http.DefaultRequestHeaders.Add("Pim-Reason", Uri.EscapeDataString(reason));
         return (http, new AdministrationClient(http, Token(parsed)));
@@ -86,6 +89,9 @@ internal sealed class ConnectionOptions(CliEnvironment environment)
             ? new Uri(address!, "/")
             : throw new CliException(ExitCode.Usage, $"'{url}' is not a valid node URL. Example: {DefaultUrl}.");
     }
+
+    /// <summary>The admin APIs of all nodes, if the chosen one belongs to a cluster that was started from this folder.</summary>
+    public IReadOnlyList<Uri> LocalPeers(ParseResult parsed) => _local.FindPeers(Address(parsed));
 
     /// <summary>The file with the authorities of nodes' certificates; <see langword="null"/> for those of this machine.</summary>
     public string? Authority(ParseResult parsed) =>

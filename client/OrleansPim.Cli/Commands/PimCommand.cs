@@ -37,6 +37,7 @@ internal static class PimCommand
         root.Subcommands.Add(GarbageCommand.Create(context));
         root.Subcommands.Add(VaultCommands.Create(context));
         root.Subcommands.Add(MailCommands.Create(context));
+        root.Subcommands.Add(new DebugCommands(context).Create());
         root.Subcommands.Add(DrillCommands.Create(context));
         return root;
     }

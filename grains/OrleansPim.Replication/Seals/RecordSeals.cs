@@ -40,6 +40,9 @@ public sealed class RecordSeals
     /// <summary>Gets the ids of this process's keys. The first key creates MACs.</summary>
     public IReadOnlyList<RecordKeyId> KeyIds { get; }
 
+    /// <summary>This process's keys.</summary>
+    internal IEnumerable<RecordKey> Keys => _keys.Values;
+
     /// <summary>Whether this process needs no key, so that it goes on without any as soon as it meets a seal that none of its own proves.</summary>
     /// <remarks>It is then what it would have been had it started without one: it writes nothing, and believes no more than such a process does.</remarks>
     internal bool CanDoWithoutKeys { get; init; }

@@ -1,9 +1,11 @@
+using System.Text;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
 using OrleansPim.Replication;
 using OrleansPim.Silo.AdminApi;
 using OrleansPim.Silo.AdminApi.Checks;
+using OrleansPim.Silo.AdminApi.Debugging;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Desk;
 using OrleansPim.Silo.Faults;
@@ -31,8 +33,11 @@ namespace OrleansPim.Silo.Hosting;
 /// before the silo and stops after it: the process can be asked how it is while it starts and while it drains. One of a cluster starts it before it
 /// waits for its regions: that wait may need an operator.
 /// </remarks>
-internal sealed class AdministrationServer(IServiceProvider node, IOptions<AdministrationOptions> options, NodeSettings settings) : IHostedService, IAsyncDisposable
+internal sealed class AdministrationServer(IServiceProvider node, IOptions<AdministrationOptions> options, NodeSettings settings)
+    : IAdminListener, IHostedService, IAsyncDisposable
 {
+    private const string MetricsRoute = "/metrics";
+
     private WebApplication? _application;
 
     /// <summary>Where it listens, once started.</summary>
@@ -61,6 +66,16 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
     {
         if (_application is { } application)
             await application.DisposeAsync();
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>The exporter has no other interface than its endpoint.</remarks>
+    public async Task<string> ReadMetricsAsync(CancellationToken cancellationToken)
+    {
+        using var body = new MemoryStream();
+        var http = new DefaultHttpContext { RequestAborted = cancellationToken, Request = { Method = HttpMethods.Get }, Response = { Body = body } };
+        await Endpoints.OfType<RouteEndpoint>().First(route => route.RoutePattern.RawText == MetricsRoute).RequestDelegate!(http);
+        return Encoding.UTF8.GetString(body.GetBuffer(), 0, (int)body.Length);
     }
 
     /// <summary>All that it answers, once started.</summary>
@@ -107,12 +122,12 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
     private void MapMetrics(WebApplication application)
     {
         node.GetRequiredService<ReadyGauge>();
-        application.MapPrometheusScrapingEndpoint("/metrics", node.GetRequiredService<MeterProvider>(), configureBranchedPipeline: null, optionsName: null);
+        application.MapPrometheusScrapingEndpoint(MetricsRoute, node.GetRequiredService<MeterProvider>(), configureBranchedPipeline: null, optionsName: null);
     }
 
     private WebApplication Complete(WebApplicationBuilder builder, SharedServices shared)
     {
-        shared.Share<TimeProvider>().Share<IIdSource>().Share<RegionReporter>().Share<StatusReader>();
+        shared.Share<TimeProvider>().Share<IIdSource>().Share<RegionReporter>().Share<StatusReader>().Share<DebugRelay>();
         shared.ShareSecurity();
         shared.ShareSubscribers(Role);
         if (settings.KeepsVault)
@@ -145,14 +160,21 @@ internal sealed class AdministrationServer(IServiceProvider node, IOptions<Admin
         application.MapHealth();
         MapMetrics(application);
         var administration = application.MapGroup("/admin").AddEndpointFilter<ProblemFilter>();
+        administration.MapDebugging();
         if (Role == NodeRole.Vault)
             MapVaultAlone(administration);
         else
             MapAdministration(administration);
         if (Role == NodeRole.Vault)
+        {
             new ProductionCheck(node).MapVaultFindings(application);
+            application.MapDebugTickets(node);
+        }
         else
+        {
             application.MapDesk(gate);
+        }
+
         return application;
     }
 

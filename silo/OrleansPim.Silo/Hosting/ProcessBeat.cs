@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.AdminApi.Checks;
+using OrleansPim.Silo.AdminApi.Debugging;
 using OrleansPim.Silo.Processes;
 using OrleansPim.Silo.Runtime;
 using OrleansPim.Silo.Settings;
@@ -68,6 +69,7 @@ internal sealed class ProcessBeat(
         BlobFormat = RegionSet.NewestBlobFormat,
         Findings = ProductionCheck.DescribeProcess(node),
         TimeZones = ZoneDatabase.Current.Version,
+        DebugAgent = grains.CreateObjectReference<IDebugAgent>(node.GetRequiredService<DebugAgent>()).GetGrainId().ToString(),
     };
 
     private string Advertise(string url) => AdvertisedUrl.Of(url, AdvertisedUrl.OwnAddresses(silo?.SiloAddress.Endpoint.Address));

@@ -35,4 +35,8 @@ internal sealed record ProcessNote(
     /// <summary>The version of its time zone data; <see langword="null"/> if it or the list's silo is older than 0.5.0.</summary>
     [Id(10)]
     public string? TimeZones { get; init; }
+
+    /// <summary>The id of its observer for debug requests; <see langword="null"/> if it or the list's silo is older than 0.5.0.</summary>
+    [Id(11)]
+    public string? DebugAgent { get; init; }
 }

@@ -15,6 +15,7 @@ public sealed class RouteRolesTests(RunningNode node)
     [
         "GET /admin/approvals: viewer",
         "GET /admin/check: viewer",
+        "GET /admin/debug/log-level: viewer",
         "GET /admin/drills: viewer",
         "GET /admin/faults: viewer",
         "GET /admin/impact: viewer",
@@ -45,6 +46,9 @@ public sealed class RouteRolesTests(RunningNode node)
         "PUT /admin/subscribers/{id}/profile: support",
         "POST /admin/vault/restores/{id}: support",
         "DELETE /admin/clock: operator",
+        "DELETE /admin/debug/log-level: operator",
+        "POST /admin/debug/bundle: operator",
+        "PUT /admin/debug/log-level: operator",
         "DELETE /admin/drill/{name}: operator",
         "DELETE /admin/faults/{region}: operator",
         "DELETE /admin/recovery/{recovery:guid}: operator",
