@@ -43,6 +43,12 @@ internal sealed class HighWaterMarks(SubscriberId id, ILedgerWitness witness, Ch
     /// <summary>Returns the mark that only this activation has, or <see langword="null"/> if it has none.</summary>
     public LedgerSighting? ReadLocal() => InMemory ?? _local;
 
+    /// <summary>Returns the mark to migrate. A hold's mark may come from a device or this node's witness, which the successor cannot ask.</summary>
+    public LedgerSighting? ReadForSuccessor(Hold? hold) =>
+        hold?.Epoch is { } epoch && !(ReadLocal() is { } own && own.Epoch == epoch && own.Sequence >= hold.Witnessed)
+            ? new LedgerSighting(epoch, hold.Witnessed)
+            : ReadLocal();
+
     /// <summary>Records in the witness that a quorum has stored an entry.</summary>
     /// <param name="state">A committed state in the entry's epoch.</param>
     /// <param name="sequence">The entry.</param>

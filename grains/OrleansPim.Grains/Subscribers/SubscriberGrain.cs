@@ -183,7 +183,7 @@ internal sealed partial class SubscriberGrain : Grain, ISubscriberGrain, IPausab
     }
 
     /// <inheritdoc/>
-    public void OnDehydrate(IDehydrationContext dehydrationContext) => MigratedMark.Write(dehydrationContext, _ledger.Marks.ReadLocal());
+    public void OnDehydrate(IDehydrationContext dehydrationContext) => MigratedMark.Write(dehydrationContext, _ledger.Marks.ReadForSuccessor(_ledger.Hold));
 
     /// <inheritdoc/>
     public void OnRehydrate(IRehydrationContext rehydrationContext)

@@ -29,6 +29,9 @@ internal sealed record Rollout(
     /// <inheritdoc cref="RolloutReport.Damaged"/>
     public IReadOnlyList<DamagedSubscriber> Damaged { get; init; } = [];
 
+    /// <summary>Whether a gateway has dropped a receipt, so that <see cref="Damaged"/> may be incomplete.</summary>
+    public bool HasUncheckedChanges { get; init; }
+
     /// <summary>Whether a record that was read has all its parts.</summary>
     public bool IsWellFormed() => this is { Version: not null, Previous: not null, Steps: not null, Subscribers: not null, Damaged: not null, Step: >= 0 }
         && Step < Steps.Count && Enum.IsDefined(State) && Damaged.All(one => one is { Id: not null, Version: not null });
@@ -47,6 +50,12 @@ internal sealed record Rollout(
             return this;
         return this with { State = State == RolloutState.Running ? RolloutState.Stopped : State, Reason = Reason ?? reason, Damaged = merged };
     }
+
+    /// <summary>Returns <see cref="Reason"/>, with a warning if the revert commands may miss damage.</summary>
+    public string? DescribeReason() => HasUncheckedChanges && Damaged is [var first, ..]
+        ? $"{Reason} Some changes were not compared, so the revert may be incomplete: pim release show {first.Version} --since {Text(StartedAt)} "
+            + "lists every subscriber that the version wrote to."
+        : Reason;
 
     /// <inheritdoc cref="RolloutReport.RevertCommands"/>
     public IReadOnlyList<string> ListRevertCommands() =>

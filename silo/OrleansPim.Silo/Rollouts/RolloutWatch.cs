@@ -57,7 +57,7 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
             Step = rollout.Step + 1,
             Share = plan.Share,
             Subscribers = rollout.Subscribers,
-            Reason = rollout.Reason,
+            Reason = rollout.DescribeReason(),
             Damaged = [.. rollout.Damaged.Select(one => one.Id).Distinct().Order(StringComparer.Ordinal)],
             RevertCommands = rollout.ListRevertCommands(),
         };
@@ -147,7 +147,10 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
                 (_versionsSeen, _widenedAt) = (_versionsSeen + 1, time.GetTimestamp());
             _versions = [.. silos.Values];
             var isSettling = _versionsRead != _versionsSeen || time.GetElapsedTime(_widenedAt) < SettlingTime;
-            var rollout = _known.State == RolloutState.None && (IsRecordUnusable || _versionsRead != _versionsSeen) ? Assume(silos)
+
+            // An aborted rollout says nothing about the next version, whose rollout may have started since the last read.
+            var confinesNobody = _known.State == RolloutState.None || (_known.State == RolloutState.Aborted && !silos.Values.Any(_known.IsNew));
+            var rollout = confinesNobody && (IsRecordUnusable || _versionsRead != _versionsSeen) ? Assume(silos) ?? _known
                 : _known.State == RolloutState.Running && IsRecordUnusable ? _known with { State = RolloutState.Stopped }
                 : _known;
             return (_view = new View(members, new RolloutPlan(rollout, silos, isSettling))).Plan;
@@ -155,10 +158,10 @@ internal sealed partial class RolloutWatch(RolloutStore store, IClusterMembershi
     }
 
     // Without a record, the version that joined last is the suspect. The plan has no id, so it only places new activations and moves none.
-    private static Rollout Assume(Dictionary<SiloAddress, string> silos) =>
+    private static Rollout? Assume(Dictionary<SiloAddress, string> silos) =>
         silos.OrderBy(silo => silo.Key.Generation).Select(silo => silo.Value).Distinct().ToList() is [var oldest, .., var newest]
             ? Rollout.None with { State = RolloutState.Aborted, Version = newest, Previous = oldest }
-            : Rollout.None;
+            : null;
 
     [LoggerMessage(5450, LogLevel.Information, "The rollout of version {Version} is now in state {State}, at step {Step}.")]
     private partial void LogState(string version, RolloutState state, int step);

@@ -32,14 +32,18 @@ internal sealed class CallObserver(TimeProvider time) : IOutgoingGrainCallFilter
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>The number of dropped receipts that the judge does not know of yet.</summary>
+    public int Dropped => Volatile.Read(ref _dropped);
+
     /// <inheritdoc/>
     public Task Invoke(IOutgoingGrainCallContext context) =>
         Cohort is { } cohort && context.InterfaceMethod?.DeclaringType == typeof(ISubscriberGrain) ? ObserveAsync(context, cohort) : context.Invoke();
 
-    /// <summary>Returns the counts and the number of dropped receipts since the last call.</summary>
-    public (CallCounts Counts, int Dropped) TakeCounts() => (
-        new CallCounts([.. Enumerable.Range(0, _counts.Length).Select(index => Interlocked.Exchange(ref _counts[index], 0))]),
-        Interlocked.Exchange(ref _dropped, 0));
+    /// <summary>Returns the counts since the last call.</summary>
+    public CallCounts TakeCounts() => new([.. Enumerable.Range(0, _counts.Length).Select(index => Interlocked.Exchange(ref _counts[index], 0))]);
+
+    /// <summary>Reduces <see cref="Dropped"/> by the number that the judge has received.</summary>
+    public void ForgetDropped(int count) => Interlocked.Add(ref _dropped, -count);
 
     /// <summary>Removes the oldest receipts.</summary>
     public List<WaitingReceipt> TakeReceipts()

@@ -13,9 +13,10 @@ internal sealed class CallReportJob(CallObserver observer, IGrainFactory grains,
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var (observed, (counts, dropped)) = (observer.Cohort, observer.TakeCounts());
+        var (observed, counts, dropped) = (observer.Cohort, observer.TakeCounts(), observer.Dropped);
         observer.Cohort = await grains.GetGrain<IRolloutJudgeGrain>(0)
             .ReportAsync(settings.Version, observed, observed is null ? null : counts, dropped, cancellationToken);
+        observer.ForgetDropped(dropped);
     }
 
     // No silo may be reachable, which other alerts report, or all silos may be older than 0.5.0. The gateway keeps observing the same cohort.

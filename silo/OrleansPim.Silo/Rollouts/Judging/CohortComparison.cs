@@ -5,8 +5,8 @@ namespace OrleansPim.Silo.Rollouts.Judging;
 
 /// <summary>Compares the cohort's calls with those of the other subscribers in the same minutes. Not thread-safe.</summary>
 /// <remarks>
-/// Trouble that both sides share, such as a slow region, is no fault of the new version. Neither is the trouble of one or two subscribers, so the cohort's
-/// two worst groups are left out. The counts decay at two rates: the fast one reacts within a minute, and the slow one serves clusters with little traffic.
+/// Trouble that both sides share, such as a slow region, is no fault of the new version. Neither is the trouble of one or two subscribers, so the two
+/// worst groups are left out. The counts decay at two rates: the fast one reacts within a minute, and the slow one serves clusters with little traffic.
 /// </remarks>
 internal sealed class CohortComparison(TimeProvider time)
 {
@@ -34,13 +34,21 @@ internal sealed class CohortComparison(TimeProvider time)
 
     private readonly double[][] _decayed = [.. HalfLives.Select(_ => new double[CallCounts.Length])];
     private readonly long[] _totals = new long[CallCounts.Length];
-    private readonly Dictionary<CallSignal, long> _brokenSince = [];
+    private readonly Dictionary<CallSignal, Suspicion> _suspicions = [];
     private long _decayedAt = time.GetTimestamp();
 
     /// <summary>Adds a gateway's report.</summary>
+    /// <param name="counts">The gateway's calls.</param>
+    /// <param name="share">The percentage of the cohort that the gateway observed.</param>
     /// <returns>The reason to stop the rollout; <see langword="null"/> if there is none.</returns>
-    public string? Add(CallCounts counts)
+    public string? Add(CallCounts counts, double share)
     {
+        for (var index = 0; index < _totals.Length; index++)
+            _totals[index] += counts.Values[index];
+
+        // Any counts of other subscribers are from earlier minutes, and would make every outage the cohort's own.
+        if (share >= 100)
+            return null;
         var now = time.GetTimestamp();
         foreach (var (halfLife, values) in HalfLives.Zip(_decayed))
         {
@@ -49,10 +57,8 @@ internal sealed class CohortComparison(TimeProvider time)
                 values[index] = (values[index] * factor) + counts.Values[index];
         }
 
-        for (var index = 0; index < _totals.Length; index++)
-            _totals[index] += counts.Values[index];
         _decayedAt = now;
-        return Rules.Select(rule => Judge(rule, now)).FirstOrDefault(reason => reason is not null);
+        return Rules.Select(rule => Judge(rule, counts, now)).FirstOrDefault(reason => reason is not null);
     }
 
     /// <summary>All calls of one side so far.</summary>
@@ -63,25 +69,35 @@ internal sealed class CohortComparison(TimeProvider time)
         long Sum(CallSignal signal) => _totals.Skip(CallCounts.IndexOf(isCohort, signal, 0)).Take(CallCounts.Groups).Sum();
     }
 
-    private string? Judge(Rule rule, long now)
+    private string? Judge(Rule rule, CallCounts counts, long now)
     {
         if (_decayed.Select(values => Compare(rule, values)).FirstOrDefault(found => found is not null) is not { } reason)
         {
-            _brokenSince.Remove(rule.Signal);
+            _suspicions.Remove(rule.Signal);
             return null;
         }
 
-        _brokenSince.TryAdd(rule.Signal, now);
-        return time.GetElapsedTime(_brokenSince[rule.Signal], now) >= rule.Lasts ? reason : null;
+        if (rule.Lasts == TimeSpan.Zero)
+            return reason;
+
+        // The decayed counts remember a short burst for minutes, so only later calls can show that it lasts.
+        var suspicion = _suspicions.GetValueOrDefault(rule.Signal) ?? (_suspicions[rule.Signal] = new Suspicion(now, new double[CallCounts.Length]));
+        if (time.GetElapsedTime(suspicion.Since, now) < rule.Lasts)
+            return null;
+        for (var index = 0; index < suspicion.Later.Length; index++)
+            suspicion.Later[index] += counts.Values[index];
+        return Compare(rule, suspicion.Later);
     }
 
     private static string? Compare(Rule rule, double[] values)
     {
-        var otherCalls = Groups(isCohort: false).Sum(group => group.Calls);
+        // Small counts stay, because leaving out a few shared failures would blame them on the cohort.
+        var others = Groups(isCohort: false).Where((group, rank) => rank >= IgnoredGroups || group.Count < rule.MinimumCount).ToList();
+        var otherCalls = others.Sum(group => group.Calls);
         if (otherCalls < MinimumOtherCalls)
             return null;
-        var otherRate = Groups(isCohort: false).Sum(group => group.Count) / otherCalls;
-        var cohort = Groups(isCohort: true).OrderByDescending(group => group.Count).Skip(IgnoredGroups).ToList();
+        var otherRate = others.Sum(group => group.Count) / otherCalls;
+        var cohort = Groups(isCohort: true).Skip(IgnoredGroups).ToList();
         var (count, calls) = (cohort.Sum(group => group.Count), cohort.Sum(group => group.Calls));
         var tolerated = Tolerance * otherRate * calls;
         return count >= rule.MinimumCount && count >= rule.MinimumRate * calls && count > tolerated + (Deviations * Math.Sqrt(tolerated))
@@ -89,8 +105,9 @@ internal sealed class CohortComparison(TimeProvider time)
                 CultureInfo.InvariantCulture, $"{100 * count / calls:0.#} % of the cohort's calls {rule.Text}, against {100 * otherRate:0.#} % of the others.")
             : null;
 
-        List<(double Count, double Calls)> Groups(bool isCohort) => LimitWeights([.. Enumerable.Range(0, CallCounts.Groups)
-            .Select(group => (values[CallCounts.IndexOf(isCohort, rule.Signal, group)], values[CallCounts.IndexOf(isCohort, CallSignal.Call, group)]))]);
+        IEnumerable<(double Count, double Calls)> Groups(bool isCohort) => LimitWeights([.. Enumerable.Range(0, CallCounts.Groups)
+            .Select(group => (values[CallCounts.IndexOf(isCohort, rule.Signal, group)], values[CallCounts.IndexOf(isCohort, CallSignal.Call, group)]))])
+            .OrderByDescending(group => group.Count);
     }
 
     // One very busy subscriber would otherwise hide the failures of all quiet ones.
@@ -102,4 +119,7 @@ internal sealed class CohortComparison(TimeProvider time)
     }
 
     private sealed record Rule(CallSignal Signal, string Text, int MinimumCount, double MinimumRate, TimeSpan Lasts);
+
+    /// <summary>A rule that has been broken since a timestamp, and the counts from <see cref="Rule.Lasts"/> after it.</summary>
+    private sealed record Suspicion(long Since, double[] Later);
 }

@@ -23,7 +23,8 @@ internal static class EntryCheck
         var id = new LedgerId(receipts[0].Subscriber);
         try
         {
-            if (await ledgers.ReadHeadAsync(id, cancellationToken) is not { } head || receipts.Any(receipt => receipt.Sequence > head.Sequence))
+            var head = await ledgers.ReadHeadAsync(id, cancellationToken);
+            if (head is null || receipts.Any(receipt => receipt.Sequence < 1 || receipt.Sequence > head.Sequence))
                 return [new EntryFault("An acknowledged change is not in the regions.", null)];
             var bySequence = receipts.ToLookup(receipt => receipt.Sequence);
             var after = Math.Max(0, receipts.Min(receipt => receipt.Sequence) - 1 - LookBack);

@@ -34,13 +34,17 @@ internal sealed partial class RolloutJudgeGrain(
             return null;
         _reportedAt = time.GetTimestamp();
         _newSilosSeenAt = plan.HasNewSilos ? _reportedAt : _newSilosSeenAt;
-        if (plan.Rollout.State == RolloutState.None || _newSilosSeenAt is not { } seenAt || time.GetElapsedTime(seenAt) > Aftermath)
+        if (plan.Rollout.State == RolloutState.None)
             return null;
+        if (dropped > 0 && !plan.Rollout.HasUncheckedChanges)
+            await ChangeAsync(plan.Rollout, stored => stored.HasUncheckedChanges ? stored : stored with { HasUncheckedChanges = true }, cancellationToken);
         var (step, cohort) = (StepOf(plan.Rollout), plan.Observed);
         step.Unchecked += dropped;
         instruments.Checked("unknown", dropped);
+        if (_newSilosSeenAt is not { } seenAt || time.GetElapsedTime(seenAt) > Aftermath)
+            return null;
         if (plan.Rollout.State == RolloutState.Running && observed?.Rollout == cohort.Rollout && counts is { Values.Length: CallCounts.Length }
-            && step.Comparison.Add(counts) is { } reason)
+            && step.Comparison.Add(counts, observed.Share) is { } reason)
         {
             await StopAsync(plan.Rollout, reason, [], cancellationToken);
         }
@@ -119,18 +123,22 @@ internal sealed partial class RolloutJudgeGrain(
 
     private async Task StopAsync(Rollout judged, string reason, IReadOnlyList<DamagedSubscriber> damaged, CancellationToken cancellationToken)
     {
+        await ChangeAsync(judged, stored => stored.WithFault(reason, damaged), cancellationToken);
+        if (judged.State == RolloutState.Running)
+            LogStopped(judged.Version, reason);
+        await watch.RefreshAsync(cancellationToken);
+    }
+
+    private async Task ChangeAsync(Rollout judged, Func<Rollout, Rollout> change, CancellationToken cancellationToken)
+    {
         try
         {
-            await store.ChangeAsync(stored => stored.Id == judged.Id ? stored.WithFault(reason, damaged) : stored, cancellationToken);
+            await store.ChangeAsync(stored => stored.Id == judged.Id ? change(stored) : stored, cancellationToken);
         }
         catch (ReplicationException exception)
         {
             throw ReplicationErrors.ToPim(exception);
         }
-
-        if (judged.State == RolloutState.Running)
-            LogStopped(judged.Version, reason);
-        await watch.RefreshAsync(cancellationToken);
     }
 
     [LoggerMessage(5452, LogLevel.Error, "The rollout of version {Version} was stopped. {Reason} Run pim rollout status for the revert command.")]

@@ -45,11 +45,32 @@ public sealed class CohortComparisonTests
     }
 
     [Fact]
+    public void Cold_start_that_is_shorter_than_the_limit_stops_nothing_although_the_counts_remember_it()
+    {
+        for (var seed = 0; seed < Seeds; seed++)
+            Assert.Null(Run(seed, 200, (signal, second, _, isCohort) => signal == CallSignal.Slow && isCohort && second < 30 ? 1 : 0.001));
+    }
+
+    [Fact]
+    public void Busy_subscribers_outside_the_cohort_whose_calls_all_fail_hide_no_fault()
+    {
+        for (var seed = 0; seed < Seeds; seed++)
+        {
+            var reason = Run(seed, 120, Failures, busy: [998, 999]);
+
+            Assert.Contains("failed", reason, StringComparison.Ordinal);
+        }
+
+        static double Failures(CallSignal signal, int second, int subscriber, bool isCohort) =>
+            signal != CallSignal.Failed ? 0 : isCohort ? 0.1 : subscriber >= 998 ? 1 : 0.001;
+    }
+
+    [Fact]
     public void Outage_is_not_blamed_on_a_version_that_serves_everybody() =>
         Assert.Null(Run(seed: 1, 120, (signal, _, _, _) => signal == CallSignal.Failed ? 1 : 0, share: 100));
 
-    // Each subscriber makes one call a second in the cohort, which always has the first eight, and fewer elsewhere. Subscriber 0 makes 50.
-    private static string? Run(int seed, int seconds, Rate rate, double share = 1)
+    // Each subscriber makes one call a second in the cohort, which always has the first eight, and fewer elsewhere. Subscriber 0 and the busy ones make 50.
+    private static string? Run(int seed, int seconds, Rate rate, double share = 1, int[]? busy = null)
     {
         var (clock, random) = (new TestClock(), new Random(seed));
         var cohort = new Cohort(new SeededIdSource(seed).NextId(), share, [.. Enumerable.Range(0, 8).Select(number => $"s{number}")]);
@@ -61,7 +82,7 @@ public sealed class CohortComparisonTests
             for (var number = 0; number < subscribers.Count; number++)
             {
                 var (isCohort, group) = subscribers[number];
-                for (var calls = number == 0 ? 100 : isCohort || random.Next(20) == 0 ? 2 : 0; calls > 0; calls--)
+                for (var calls = number == 0 || busy?.Contains(number) == true ? 100 : isCohort || random.Next(20) == 0 ? 2 : 0; calls > 0; calls--)
                 {
                     for (var signal = CallSignal.Call; signal <= CallSignal.Held; signal++)
                     {
@@ -72,7 +93,7 @@ public sealed class CohortComparisonTests
             }
 
             clock.Advance(TimeSpan.FromSeconds(2));
-            if (comparison.Add(new CallCounts(values)) is { } reason)
+            if (comparison.Add(new CallCounts(values), share) is { } reason)
                 return reason;
         }
 

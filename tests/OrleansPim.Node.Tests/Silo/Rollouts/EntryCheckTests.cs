@@ -46,7 +46,12 @@ public sealed class EntryCheckTests
     {
         var (world, receipt) = await CommitAsync(New, [Put], [Put]);
 
-        ChangeReceipt[] lies = [receipt with { Sequence = receipt.Sequence + 1 }, receipt with { Sequence = 1 }, receipt with { Subscriber = "nobody" }];
+        // A decision without an entry answers with sequence 0.
+        ChangeReceipt[] lies =
+        [
+            receipt with { Sequence = receipt.Sequence + 1 }, receipt with { Sequence = 1 }, receipt with { Sequence = 0 },
+            receipt with { Subscriber = "nobody" },
+        ];
         foreach (var lie in lies)
             Assert.Equal(new EntryFault("An acknowledged change is not in the regions.", null), Assert.Single(await CheckAsync(world, lie)));
     });

@@ -7,7 +7,10 @@ using OrleansPim.Clustering.Documents;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Silo.Rollouts;
+using OrleansPim.Silo.Rollouts.Judging;
+using OrleansPim.TestKit.Metering;
 using OrleansPim.TestKit.Regions;
+using OrleansPim.Tests.Grains.Subscribers;
 using static OrleansPim.Tests.Silo.Rollouts.RolloutPlanTests;
 
 namespace OrleansPim.Tests.Silo.Rollouts;
@@ -19,10 +22,19 @@ public sealed class RolloutWatchTests : IDisposable
 
     private readonly SimulatedCluster _cluster = new(regions: 3, seed: 54);
     private readonly Members _members = new();
+    private readonly TestMeters _meters = new();
+    private readonly RolloutStore _store;
     private readonly RolloutWatch _watch;
     private readonly RolloutControl _control;
 
-    public RolloutWatchTests() => (_watch, _control) = NewSilo();
+    public RolloutWatchTests()
+    {
+        _store = new RolloutStore(NewDocuments(), Options.Create(new ClusterOptions { ClusterId = "east" }));
+        _watch = new RolloutWatch(_store, _members, _cluster.Time, NullLogger<RolloutWatch>.Instance);
+
+        // Only the report asks a grain.
+        _control = new RolloutControl(_store, _watch, grains: null!, _cluster.Ids, _cluster.Time);
+    }
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -37,6 +49,55 @@ public sealed class RolloutWatchTests : IDisposable
         await RunAsync(Old, Old, New);
         Assert.False(_watch.Plan.IsConfining);
         Assert.Empty(_watch.Report().Problems);
+    }
+
+    [Fact]
+    public async Task Silo_that_last_read_an_aborted_rollout_gives_the_next_version_nobody_until_it_has_read_again()
+    {
+        await StartAsync();
+        await _cluster.DriveAsync(_control.AbortAsync(forgets: false, Stop));
+        await RunAsync(Old, Old);
+
+        _members.Set(Old, Old, Third);
+        Assert.True(_watch.Plan.IsConfining);
+        Assert.Equal([Address(0), Address(1)], _watch.Plan.HostsOf("anybody").Order());
+
+        await RunAsync(Old, Old, Third);
+        Assert.False(_watch.Plan.IsConfining);
+    }
+
+    [Fact]
+    public async Task Outage_at_100_percent_is_not_compared_with_the_last_calls_of_the_step_before()
+    {
+        await StartAsync();
+        await RunAsync(Old, Old, New);
+        using var judge = NewJudge();
+        var earlier = await ReportAsync(judge, observed: null, (_, _) => 0);
+        await AdvanceAsync();
+        var everybody = await ReportAsync(judge, earlier, (_, signal) => signal == CallSignal.Call ? 10 : 0);
+
+        await ReportAsync(judge, everybody, (isCohort, signal) => isCohort && signal <= CallSignal.Failed ? 10 : 0);
+
+        Assert.Equal(RolloutState.Running, _watch.Report().State);
+    }
+
+    [Fact]
+    public async Task Damage_is_reported_as_possibly_incomplete_if_a_gateway_has_dropped_receipts()
+    {
+        await StartAsync();
+        await RunAsync(Old, Old, New);
+        using var judge = NewJudge();
+        var cohort = await ReportAsync(judge, observed: null, (_, _) => 0);
+        await _cluster.DriveAsync(_store.ChangeAsync(stored => stored.WithFault("Damage.", [new("ann", New, default, default)]), Stop));
+
+        // A receipt may expire long after the new silos have stopped.
+        await RunAsync(Old, Old);
+        _cluster.Time.Advance(TimeSpan.FromMinutes(5));
+        Assert.Equal("Damage.", _watch.Report().Reason);
+        await ReportAsync(judge, cohort, (_, _) => 0, dropped: 1);
+        await RunAsync(Old, Old);
+
+        Assert.Contains($"may be incomplete: pim release show {New} --since", _watch.Report().Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -126,17 +187,29 @@ public sealed class RolloutWatchTests : IDisposable
         Assert.False(_watch.Plan.IsMisplaced("listed", Address(2)));
     }
 
-    public void Dispose() => _watch.Dispose();
+    public void Dispose()
+    {
+        _watch.Dispose();
+        _meters.Dispose();
+    }
 
     private DocumentPool NewDocuments() => new(_cluster.NewProcess(), _cluster.Ids, _cluster.Time, _cluster.Options, NullLogger<DocumentPool>.Instance);
 
-    private (RolloutWatch Watch, RolloutControl Control) NewSilo()
-    {
-        var store = new RolloutStore(NewDocuments(), Options.Create(new ClusterOptions { ClusterId = "east" }));
-        var watch = new RolloutWatch(store, _members, _cluster.Time, NullLogger<RolloutWatch>.Instance);
+    private RolloutJudgeGrain NewJudge() => new(
+        _watch, _store, new RolloutInstruments(_watch, _meters), new SubscriberWorld(_cluster, release: Old).Ledger.Settings, _cluster.Time,
+        NullLogger<RolloutJudgeGrain>.Instance);
 
-        // Only the report asks a grain.
-        return (watch, new RolloutControl(store, watch, grains: null!, _cluster.Ids, _cluster.Time));
+    // All groups of a side have the same counts.
+    private Task<Cohort?> ReportAsync(RolloutJudgeGrain judge, Cohort? observed, Func<bool, CallSignal, int> count, int dropped = 0)
+    {
+        var values = new int[CallCounts.Length];
+        foreach (var signal in Enum.GetValues<CallSignal>())
+        {
+            foreach (var isCohort in (bool[])[true, false])
+                values.AsSpan(CallCounts.IndexOf(isCohort, signal, 0), CallCounts.Groups).Fill(count(isCohort, signal));
+        }
+
+        return _cluster.DriveAsync(judge.ReportAsync(Old, observed, new CallCounts(values), dropped, Stop));
     }
 
     private Task RunAsync(params string[] versions)
