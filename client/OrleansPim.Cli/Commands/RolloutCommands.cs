@@ -42,7 +42,9 @@ internal static class RolloutCommands
             (client, parsed, cancellationToken) =>
             {
                 var request = new RolloutRequest(parsed.GetRequiredValue(version)) { Subscribers = parsed.GetValue(subscribers) ?? [] };
-                return client.StartRolloutAsync(request with { Steps = parsed.GetValue(steps) ?? request.Steps }, cancellationToken);
+
+                // An array option that is absent has an empty value, not null.
+                return client.StartRolloutAsync(parsed.GetValue(steps) is [_, ..] given ? request with { Steps = given } : request, cancellationToken);
             },
             RolloutTable.Print);
         return command;

@@ -23,6 +23,8 @@ public sealed class RolloutTests
         var (old, gateway) = (cluster.NewSilo(), cluster.NewGateway());
         var canary = cluster.NewSilo("east", ("Pim__Faults__Allowed", "true"), ("Pim__Faults__Release", "delete"));
         await old.StartAsync();
+        Assert.Contains("Steps: 1 %, 10 %, 50 %, 100 %.", await PimAsync(old, 0, "rollout", "start", "9.9.9"), StringComparison.Ordinal);
+        await old.Administration.AbortRolloutAsync(forgets: true, Stop);
         await PimAsync(old, 0, "rollout", "start", "drill+delete", "--steps", "0,100", "--subscriber", Victim);
         await Task.WhenAll(gateway.StartAsync(), canary.StartAsync());
         using var http = new HttpClient { BaseAddress = gateway.Gateway };
