@@ -6,16 +6,56 @@ using OrleansPim.Grains.Verification;
 namespace OrleansPim.Grains.Accounts;
 
 /// <summary>Deletes an account, and brings it back while its history is there.</summary>
+/// <remarks>
+/// A deletion and a return exclude each other.
+/// Otherwise the deletion could remove the restored items, and the return would give the phones an empty account.
+/// </remarks>
 internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChanges changes, HistoryRestore historyRestore)
 {
     /// <summary>How long it can be brought back: as long as every state can be restored.</summary>
     public static readonly TimeSpan Grace = SubscriberGarbage.DefaultRetention;
 
     private readonly ProfileChanges _profile = new(subscriber, changes);
+    private int _deletions;
 
     /// <summary>Lets no device in any more, and then removes what is there, as changes that can be undone.</summary>
     /// <remarks>One that broke off is completed by another.</remarks>
+    /// <exception cref="UnavailableException">A return is running.</exception>
     public async Task<AccountDeletion> DeleteAsync(CancellationToken cancellationToken)
+    {
+        if (subscriber.Returns > 0)
+            throw new UnavailableException("The account is being restored. Try again when that has finished.");
+        _deletions++;
+        try
+        {
+            return await RemoveAsync(cancellationToken);
+        }
+        finally
+        {
+            _deletions--;
+        }
+    }
+
+    /// <summary>Brings everything back, and lets the devices in again only then: nobody sees half of it.</summary>
+    /// <exception cref="InvalidException">It is not deleted, or its history is gone.</exception>
+    /// <exception cref="UnavailableException">A deletion is running.</exception>
+    public async Task ReturnAsync(CancellationToken cancellationToken)
+    {
+        ChangeAuthorization.RequireOperator();
+        if (_deletions > 0)
+            throw new UnavailableException("The account is still being deleted. Try again when that has finished.");
+        subscriber.Returns++;
+        try
+        {
+            await RestoreAsync(cancellationToken);
+        }
+        finally
+        {
+            subscriber.Returns--;
+        }
+    }
+
+    private async Task<AccountDeletion> RemoveAsync(CancellationToken cancellationToken)
     {
         CallPurposes.Announce(CallPurpose.Deletion);
         var at = await changes.RunAsync(NewRequest(), DeviceId.Administration, AccountDecider.DecideDeletion, cancellationToken);
@@ -30,11 +70,8 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         return new AccountDeletion(at, at + Grace);
     }
 
-    /// <summary>Brings everything back, and lets the devices in again only then: nobody sees half of it.</summary>
-    /// <exception cref="InvalidException">It is not deleted, or its history is gone.</exception>
-    public async Task ReturnAsync(CancellationToken cancellationToken)
+    private async Task RestoreAsync(CancellationToken cancellationToken)
     {
-        ChangeAuthorization.RequireOperator();
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         if (ledger.Committed.Stored.Deletion is not { } deletion)
             throw new InvalidException(InvalidReason.NotDeleted, "The account is not deleted.");

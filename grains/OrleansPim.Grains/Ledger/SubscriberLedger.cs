@@ -82,6 +82,9 @@ internal sealed class SubscriberLedger : IAsyncDisposable
     /// <summary>Commits the revocations of a past hold before each read and change; <see langword="null"/> outside a silo.</summary>
     public HeldRevocations? Revocations { get; set; }
 
+    /// <summary>The number of running returns of the deleted account. A return restores the items first, which looks like an interrupted deletion.</summary>
+    public int Returns { get; set; }
+
     /// <inheritdoc cref="HoldEvaluator.Hold"/>
     public Hold? Hold => Holds.Hold;
 
@@ -176,7 +179,7 @@ internal sealed class SubscriberLedger : IAsyncDisposable
                 await Revocations.CheckMarksAsync(ledger.Committed, cancellationToken);
             return new SubscriberStanding(ledger is not null, ledger?.Committed.Sequence, null)
             {
-                IsLeaving = ledger?.Committed is { Stored.Deletion: not null, ItemCount: > 0 },
+                IsLeaving = Returns == 0 && ledger?.Committed is { Stored.Deletion: not null, ItemCount: > 0 },
             };
         }
         catch (Exception exception) when (Hold is not null && exception is UnavailableException or CorruptReplicasException)

@@ -73,6 +73,42 @@ public sealed class AccountRemovalTests
         Assert.Equal(SubscriberWorld.Device, (await grain.AuthenticateAsync(password, Stop)).Device);
     });
 
+    /// <summary>A return restores the items first, so the account looks like one whose deletion <c>pim gc</c> has to complete.</summary>
+    [Theory, InlineData(true), InlineData(false)]
+    public Task Collection_during_a_return_does_not_empty_the_account(bool readsStanding) => GrainScheduler.RunAsync(async () =>
+    {
+        var password = await FillAsync();
+        await _removal.DeleteAsync(Stop);
+        Task<Exception?>? collection = null;
+        _world.Changes.OnCommitted = (_, after, _, _, _) => collection ??= after.ItemCount > 0 ? Record.ExceptionAsync(CompleteDeletionAsync).AsTask() : null;
+
+        await _removal.ReturnAsync(Stop);
+        var failure = await collection!;
+
+        Assert.Equal((true, 2), (await _world.OpensAsync(password), await _world.CountItemsAsync()));
+        Assert.Equal(readsStanding ? null : typeof(UnavailableException), failure?.GetType());
+
+        async Task CompleteDeletionAsync()
+        {
+            if (!readsStanding || (await _world.Ledger.ExamineAsync(Stop)).IsLeaving)
+                await _removal.DeleteAsync(Stop);
+        }
+    });
+
+    [Fact]
+    public Task Return_during_a_deletion_is_refused_and_can_be_repeated() => GrainScheduler.RunAsync(async () =>
+    {
+        var password = await FillAsync();
+        Task? early = null;
+        _world.Changes.OnCommitted = (_, _, _, _, _) => early ??= _removal.ReturnAsync(Stop);
+
+        await _removal.DeleteAsync(Stop);
+
+        await Assert.ThrowsAsync<UnavailableException>(() => early!);
+        await _removal.ReturnAsync(Stop);
+        Assert.Equal((true, 2), (await _world.OpensAsync(password), await _world.CountItemsAsync()));
+    });
+
     [Fact]
     public Task After_its_grace_nothing_is_left_in_any_region_but_the_name() => GrainScheduler.RunAsync(async () =>
     {
