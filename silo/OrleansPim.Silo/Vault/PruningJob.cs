@@ -7,7 +7,7 @@ namespace OrleansPim.Silo.Vault;
 /// <remarks>The note in the vault decides when a pruning is due, so the schedule survives restarts, and a pruning by an operator counts too.</remarks>
 internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keeper, TimeProvider time, ILogger<PruningJob> logger) : IPeriodicJob
 {
-    private readonly MaintenanceSchedule _schedule = new("pruning", TimeSpan.FromDays(28), time, logger);
+    private readonly MaintenanceSchedule _schedule = new("pruning", TimeSpan.FromDays(28), keeper.Options.Retention, time, logger);
 
     public TimeSpan Period => MaintenanceSchedule.CheckInterval;
 

@@ -13,7 +13,7 @@ namespace OrleansPim.Silo.Subscribers.Garbage;
 internal sealed partial class GarbageJob(GarbageSweep sweep, GarbageWatch watch, Readiness readiness, TimeProvider time, ILogger<GarbageJob> logger)
     : IPeriodicJob
 {
-    private readonly MaintenanceSchedule _schedule = new("garbage collection", TimeSpan.FromDays(1), time, logger);
+    private readonly MaintenanceSchedule _schedule = new("garbage collection", TimeSpan.FromDays(1), SubscriberGarbage.DefaultRetention, time, logger);
 
     public TimeSpan Period => MaintenanceSchedule.CheckInterval;
 

@@ -50,14 +50,14 @@ public sealed class ScheduledMaintenanceTests
         await AwaitMetricsAsync("pim_gc_last_success_timestamp_seconds{} 0", "pim_items_overwritten_total{} 1");
         await Get<VaultKeeper>().RunAsync();
 
-        await RunAsync<PruningJob>();
-        await RunAsync<GarbageJob>();
+        await RunAsync<PruningJob>(node, MaintenanceSchedule.StartDelay);
+        await RunAsync<GarbageJob>(node, MaintenanceSchedule.StartDelay);
         Assert.False(Get<VaultKeeper>().State.Pruning!.IsRecorded);
         Assert.Contains("unreferenced blobs: 1 ", (await CommandLine.RunAsync(node, "gc", "--dry-run")).Output, StringComparison.Ordinal);
         Get<ShiftedClock>().Offset = TimeSpan.FromDays(29);
         await Get<VaultKeeper>().RunAsync();
-        await RunAsync<PruningJob>();
-        await RunAsync<GarbageJob>();
+        await RunAsync<PruningJob>(node, MaintenanceSchedule.StartDelay);
+        await RunAsync<GarbageJob>(node, TimeSpan.FromDays(30));
         Assert.Contains("unreferenced blobs: 0 ", (await CommandLine.RunAsync(node, "gc", "--dry-run")).Output, StringComparison.Ordinal);
         var (collected, pruned) = (Get<GarbageWatch>().Cursor!.LastSuccess!.Value, Get<VaultKeeper>().State.Pruning!);
 
@@ -66,8 +66,8 @@ public sealed class ScheduledMaintenanceTests
         await node.AwaitReadyAsync();
         Get<ShiftedClock>().Offset = TimeSpan.FromDays(29);
         await Get<VaultKeeper>().RunAsync();
-        await RunAsync<PruningJob>();
-        await RunAsync<GarbageJob>();
+        await RunAsync<PruningJob>(node, MaintenanceSchedule.StartDelay);
+        await RunAsync<GarbageJob>(node, MaintenanceSchedule.StartDelay);
 
         Assert.Equal((true, pruned), (pruned.IsRecorded, Get<VaultKeeper>().State.Pruning));
         await AwaitMetricsAsync($"pim_gc_last_success_timestamp_seconds{{}} {collected.ToUnixTimeSeconds()}", "pim_vault_erasures_overdue{} 0");
@@ -76,18 +76,30 @@ public sealed class ScheduledMaintenanceTests
             where T : notnull => node.Node.Services.GetRequiredService<T>();
 
         Task AwaitMetricsAsync(params string[] lines) => node.AwaitAsync("/metrics", (_, text) => lines.All(text.Split('\n').Contains));
+    }
 
-        // The job has a clock of its own, on which its waits pass at once.
-        async Task RunAsync<TJob>()
-            where TJob : IPeriodicJob
-        {
-            await Get<GarbageWatch>().RunAsync(Stop);
-            var clock = new TestClock(Get<TimeProvider>().GetUtcNow());
-            var job = ActivatorUtilities.CreateInstance<TJob>(node.Node.Services, clock);
-            await job.RunAsync(Stop);
-            clock.Advance(MaintenanceSchedule.ClockDelay);
-            await job.RunAsync(Stop);
-        }
+    /// <summary>The node's own backup gives the vault files with the wrong date, so the pruner's check of the clock passes.</summary>
+    [Fact]
+    public async Task Clock_that_stays_years_ahead_for_a_weekend_erases_no_account_and_prunes_no_backup()
+    {
+        await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Faults:Allowed=true"] };
+        await node.InitializeAsync();
+        var (services, phone) = (node.Node.Services, await CommandLine.AddPhoneAsync(node, "ann"));
+        var (keeper, ann) = (services.GetRequiredService<VaultKeeper>(), services.GetRequiredService<PimClient>().Subscriber(SubscriberId.Parse("ann")));
+        (await phone.PutCardAsync("b.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:b\r\nFN:Bob\r\nEND:VCARD\r\n")).EnsureSuccess();
+        await ann.DeleteAccountAsync(Stop);
+        await CommandLine.RunAsync(node, "gc");
+        await keeper.RunAsync();
+        var packs = Directory.GetFiles(Path.Combine(keeper.Place, "packs"), "*", SearchOption.AllDirectories);
+
+        services.GetRequiredService<ShiftedClock>().Offset = TimeSpan.FromDays(730);
+        await keeper.RunAsync();
+        await RunAsync<PruningJob>(node, TimeSpan.FromDays(3));
+        await RunAsync<GarbageJob>(node, TimeSpan.FromDays(3));
+        services.GetRequiredService<ShiftedClock>().Offset = TimeSpan.Zero;
+
+        Assert.NotEmpty(packs);
+        Assert.Equal((packs.Length, null), (packs.Count(File.Exists), (await Record.ExceptionAsync(() => ann.ReturnAccountAsync(Stop)))?.Message));
     }
 
     [Fact]
@@ -110,5 +122,17 @@ public sealed class ScheduledMaintenanceTests
             await node.Node.Services.GetRequiredService<GarbageWatch>().RunAsync(Stop);
             await node.AwaitAsync("/metrics", (_, text) => text.Contains($"\npim_gc_erasure_overdue{{}} {value}", StringComparison.Ordinal));
         }
+    }
+
+    // The job has a clock of its own, on which its waits pass at once.
+    private static async Task RunAsync<TJob>(RunningNode node, TimeSpan uptime)
+        where TJob : IPeriodicJob
+    {
+        await node.Node.Services.GetRequiredService<GarbageWatch>().RunAsync(Stop);
+        var clock = new TestClock(node.Node.Services.GetRequiredService<TimeProvider>().GetUtcNow());
+        var job = ActivatorUtilities.CreateInstance<TJob>(node.Node.Services, clock);
+        await job.RunAsync(Stop);
+        clock.Advance(uptime);
+        await job.RunAsync(Stop);
     }
 }
