@@ -22,9 +22,9 @@ internal static partial class UnknownSettings
         var isNewer = Version.TryParse(configuration[VersionSetting], out var stated) && stated > OwnVersion;
 
         // These jobs delete or overwrite data according to the vault's settings.
-        string[] sections = Enum.TryParse<NodeRole>(configuration["Pim:Role"], ignoreCase: true, out var role) && role is NodeRole.Prune or NodeRole.Restore
-            ? [.. ProtectedSections, $"{VaultOptions.Section}:"]
-            : ProtectedSections;
+        var isJob = Enum.TryParse<NodeRole>(configuration["Pim:Role"], ignoreCase: true, out var role) && role is NodeRole.Prune or NodeRole.Restore;
+        var prunes = bool.TryParse(configuration[$"{VaultOptions.Section}:{nameof(VaultOptions.AutomaticPruning)}"], out var isEnabled) && isEnabled;
+        string[] sections = isJob || prunes ? [.. ProtectedSections, $"{VaultOptions.Section}:"] : ProtectedSections;
         var (refusals, ignored) = (new List<string>(), new List<string>());
         foreach (var name in names.FindUnknown(configuration))
         {

@@ -46,6 +46,10 @@ public sealed partial class NewerSettingsTests
     public void Unknown_setting_that_may_protect_data_is_refused_whatever_version_is_stated(string role, string name) =>
         Assert.Matches($"^{name} is not a setting.* never ignored", Refusal(Newer, $"Pim:Role={role}", $"{name}=1"));
 
+    [Fact]
+    public void Node_that_prunes_by_itself_ignores_no_setting_of_the_vault() =>
+        Assert.Contains("never ignored", Refusal(Newer, "Pim:Vault:AutomaticPruning=true", "Pim:Vault:LegalHold=1"), StringComparison.Ordinal);
+
     [Theory, InlineData("next"), InlineData("99"), InlineData("99.0.0-rc1")]
     public void Malformed_version_is_refused(string version) =>
         Assert.StartsWith("Pim:SettingsVersion must be", Refusal($"Pim:SettingsVersion={version}"), StringComparison.Ordinal);
