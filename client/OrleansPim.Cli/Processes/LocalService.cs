@@ -42,8 +42,9 @@ internal sealed class LocalService(string folder)
         .Where(state => state.Processes.Concat(state.Companions ?? []).Any(one => one.Address.Authority == address.Authority && IsRunning(one)))
         .Select(state => Path.Combine(state.Data, TokenFile)).FirstOrDefault(File.Exists);
 
-    /// <summary>The admin APIs of the silos, gateways and vault process of the cluster that has a process at this address.</summary>
+    /// <summary>The admin APIs of the silos, gateways and vault process of the running cluster that has a process at this address.</summary>
     public IReadOnlyList<Uri> FindPeers(Uri address) => ReadClusters()
+        .Where(state => state.Processes.Concat(state.Companions ?? []).Any(IsRunning))
         .Select(state => state.Processes.Concat(state.Companions ?? [])
             .Where(process => process.Kind is MemberKind.Silo or MemberKind.Gateway or MemberKind.Vault).Select(process => process.Address).ToList())
         .FirstOrDefault(peers => peers.Exists(peer => peer.Authority == address.Authority)) ?? [];

@@ -33,6 +33,16 @@ public sealed class LocalServiceTests(RunningNode node)
         Assert.Equal("http://127.0.0.1:1", new LocalService(folder.Path).FindUrl());
     }
 
+    /// <summary>The address may now be a port-forward to another deployment, whose token the peers would get.</summary>
+    [Theory, InlineData(true, 2), InlineData(false, 0)]
+    public void Only_a_cluster_that_runs_has_peers(bool isRunning, int peers)
+    {
+        using var folder = new TemporaryFolder();
+        Begin(Path.Combine(folder.Path, "data", "cluster"), isRunning ? Environment.ProcessId : int.MaxValue);
+
+        Assert.Equal(peers, new LocalService(folder.Path).FindPeers(node.Administration).Count);
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task Status_says_that_no_silo_runs_instead_of_asking_for_a_token(bool isStateLeft)
     {
