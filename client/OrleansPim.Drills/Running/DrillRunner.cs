@@ -17,6 +17,9 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
     /// <summary>What a drill may take beyond its own plan: provisioning, reading back.</summary>
     private static readonly TimeSpan Overhead = TimeSpan.FromMinutes(5);
 
+    /// <summary>The longest notice that a silo accepts. Most drills end long before their planned time.</summary>
+    private const int MaximumNoticeSeconds = 900;
+
     private static readonly TimeSpan HealthPause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Runs one drill.</summary>
@@ -108,7 +111,7 @@ internal sealed class DrillRunner(DrillTarget target, DrillSettings settings, Ac
 
     private async Task AnnounceAsync(DrillDefinition drill, List<DrillSilo> told, CancellationToken cancellationToken)
     {
-        var notice = new DrillAnnouncement(drill.Name, (int)(DrillDuration.Planned(drill) + Overhead).TotalSeconds);
+        var notice = new DrillAnnouncement(drill.Name, (int)Math.Min((DrillDuration.Planned(drill) + Overhead).TotalSeconds, MaximumNoticeSeconds));
         try
         {
             // One after the other: of two drills that begin at once, both ask the first silo first, and one is refused there.

@@ -136,6 +136,10 @@ internal static class Adviser
             {
                 Step = "Check that silos are running and that this gateway can reach them.",
             };
+        if (view.Rollout is { State: RolloutState.Stopped } stopped)
+            yield return Now("PimRolloutStopped", stopped.Describe());
+        if (view.Rollout is { Problems: [var problem, ..] })
+            yield return Soon("PimRolloutUnprotected", problem);
         if (view.Cluster is { IsComplete: false } cluster)
             yield return Soon("PimSiloDown", cluster.Describe()) with { Step = SilosReport.Step };
         if (view.Gateways is { IsComplete: false } gateways)

@@ -42,6 +42,14 @@ internal static class StatusViews
         },
         ["returning"] = Healthy with { RecoveringSince = Now.AddMinutes(-10), Restoring = new RestoreProgress(1_200, 30_000) },
         ["silo-missing"] = Healthy with { Cluster = new SilosReport(1, 2, [new MissingSilo("pod-2", "10.0.0.2:11111", Now.AddMinutes(-3))]) },
+        ["rollout-stopped"] = Healthy with
+        {
+            Rollout = new RolloutReport(RolloutState.Stopped, new Dictionary<string, int>(), ["Silos of a third version run: 0.7.0+<b>."])
+            {
+                Version = "0.6.0",
+                Reason = "A ledger entry deletes an item, which its request did not ask for.",
+            },
+        },
         ["vault-silent"] = Healthy with { VaultElsewhere = new VaultContactReport("http://vault:8081/", Now.AddMinutes(-2), 120, 300, "Connection refused") },
         ["vault-blind"] = Healthy with
         {
