@@ -62,7 +62,7 @@ internal sealed class RolloutInjection(
     {
         if (_stop is not { } stop)
             return;
-        var hasEnded = _watching.IsCompletedSuccessfully;
+        var (hasEnded, isInterrupted) = (_watching.IsCompletedSuccessfully, stop.IsCancellationRequested);
         await stop.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_phones, _watching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Dispose();
@@ -70,7 +70,9 @@ internal sealed class RolloutInjection(
         {
             await RestartAsync().ConfigureAwait(false);
             var report = await target.Silos.AskAsync(silo => silo.GetRolloutAsync(CancellationToken.None)).ConfigureAwait(false);
-            await (_defect == Good ? CheckGoodAsync(report, hasEnded) : RevertAsync(report)).ConfigureAwait(false);
+
+            // The checks read every subscriber twice, which an interrupted drill has no time for.
+            await (isInterrupted ? RevertAsync(report) : _defect == Good ? CheckGoodAsync(report, hasEnded) : CheckStopAsync(report)).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is AdministrationException or PhoneException)
         {
@@ -167,7 +169,7 @@ internal sealed class RolloutInjection(
         Check("no other item changes", changed.Count == 0, $"{changed.Count} subscribers with other changes", FailureKind.LostData);
     }
 
-    private async Task RevertAsync(RolloutReport report)
+    private async Task CheckStopAsync(RolloutReport report)
     {
         var touched = await ListTouchedAsync().ConfigureAwait(false);
         Check(
@@ -188,12 +190,7 @@ internal sealed class RolloutInjection(
             "the printed command names exactly the subscribers whose phones saw damage",
             damaged.SetEquals(report.Damaged) && (damaged.Count > 0 || _defect is "fail" or "slow"),
             $"{report.Damaged.Count} named, {damaged.Count} damaged, with {items} items");
-        foreach (var command in commands)
-        {
-            if (command is ["pim", "release", "revert", var version, "--since", var since, "--until", var until, .. var ids])
-                await target.Silos.AskAsync(silo => silo.RevertAsync(ids, version, since, until, CancellationToken.None)).ConfigureAwait(false);
-        }
-
+        await RevertAsync(report).ConfigureAwait(false);
         var changed = await crowd.TakeChangedAsync().ConfigureAwait(false);
         var (left, outside) = (await crowd.CountDamagedItemsAsync(damaged).ConfigureAwait(false), changed.Union(damaged).Except(touched).Count());
         Check(
@@ -201,6 +198,15 @@ internal sealed class RolloutInjection(
             left == 0 && outside == 0,
             $"{items - left} of {items} items are back, {outside} other subscribers have changed",
             FailureKind.LostData);
+    }
+
+    private async Task RevertAsync(RolloutReport report)
+    {
+        foreach (var command in report.RevertCommands)
+        {
+            if (command.Split(' ') is ["pim", "release", "revert", var version, "--since", var since, "--until", var until, .. var ids])
+                await target.Silos.AskAsync(silo => silo.RevertAsync(ids, version, since, until, CancellationToken.None)).ConfigureAwait(false);
+        }
     }
 
     private async Task<List<string>> ListTouchedAsync()
