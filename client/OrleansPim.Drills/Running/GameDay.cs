@@ -14,8 +14,9 @@ internal sealed class GameDay(
     Action<IReadOnlyList<DrillReport>> save,
     TimeProvider time)
 {
-    /// <summary>How long a cancelled drill may take to remove its faults. The command line itself exits three minutes after a signal.</summary>
-    public static readonly TimeSpan HealingLimit = TimeSpan.FromSeconds(170);
+    /// <summary>How long a cancelled drill may take to remove its faults.</summary>
+    /// <remarks>The command line exits three minutes after a signal, and needs the rest to stop the clusters that it started.</remarks>
+    public static readonly TimeSpan HealingLimit = TimeSpan.FromSeconds(130);
 
     private const string Killed = "The run was killed or is still in progress.";
 
