@@ -22,14 +22,14 @@ public sealed class RolloutTests
         await cluster.InitializeRegionsAsync();
         var (old, gateway) = (cluster.NewSilo(), cluster.NewGateway());
         var canary = cluster.NewSilo("east", ("Pim__Faults__Allowed", "true"), ("Pim__Faults__Release", "delete"));
-        await old.StartAsync();
+        await Task.WhenAll(old.StartAsync(), gateway.StartAsync());
         Assert.Contains("Steps: 1 %, 10 %, 50 %, 100 %.", await PimAsync(old, 0, "rollout", "start", "9.9.9"), StringComparison.Ordinal);
         await old.Administration.AbortRolloutAsync(forgets: true, Stop);
-        await PimAsync(old, 0, "rollout", "start", "drill+delete", "--steps", "0,100", "--subscriber", Victim);
-        await Task.WhenAll(gateway.StartAsync(), canary.StartAsync());
         using var http = new HttpClient { BaseAddress = gateway.Gateway };
         var (victim, bystander) = (await AddAsync(Victim), await AddAsync(Bystander));
         var items = await victim.ReadItemsAsync(Stop);
+        await PimAsync(old, 0, "rollout", "start", "drill+delete", "--steps", "0,100", "--subscriber", Victim);
+        await canary.StartAsync();
 
         await Eventually.HoldsAsync("the rollout stops", async () =>
         {
