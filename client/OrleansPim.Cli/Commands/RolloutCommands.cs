@@ -18,7 +18,7 @@ internal static class RolloutCommands
             RolloutTable.Print,
             static report => report is { State: not RolloutState.Stopped, Problems.Count: 0 } ? ExitCode.Ok : ExitCode.Failed);
         var advance = new Command("advance", "Go to the next step, or end the rollout after the last one.");
-        context.SetAction(advance, static (client, _, cancellationToken) => client.AdvanceRolloutAsync(cancellationToken), RolloutTable.Print);
+        context.SetAction(advance, static (client, _, cancellationToken) => client.AdvanceRolloutAsync(cancellationToken), RolloutTable.PrintAdvance);
         return new Command("rollout", "Give a new version a growing share of a cluster's subscribers, while the old version checks it.")
         {
             Start(context), status, advance, Abort(context),

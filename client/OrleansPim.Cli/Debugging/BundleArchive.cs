@@ -32,6 +32,7 @@ internal static class BundleArchive
             $"{process.Name} (admin API {process.Administration ?? "unknown"}, version {process.Version ?? "unknown"}): {Describe(process)}"))}
 
         Each folder has process.txt (versions, memory), status.json (as pim status --json), settings.txt, metrics.txt and log.txt.
+        During a rollout, each silo also has rollout.txt.
         Secrets and subscriber data are removed: … and (hidden) mark the places, and ‹…› is a pseudonym. Each process's own log has the full text.
 
         """;

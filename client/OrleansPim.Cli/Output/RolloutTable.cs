@@ -27,6 +27,13 @@ internal static class RolloutTable
             printer.Hint(step);
     }
 
+    public static void PrintAdvance(Printer printer, RolloutReport report)
+    {
+        Print(printer, report);
+        if (report.State == RolloutState.None)
+            printer.Hint("The rollout has ended. Next: stop the old silos one at a time. Then replace one gateway, and later the others.");
+    }
+
     private static void Print(Printer printer, RolloutEvidence evidence)
     {
         var table = new Table().Border(TableBorder.Rounded).AddColumn("This step");
@@ -56,7 +63,7 @@ internal static class RolloutTable
     {
         { State: RolloutState.Running, Evidence: null, Problems.Count: 0 } => $"Next: start a silo of version {report.Version}.",
         { State: RolloutState.Running, Problems.Count: 0 } => "Next: when the evidence is enough, run pim rollout advance.",
-        { State: RolloutState.Stopped } => "Next: stop the silos of the new version, and run pim rollout status again for the final list. "
+        { State: RolloutState.Stopped } => "Next: stop the silos of the new version, and run pim rollout status a minute later for the final list. "
             + "Then revert, and run pim rollout abort to end the alert.",
         { State: RolloutState.Aborted } => $"Silos of version {report.Version} get no subscribers until the next pim rollout start.",
         _ => null,

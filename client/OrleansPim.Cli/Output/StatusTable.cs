@@ -8,7 +8,7 @@ namespace OrleansPim.Cli.Output;
 internal static class StatusTable
 {
     // A version and the beginning of its commit.
-    private const int ReleaseWidth = 14;
+    private const int ReleaseWidth = 15;
 
     public static void Print(Printer printer, RegionsReport report)
     {

@@ -65,6 +65,7 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, IGr
     public async Task StartAsync(RolloutRequest request, CancellationToken cancellationToken)
     {
         await RequireRecordAsync(cancellationToken);
+        RequireEnded(watch.Known);
         var rollout = new Rollout(ids.NextId(), RolloutState.Running, request.Version, "", request.Steps, request.Subscribers, time.GetUtcNow());
         var versions = watch.Plan.Silos.Values.Distinct().Order(StringComparer.Ordinal).ToList();
         rollout = versions.FindAll(version => !rollout.IsNew(version)) switch
@@ -77,9 +78,13 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, IGr
             var others => throw new RolloutRefusedException($"The silos must run one old version, but run {string.Join(", ", others)}. Replace them first."),
         };
         await store.ChangeAsync(
-            stored => stored.Id == rollout.Id ? stored
-                : stored.State is RolloutState.None or RolloutState.Aborted ? rollout
-                : throw new RolloutRefusedException($"The rollout of version {stored.Version} has not ended. End it with pim rollout abort."),
+            stored =>
+            {
+                if (stored.Id == rollout.Id)
+                    return stored;
+                RequireEnded(stored);
+                return rollout;
+            },
             cancellationToken);
     }
 
@@ -119,6 +124,12 @@ internal sealed class RolloutControl(RolloutStore store, RolloutWatch watch, IGr
         // The plan has the last record that this silo read, or else its assumption about the versions.
         var known = watch.Plan.Rollout;
         await store.ReplaceAsync(known with { Id = ids.NextId(), State = known.State == RolloutState.None ? RolloutState.None : state }, cancellationToken);
+    }
+
+    private static void RequireEnded(Rollout rollout)
+    {
+        if (rollout.State is RolloutState.Running or RolloutState.Stopped)
+            throw new RolloutRefusedException($"The rollout of version {rollout.Version} has not ended. Advance it to its end, or run pim rollout abort.");
     }
 
     private static Rollout RequireRunning(Rollout rollout) => rollout.State switch

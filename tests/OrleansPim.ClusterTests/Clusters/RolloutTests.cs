@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using OrleansPim.Client.Administration;
 using OrleansPim.ClusterTests.Nodes;
 using OrleansPim.ClusterTests.Operators;
@@ -41,6 +42,7 @@ public sealed class RolloutTests
 
         Assert.Contains("pim_rollout_stopped 1", await old.ReadAsync("metrics"), StringComparison.Ordinal);
         Assert.Contains("stopped automatically", (await old.Administration.GetRegionsAsync(Stop)).Rollout, StringComparison.Ordinal);
+        await CheckBundleAsync(old);
         Assert.NotEmpty(items.Except(await victim.ListItemsAsync(Stop)));
         await Assert.ThrowsAsync<AdministrationException>(() => old.Administration.AdvanceRolloutAsync(Stop));
         await Eventually.HoldsAsync("the printed command restores all items", async () =>
@@ -64,6 +66,19 @@ public sealed class RolloutTests
             await phone.FillAsync(new SubscriberShape(Contacts: 50, Events: 2, Changes: 0), Stop);
             return phone;
         }
+    }
+
+    private static async Task CheckBundleAsync(NodeProcess silo)
+    {
+        using var folder = new TemporaryFolder();
+        var path = Path.Combine(folder.Path, "bundle.zip");
+        await PimAsync(silo, 0, "debug", "bundle", "--output", path);
+        await ZipFile.ExtractToDirectoryAsync(path, Path.Combine(folder.Path, "files"), Stop);
+        var files = Directory.GetFiles(Path.Combine(folder.Path, "files"), "*", SearchOption.AllDirectories);
+
+        Assert.Contains("damaged subscribers: 1", await File.ReadAllTextAsync(files.First(file => Path.GetFileName(file) == "rollout.txt"), Stop));
+        foreach (var file in files)
+            Assert.DoesNotContain(Victim, await File.ReadAllTextAsync(file, Stop), StringComparison.Ordinal);
     }
 
     private static async Task<string> PimAsync(NodeProcess silo, int expected, params string[] arguments)

@@ -6,11 +6,11 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Options;
 using OrleansPim.Formats.Rfc5545ICalendar;
-using OrleansPim.Grains.Hosting;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Cluster;
 using OrleansPim.Silo.Monitoring.Health;
 using OrleansPim.Silo.Monitoring.Logs;
+using OrleansPim.Silo.Rollouts;
 using OrleansPim.Silo.Settings;
 using OrleansPim.Silo.StatusPage;
 
@@ -50,6 +50,8 @@ internal sealed class BundleFiles(IServiceProvider node, NodeSettings settings, 
 
         await AddAsync("process.txt", OtherLimit, () => Task.FromResult(DescribeProcess()));
         await AddAsync("status.json", OtherLimit, () => Task.FromResult(Serialize(ReadStatus(), redactor)));
+        if (node.GetService<RolloutWatch>()?.Report() is { State: not RolloutState.None } rollout)
+            await AddAsync("rollout.txt", OtherLimit, () => Task.FromResult(DescribeRollout(rollout, redactor)));
         await AddAsync("settings.txt", OtherLimit, () => Task.FromResult(DescribeSettings()));
         await AddAsync("metrics.txt", MetricsLimit, () => listener.ReadMetricsAsync(cancellationToken));
         await AddAsync("log.txt", int.MaxValue, () => Task.FromResult(logs.Render(redactor, LogLimit)));
@@ -71,6 +73,19 @@ internal sealed class BundleFiles(IServiceProvider node, NodeSettings settings, 
         }),
     };
 
+    // The report's lists of subscribers stay out, and a problem may quote a damaged record.
+    private static string DescribeRollout(RolloutReport rollout, TextRedactor redactor) => FormattableString.Invariant($"""
+        {rollout.Describe()}
+        previous version: {rollout.Previous}
+        started: {rollout.StartedAt:u}
+        step: {rollout.Step} of {string.Join(", ", rollout.Steps.Select(step => FormattableString.Invariant($"{step} %")))}
+        silos: {string.Join(", ", rollout.Silos.Select(silos => $"{silos.Value} of {silos.Key}"))}
+        listed subscribers: {rollout.Subscribers.Count}
+        damaged subscribers: {rollout.Damaged.Count}
+        problems: {string.Join(' ', rollout.Problems.Select(redactor.Redact).DefaultIfEmpty("none"))}
+
+        """);
+
     private object ReadStatus() => node.GetService<StatusReader>() is { } reader
         ? reader.Report()
         : new Dictionary<string, int> { ["silosConnected"] = node.GetRequiredService<SiloContact>().Count };
@@ -89,7 +104,7 @@ internal sealed class BundleFiles(IServiceProvider node, NodeSettings settings, 
             ready: {(obstacles.Count == 0 ? "yes" : $"no. {string.Join(' ', obstacles)}")}
             started: {process.StartTime.ToUniversalTime():u}
             clock: {time.GetUtcNow():u}
-            version: {new PimGrainsOptions().WriterRelease}
+            version: {settings.Version}
             blob format: {RegionSet.NewestBlobFormat}
             time zone data: {ZoneDatabase.Current.Version}
             runtime: {RuntimeInformation.FrameworkDescription} on {RuntimeInformation.OSDescription}, {RuntimeInformation.ProcessArchitecture}

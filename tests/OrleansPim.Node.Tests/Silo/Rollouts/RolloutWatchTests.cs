@@ -122,6 +122,17 @@ public sealed class RolloutWatchTests : IDisposable
     }
 
     [Fact]
+    public async Task Start_of_another_version_names_the_running_rollout()
+    {
+        await StartAsync();
+        await RunAsync(Old, Old, New);
+
+        var refusal = await Assert.ThrowsAsync<RolloutRefusedException>(() => _cluster.DriveAsync(_control.StartAsync(new RolloutRequest("0.7.0"), Stop)));
+
+        Assert.StartsWith("The rollout of version 0.6.0 has not ended.", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Step_that_would_overload_the_new_silos_is_refused()
     {
         await StartAsync();
