@@ -1,11 +1,13 @@
 using System.Globalization;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Runtime;
 
 namespace OrleansPim.Silo.Vault;
 
 /// <summary>Does the work of <c>pim vault prune</c> every four weeks, on a single node whose operator has enabled that.</summary>
 /// <remarks>The note in the vault decides when a pruning is due, so the schedule survives restarts, and a pruning by an operator counts too.</remarks>
-internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keeper, TimeProvider time, ILogger<PruningJob> logger) : IPeriodicJob
+internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keeper, RegionSet regions, TimeProvider time, ILogger<PruningJob> logger)
+    : IPeriodicJob
 {
     private readonly MaintenanceSchedule _schedule = new("pruning", TimeSpan.FromDays(28), keeper.Options.Retention, time, logger);
 
@@ -14,6 +16,10 @@ internal sealed partial class PruningJob(VaultPruning pruning, VaultKeeper keepe
     /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        // After a loss, the vault may hold the only copy, and a full restore stops if a pack disappears.
+        if (regions.Recovery is not null || regions.Restore is not null)
+            return;
+
         // A pruning knows only the forks that a backup has found, and only a backup checks that the vault belongs to this deployment.
         if (keeper.State is not { Error: null, CompleteAt: not null, Pruning: { } status } || !_schedule.TryBegin(status.Since))
             return;

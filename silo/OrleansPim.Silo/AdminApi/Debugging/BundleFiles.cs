@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Options;
+using OrleansPim.Client.Administration;
 using OrleansPim.Formats.Rfc5545ICalendar;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Silo.Cluster;

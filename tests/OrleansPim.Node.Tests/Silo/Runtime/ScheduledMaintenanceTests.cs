@@ -103,6 +103,25 @@ public sealed class ScheduledMaintenanceTests
     }
 
     [Fact]
+    public async Task Pruning_waits_for_the_end_of_a_recovery()
+    {
+        await using var node = new RunningNode { MoreArguments = ["--Pim:Faults:Allowed=true"] };
+        await node.InitializeAsync();
+        var keeper = node.Node.Services.GetRequiredService<VaultKeeper>();
+        await keeper.RunAsync();
+        node.Node.Services.GetRequiredService<ShiftedClock>().Offset = TimeSpan.FromDays(29);
+        await keeper.RunAsync();
+
+        Assert.Equal(0, (await CommandLine.RunAsync(node, "recover", "begin")).ExitCode);
+        await RunAsync<PruningJob>(node, MaintenanceSchedule.StartDelay);
+        Assert.Equal((null, false), (keeper.State.Error, keeper.State.Pruning!.IsRecorded));
+
+        Assert.Equal(0, (await CommandLine.RunAsync(node, "recover", "--all")).ExitCode);
+        await RunAsync<PruningJob>(node, MaintenanceSchedule.StartDelay);
+        Assert.True(keeper.State.Pruning!.IsRecorded);
+    }
+
+    [Fact]
     public async Task Account_that_no_run_erases_is_reported_until_one_does()
     {
         await using var node = new RunningNode { MoreArguments = ["--Pim:Demo:Subscriber=", "--Pim:Faults:Allowed=true", "--Pim:Vault:Enabled=false"] };
