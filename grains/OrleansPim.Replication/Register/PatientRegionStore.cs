@@ -26,8 +26,25 @@ internal sealed class PatientRegionStore(Region region, RepairContext context) :
 
     public bool KeepsVersions => region.Store.KeepsVersions;
 
-    public ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken) =>
-        AskAsync((store, _) => store.ReadAsync(key, cancellationToken), cancellationToken);
+    /// <summary>Whether a blob whose reads time out is checked for being unreadable too. In an outage, that costs another timeout for each read.</summary>
+    public bool ChecksTimeouts { get; init; }
+
+    /// <summary>Whether an unreadable blob is returned as damaged, with no content. Only for a caller that overwrites or reports damage.</summary>
+    public bool ReturnsUnreadableAsDamaged { get; init; }
+
+    /// <inheritdoc/>
+    /// <remarks>A blob that alone cannot be read fails with <see cref="RegionFailure.Unreadable"/>.</remarks>
+    public async ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AskAsync((store, _) => store.ReadAsync(key, cancellationToken), cancellationToken);
+        }
+        catch (RegionUnavailableException failure) when (MayBeOfBlob(failure))
+        {
+            return await ReadAgainAsync(key, cancellationToken);
+        }
+    }
 
     public ValueTask<BlobVersion?> TryWriteAsync(
         BlobKey key, ReadOnlyMemory<byte> content, BlobVersion? expected, CancellationToken cancellationToken) => AskAsync(
@@ -72,6 +89,24 @@ internal sealed class PatientRegionStore(Region region, RepairContext context) :
             return true;
         },
         cancellationToken);
+
+    private bool MayBeOfBlob(RegionUnavailableException failure) =>
+        failure.MayConcernOneBlob || (ChecksTimeouts && failure is { Reason: RegionFailure.TimedOut, IsResponse: false });
+
+    private async Task<Blob?> ReadAgainAsync(BlobKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await UnreadableBlobs.ReadAgainAsync(new TimedRegionStore(region.Store, context.Clock), key, MayBeOfBlob, cancellationToken);
+        }
+        catch (RegionUnavailableException failure) when (failure.Reason == RegionFailure.Unreadable)
+        {
+            region.Silence.End();
+            if (ReturnsUnreadableAsDamaged && failure.DamagedVersion is { } version)
+                return new Blob(ReadOnlyMemory<byte>.Empty, version);
+            throw;
+        }
+    }
 
     private ValueTask<T> AskAsync<T>(Func<TimedRegionStore, bool, ValueTask<T>> ask, CancellationToken cancellationToken) => _patience.AskAsync(
         attempt => ask(new TimedRegionStore(region.Store, new ReplicaClock(context.Time, attempt.Timeout)), attempt.IsFirst), context, cancellationToken);

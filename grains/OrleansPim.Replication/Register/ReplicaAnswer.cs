@@ -18,6 +18,13 @@ internal sealed record ReplicaAnswer(AnswerKind Kind, RegisterRecord? Record, Bl
     /// <summary>Whether the store is working, and is unavailable only because this record is in an offline tier.</summary>
     public bool IsArchived { get; init; }
 
+    /// <summary>Whether the store is working, and is unavailable only because it cannot return this record, which has <see cref="Version"/>.</summary>
+    /// <remarks>
+    /// The record may be intact, so decisions treat the replica as silent. A lane treats it as a hole: overwriting it under rule B4 is the same as if it had
+    /// been damaged just before that write.
+    /// </remarks>
+    public bool IsUnreadable => Kind == AnswerKind.Unavailable && Version is not null;
+
     public static ReplicaAnswer Pending { get; } = new(AnswerKind.Pending, null, null, "has not responded");
 
     public static ReplicaAnswer Absent { get; } = new(AnswerKind.Absent, null, null, "has no record");

@@ -20,12 +20,12 @@ internal static class ReplicaReader
         var began = clock.Timestamp;
         try
         {
-            var blob = await region.Store.ReadAsync(name.Key, deadline.Token);
+            var (blob, unreadable) = await ReadBlobAsync(region, name, deadline.Token);
             var elapsed = clock.ElapsedSince(began);
             region.Figures.Reads.Learn(elapsed > clock.Promptly);
             region.Figures.Latency.Add(elapsed);
-            var answer = blob is { } found ? Classify(region, found, name, configurationId, standing) : ReplicaAnswer.Absent;
-            if (answer.Kind is AnswerKind.Absent or AnswerKind.Blank or AnswerKind.Damaged)
+            var answer = blob is { } found ? Classify(region, found, name, configurationId, standing) : unreadable ?? ReplicaAnswer.Absent;
+            if (answer.IsUnreadable || answer.Kind is AnswerKind.Absent or AnswerKind.Blank or AnswerKind.Damaged)
                 answer = await ConfirmHoleAsync(region, standing, answer, deadline.Token);
             return standing.IsSameVote(region.Standing)
                 ? answer with { IsForgetful = standing.IsForgetful }
@@ -56,6 +56,26 @@ internal static class ReplicaReader
             && StoreMarker.TryRead(found.Content.Span, region.Seals) is { } marker
             && marker.Region == region.Name
             && marker.Incarnation == standing.Incarnation;
+    }
+
+    private static async ValueTask<(Blob? Blob, ReplicaAnswer? Unreadable)> ReadBlobAsync(Region region, RegisterName name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await region.Store.ReadAsync(name.Key, cancellationToken), null);
+        }
+        catch (RegionUnavailableException failure) when (failure.MayConcernOneBlob)
+        {
+            try
+            {
+                return (await UnreadableBlobs.ReadAgainAsync(region.Store, name.Key, static again => again.MayConcernOneBlob, cancellationToken), null);
+            }
+            catch (RegionUnavailableException found) when (found.DamagedVersion is { } version)
+            {
+                region.Figures.Violations.Add(IntegrityViolation.Record);
+                return (null, ReplicaAnswer.Unavailable($"{found.Reason}: {found.Message}") with { Version = version });
+            }
+        }
     }
 
     private static ReplicaAnswer Classify(Region region, Blob blob, RegisterName name, long configurationId, RegionStanding standing)

@@ -97,6 +97,13 @@ internal static partial class RepairLog
     [LoggerMessage(1191, LogLevel.Warning, "The scrub skips blob {Key} in region {Region}, because it is archived. Rehydrate it.")]
     public static partial void SkippedArchived(ILogger logger, BlobKey key, RegionName region);
 
+    [LoggerMessage(1160, LogLevel.Warning, "Blob {Key} is unreadable in region {Region}, and counts as damaged there. {Reason}")]
+    public static partial void Unreadable(ILogger logger, BlobKey key, RegionName region, string reason);
+
+    [LoggerMessage(1161, LogLevel.Warning,
+        "The scrub skips blob {Key} in region {Region}, because its reads time out. If that recurs, delete this copy, and the scrub restores it.")]
+    public static partial void SkippedSlow(ILogger logger, BlobKey key, RegionName region);
+
     [LoggerMessage(1120, LogLevel.Warning,
         "An operator had suspended the vote of {Regions}. "
         + "The vote is reinstated, because so many other regions have since been lost that nothing could be stored without it.")]

@@ -35,4 +35,7 @@ public enum RegionFailure
 
     /// <summary>The store is working and has the requested blob, but in an offline tier. Other blobs are not affected.</summary>
     Archived,
+
+    /// <summary>The store answers other requests and lists the requested blob, but repeatedly fails to return it.</summary>
+    Unreadable,
 }

@@ -20,6 +20,16 @@ public sealed class RegionUnavailableException(RegionFailure reason, string mess
     /// <summary>Whether a server sent this failure as its response. By default it is the value of the failure that this one wraps.</summary>
     internal bool IsResponse { get; init; } = innerException is RegionUnavailableException { IsResponse: true };
 
+    /// <summary>Whether the store began to read a blob and could not finish, as with a bad sector or a response that breaks off.</summary>
+    internal bool IsBrokenRead { get; init; } = innerException is RegionUnavailableException { IsBrokenRead: true };
+
+    /// <summary>Whether the cause may be in the requested blob alone. Only further requests can tell.</summary>
+    internal bool MayConcernOneBlob =>
+        IsBrokenRead || (IsResponse && !(RetryAfter > TimeSpan.Zero) && Reason is RegionFailure.Unreachable or RegionFailure.Denied);
+
+    /// <summary>With <see cref="RegionFailure.Unreadable"/>: the damaged version, or <see langword="null"/> if its reads only time out.</summary>
+    internal BlobVersion? DamagedVersion { get; init; }
+
     /// <summary>The meaning of the failure.</summary>
     internal StoreAnswer Answer => Reason switch
     {
@@ -27,7 +37,7 @@ public sealed class RegionUnavailableException(RegionFailure reason, string mess
         RegionFailure.TimedOut => IsResponse ? StoreAnswer.Throttled : StoreAnswer.Silent,
         RegionFailure.Unreachable => IsResponse ? StoreAnswer.Failed : StoreAnswer.Silent,
         RegionFailure.Locked => StoreAnswer.Failed,
-        RegionFailure.Corrupt or RegionFailure.Archived or RegionFailure.Quarantined => StoreAnswer.Unusable,
+        RegionFailure.Corrupt or RegionFailure.Archived or RegionFailure.Unreadable or RegionFailure.Quarantined => StoreAnswer.Unusable,
         _ => StoreAnswer.Misconfigured,
     };
 }

@@ -54,7 +54,7 @@ internal sealed class QuickLossCheck(LedgerSettings settings)
     private async Task<List<BlobKey>?> TryReadNamesAsync(Region region, LedgerKeys keys, CancellationToken cancellationToken)
     {
         var answer = await ReplicaReader.ReadAsync(region, keys.Head, settings.Regions.ConfigurationId, _clock, cancellationToken);
-        if (answer is { Kind: AnswerKind.Unavailable, IsArchived: false })
+        if (answer is { Kind: AnswerKind.Unavailable, IsArchived: false, IsUnreadable: false })
             throw new RegionUnavailableException(RegionFailure.Unreachable, $"{region.Name}: {answer.Failure}");
         if (answer is not { Kind: AnswerKind.Record, Record: { Accepted.Version: > 0 } record })
             return null;
@@ -68,7 +68,8 @@ internal sealed class QuickLossCheck(LedgerSettings settings)
                 ? [.. head.DirectNames(), .. ChunksOf(keys, blob.Content)]
                 : null;
         }
-        catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException { Reason: RegionFailure.Archived })
+        catch (Exception exception) when (
+            exception is ReplicationException or RegionUnavailableException { Reason: RegionFailure.Archived or RegionFailure.Unreadable })
         {
             // The full search meets the same cause, and reports it.
             return null;

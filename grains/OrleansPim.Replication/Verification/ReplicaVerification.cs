@@ -89,7 +89,7 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
         AnswerKind.Record => answer.Record!.Accepted.Version >= (chosen?.Version ?? 0) ? ReplicaFinding.Intact : ReplicaFinding.Behind,
         AnswerKind.Absent or AnswerKind.Blank or AnswerKind.Undecided => ReplicaFinding.Missing,
         AnswerKind.Damaged or AnswerKind.Foreign => ReplicaFinding.Damaged,
-        _ => ReplicaFinding.Unavailable,
+        _ => answer.IsUnreadable ? ReplicaFinding.Damaged : ReplicaFinding.Unavailable,
     };
 
     private void Note(string kind, Region region, BlobKey key, ReplicaFinding finding)
@@ -129,9 +129,9 @@ internal sealed class ReplicaVerification(LedgerSettings settings, VerificationF
                 return (region, ReplicaFinding.Damaged, null);
             return (region, ReplicaFinding.Intact, blob.Content);
         }
-        catch (RegionUnavailableException)
+        catch (RegionUnavailableException exception)
         {
-            return (region, ReplicaFinding.Unavailable, null);
+            return (region, exception.Reason == RegionFailure.Unreadable ? ReplicaFinding.Damaged : ReplicaFinding.Unavailable, null);
         }
     }
 }

@@ -30,7 +30,7 @@ internal sealed class AzureBlob(BlockBlobClient blob)
         var (again, isWholeNow) = await ReadOnceAsync(cancellationToken).ConfigureAwait(false);
         return isWholeNow || (again.Version == found.Version && again.Content.Span.SequenceEqual(found.Content.Span))
             ? again
-            : throw new RegionUnavailableException(RegionFailure.Corrupt, "A blob does not match its stored checksum.");
+            : throw new RegionUnavailableException(RegionFailure.Corrupt, "A blob does not match its stored checksum.") { IsBrokenRead = true };
     }
 
     private async Task<(Blob Blob, bool IsWhole)> ReadOnceAsync(CancellationToken cancellationToken)
@@ -39,7 +39,7 @@ internal sealed class AzureBlob(BlockBlobClient blob)
         using var download = answer.Value;
         var version = AzureVersion.Of(download.Details.ETag);
         if (download.Details.ContentLength is < 0 or > IRegionStore.MaximumContentLength)
-            throw new RegionUnavailableException(RegionFailure.Corrupt, "A blob exceeds the maximum size that this store writes.");
+            throw new RegionUnavailableException(RegionFailure.Corrupt, "A blob exceeds the maximum size that this store writes.") { IsBrokenRead = true };
         var content = new byte[download.Details.ContentLength];
         await download.Content.ReadExactlyAsync(content, cancellationToken).ConfigureAwait(false);
         // Without one it was put there by other means, and the layers above judge it.

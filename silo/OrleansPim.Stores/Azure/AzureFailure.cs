@@ -59,6 +59,8 @@ internal static class AzureFailure
         AuthenticationFailedException => new(RegionFailure.Denied, "No Entra ID token could be obtained for the account.", failure),
         HttpRequestException or SocketException or IOException => Unreachable(failure),
         ObjectDisposedException => new(RegionFailure.Unreachable, "The store was closed."),
+        AggregateException { InnerExceptions: [.., IOException last] } =>
+            new(RegionFailure.Unreachable, "The account's response broke off repeatedly.", last) { IsBrokenRead = true },
         AggregateException { InnerExceptions: [.., var last] } => From(last, now),
         _ => Foreign(),
     };

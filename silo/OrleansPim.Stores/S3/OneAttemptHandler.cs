@@ -8,6 +8,13 @@ namespace OrleansPim.Stores.S3;
 /// <remarks>The SDK never sees an error or a redirect, so it cannot follow one, look up the bucket's region, or take a proxy's 412 for the store's.</remarks>
 internal sealed class OneAttemptHandler : DelegatingHandler
 {
+    /// <summary>The metadata header in which an object that is read has its ETag.</summary>
+    /// <remarks>
+    /// The SDK takes an ETag for the MD5 of the body, and has no setting to stop that. It would withhold a damaged object, which could then not be replaced,
+    /// and every object of a server with other ETags. The callers have their own checksums.
+    /// </remarks>
+    public const string MovedETag = "x-amz-meta-pim-etag";
+
     /// <inheritdoc/>
     /// <exception cref="S3RefusalException">The service returned an error.</exception>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -21,7 +28,7 @@ internal sealed class OneAttemptHandler : DelegatingHandler
         var answer = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
         var isOwn = S3Findings.IsOwn(answer);
         if (isOwn && answer.IsSuccessStatusCode)
-            return answer;
+            return request.Method == HttpMethod.Get ? MoveETag(answer) : answer;
         using (answer)
         {
             if (!isOwn)
@@ -33,6 +40,15 @@ internal sealed class OneAttemptHandler : DelegatingHandler
                 RetryAfter = answer.Headers.RetryAfter?.Delta,
             };
         }
+    }
+
+    private static HttpResponseMessage MoveETag(HttpResponseMessage answer)
+    {
+        answer.Headers.Remove(MovedETag);
+        if (answer.Headers.NonValidated.TryGetValues("ETag", out var etag))
+            answer.Headers.TryAddWithoutValidation(MovedETag, etag.ToString());
+        answer.Headers.Remove("ETag");
+        return answer;
     }
 
     private static XElement? Parse(Stream body)

@@ -27,7 +27,7 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
         {
             var request = new GetObjectRequest { BucketName = name, Key = key, ExpectedBucketOwner = _owner };
             using var answer = await client.GetObjectAsync(request, cancellationToken).ConfigureAwait(false);
-            var version = VersionOf(answer.ETag);
+            var version = VersionOf(answer.Metadata[OneAttemptHandler.MovedETag]);
             using var body = new MemoryStream((int)Math.Clamp(answer.ContentLength, 0, S3Limits.LongestResponse));
             await answer.ResponseStream.CopyToAsync(body, cancellationToken).ConfigureAwait(false);
             var length = (int)ContentLengthOf(body.Length);
@@ -56,6 +56,9 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
 
                     // The signature then covers the SHA-256 of the whole body, which the server checks.
                     UseChunkEncoding = false,
+
+                    // Otherwise the SDK requires the new ETag to be the MD5 of the body.
+                    DisableDefaultChecksumValidation = true,
                     IfMatch = expected is { } version ? ConditionOf(version) : null,
                     IfNoneMatch = expected is null ? "*" : null,
                 };

@@ -37,6 +37,7 @@ internal static class S3Failure
         S3CredentialException => new(RegionFailure.Denied, failure.Message),
         S3TimeoutException or TimeoutException or OperationCanceledException =>
             new(RegionFailure.TimedOut, "The server did not respond within the network timeout."),
+        S3BrokenBodyException => new(RegionFailure.Unreachable, "The server's response broke off, or is too long.", failure) { IsBrokenRead = true },
         ObjectDisposedException => new(RegionFailure.Unreachable, "The store was closed."),
         AmazonClientException or AmazonServiceException => new(RegionFailure.Unreachable, $"The request failed: {failure.Message}", failure),
         _ => new(RegionFailure.Unreachable, "The server cannot be reached, or the connection was interrupted.", failure),

@@ -26,6 +26,8 @@ internal sealed class WholeAnswerHandler(Func<HttpRequestMessage, TimeSpan> time
             answer?.Dispose();
             if (timer.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
                 throw new S3TimeoutException(failure);
+            if (answer is { IsSuccessStatusCode: true } && failure is HttpRequestException or IOException)
+                throw new S3BrokenBodyException(failure);
             throw;
         }
     }
@@ -33,3 +35,6 @@ internal sealed class WholeAnswerHandler(Func<HttpRequestMessage, TimeSpan> time
 
 /// <summary>The exception that is thrown when a request times out. It is an <see cref="IOException"/>, so the vault's client repeats the request.</summary>
 internal sealed class S3TimeoutException(Exception inner) : IOException("The request timed out.", inner);
+
+/// <summary>The exception that is thrown when a response's body breaks off or is too long. SeaweedFS responds like that for a damaged object.</summary>
+internal sealed class S3BrokenBodyException(Exception inner) : IOException("The response broke off.", inner);

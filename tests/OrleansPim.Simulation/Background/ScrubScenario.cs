@@ -117,11 +117,19 @@ internal sealed class ScrubScenario(ulong seed, bool isTraced) : BackgroundScena
         Expect("a segment that one region lost", Daily, () => IsIntact(region, hole));
         Expect("a flipped bit in a photo", Deep, () => IsIntact(region, rotten));
         Expect("a flipped bit in a register", Deep, () => World.Vote(region, register) is not null);
+        MakeUnreadable("photo", region, Photos[order[1]]);
+        MakeUnreadable("register", region, KeysOf(order[0]).Existence.Key);
         Lose("a head", order[2], Daily, [KeysOf(order[2]).Head.Key]);
         Lose("a segment", order[3], Daily, [NewestSegment(order[3])]);
         var snapshots = Find($"{LedgerKeys.SnapshotPrefix}{KeysOf(order[4]).Id.Value}/");
         Lose("a snapshot's chunks", order[4], Daily, [.. snapshots.Except(HeadOf(order[4]).DirectNames())]);
         Lose("a photo", order[5], Deep, [Photos[order[5]]]);
+    }
+
+    private void MakeUnreadable(string what, int region, BlobKey key)
+    {
+        World.Stores[region].MakeUnreadable(key);
+        Expect($"an unreadable {what}", Deep, () => !World.Stores[region].IsUnreadable(key));
     }
 
     private void Lose(string what, int subscriber, TimeSpan interval, List<BlobKey> keys)

@@ -148,7 +148,8 @@ public sealed class AzureAnswerTests
         using var store = NewStore(server);
 
         Assert.NotNull(await store.ReadAsync(Key, Stop));
-        Assert.Equal(RegionFailure.Corrupt, (await FailureOfAsync(async () => await store.ReadAsync(Key, Stop))).Reason);
+        var failure = await FailureOfAsync(async () => await store.ReadAsync(Key, Stop));
+        Assert.Equal((RegionFailure.Corrupt, true), (failure.Reason, failure.MayConcernOneBlob));
     }
 
     /// <summary>The client asks for the rest five times, and then fails in a way of its own.</summary>
@@ -159,7 +160,8 @@ public sealed class AzureAnswerTests
         await using var server = new ScriptedServer(Enumerable.Repeat(answer, 20));
         using var store = NewStore(server);
 
-        Assert.Equal(RegionFailure.Unreachable, (await FailureOfAsync(async () => await store.ReadAsync(Key, Stop))).Reason);
+        var failure = await FailureOfAsync(async () => await store.ReadAsync(Key, Stop));
+        Assert.Equal((RegionFailure.Unreachable, true), (failure.Reason, failure.MayConcernOneBlob));
     }
 
     [Fact]

@@ -112,6 +112,19 @@ public sealed class S3AnswerTests : IDisposable
     }
 
     [Fact]
+    public async Task Body_that_breaks_off_or_an_internal_error_may_concern_one_object_but_throttling_or_a_closed_connection_may_not()
+    {
+        await using var server = new ScriptedServer(
+            ScriptedServer.CutShort(ScriptedServer.Answer("200 OK", $"{Own}ETag: \"1\"\r\n", "body")),
+            Error("500 Internal Server Error", "InternalError"),
+            Error("503 Slow Down", "SlowDown"));
+        var bucket = Open(server);
+
+        foreach (var expected in (bool[])[true, true, false, false])
+            Assert.Equal(expected, (await FailureOfAsync(() => bucket.ReadAsync("a", Stop))).MayConcernOneBlob);
+    }
+
+    [Fact]
     public async Task Bucket_that_cannot_be_listed_gets_no_write()
     {
         await using var server = new ScriptedServer(Error("403 Forbidden", "AccessDenied"));

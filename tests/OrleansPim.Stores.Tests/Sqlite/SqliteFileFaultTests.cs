@@ -1,3 +1,5 @@
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Sqlite;
 using OrleansPim.Stores.Sqlite.Native;
@@ -129,6 +131,26 @@ public sealed class SqliteFileFaultTests : SqliteStoreTest
         await AssertFailsAsync(RegionFailure.Corrupt, async () => await store.ReadAsync(Key, Stop));
         await AssertFailsAsync(RegionFailure.Corrupt, async () => await store.TryWriteAsync(Key, Content("x"), null, Stop));
         await AssertFailsAsync(RegionFailure.Corrupt, async () => await store.CreateAsync(Stop));
+    }
+
+    [Fact]
+    public async Task Damaged_page_of_one_long_blob_makes_that_blob_unreadable_and_no_other()
+    {
+        await Store.TryWriteAsync(StoreMarker.Key, Content("marker"), null, Stop);
+        var version = await Store.TryWriteAsync(Key, new byte[100_000], null, Stop);
+        await Store.DisposeAsync();
+        var file = await File.ReadAllBytesAsync(Database, Stop);
+        file.AsSpan(file.Length - (3 * SqliteLimits.PageBytes), SqliteLimits.PageBytes).Fill(0xA5);
+        await File.WriteAllBytesAsync(Database, file, Stop);
+        var store = NewStore();
+
+        var failure = await Assert.ThrowsAsync<RegionUnavailableException>(
+            () => UnreadableBlobs.ReadAgainAsync(store, Key, again => again.MayConcernOneBlob, Stop));
+        var write = await Assert.ThrowsAsync<RegionUnavailableException>(() => store.TryWriteAsync(Key, new byte[100_000], version, Stop).AsTask());
+
+        Assert.Equal((RegionFailure.Unreadable, version), (failure.Reason, failure.DamagedVersion));
+        Assert.Equal((RegionFailure.Corrupt, true), (write.Reason, write.MayConcernOneBlob));
+        Assert.NotNull(await store.ReadAsync(StoreMarker.Key, Stop));
     }
 
     [Fact]

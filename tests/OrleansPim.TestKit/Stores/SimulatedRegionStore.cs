@@ -11,6 +11,7 @@ namespace OrleansPim.TestKit.Stores;
 public sealed class SimulatedRegionStore : IRegionStore
 {
     private readonly Lock _lock = new();
+    private readonly HashSet<BlobVersion> _unreadable = [];
     private SortedDictionary<BlobKey, Blob>? _blobs;
     private SortedDictionary<BlobKey, Blob>? _onFailingDisk;
     private long _writes;
@@ -32,7 +33,11 @@ public sealed class SimulatedRegionStore : IRegionStore
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfNothing(key);
         lock (_lock)
+        {
+            if (IsUnreadable(key))
+                throw new RegionUnavailableException(RegionFailure.Unreachable, "The simulated store returned 500 InternalError.") { IsResponse = true };
             return Answer(Existing().TryGetValue(key, out var blob) ? Copy(blob) : (Blob?)null);
+        }
     }
 
     /// <inheritdoc/>
@@ -185,6 +190,20 @@ public sealed class SimulatedRegionStore : IRegionStore
             if (_onFailingDisk?.ContainsKey(key) == true)
                 _onFailingDisk[key] = blob;
         }
+    }
+
+    /// <summary>Makes every read of a blob fail until it is overwritten. It is still listed.</summary>
+    public void MakeUnreadable(BlobKey key)
+    {
+        lock (_lock)
+            _unreadable.Add(Existing()[key].Version);
+    }
+
+    /// <summary>Whether reads of a blob fail because of <see cref="MakeUnreadable"/>.</summary>
+    public bool IsUnreadable(BlobKey key)
+    {
+        lock (_lock)
+            return _unreadable.Count > 0 && Peek(key) is { } blob && _unreadable.Contains(blob.Version);
     }
 
     private static Blob Copy(Blob blob) => blob with { Content = blob.Content.ToArray() };

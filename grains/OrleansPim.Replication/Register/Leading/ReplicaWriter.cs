@@ -14,7 +14,7 @@ namespace OrleansPim.Replication.Register.Leading;
 /// 3. A hole without a blob: write a blank. A must-not-exist write never carries a value, because it may arrive late, after the record was lost a second time,
 /// and would then resurrect an old value (rule B4).
 /// </para>
-/// <para>4. A hole with a blank or a damaged blob: write the value over that blob once <see cref="MayFill"/> is true.</para>
+/// <para>4. A hole with a blank, or a damaged or unreadable blob: write the value over that blob once <see cref="MayFill"/> is true.</para>
 /// <para>Used by one lane, one call at a time.</para>
 /// </remarks>
 internal sealed class ReplicaWriter(Leadership leadership, RegisterContext context, int index, Task<ReplicaAnswer> firstAnswer)
@@ -100,6 +100,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
                 _view = _view.OfBlank(answer.Version);
                 return null;
             case AnswerKind.Blank or AnswerKind.Undecided or AnswerKind.Absent or AnswerKind.Damaged:
+            case AnswerKind.Unavailable when answer.IsUnreadable:
                 ObserveHole(answer, isFirst && _wasAnsweredBefore ? 0 : leadership.StartedIndex);
                 return null;
             default:
@@ -144,7 +145,7 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
     private void ObserveHole(ReplicaAnswer answer, int observedAt)
     {
         // Absence is normal for a lagging replica. Damage, or the loss of a record that was seen before, is logged.
-        if (answer.Kind == AnswerKind.Damaged || !_view.Promised.IsZero)
+        if (answer.Kind == AnswerKind.Damaged || answer.IsUnreadable || !_view.Promised.IsZero)
             RegisterLog.Hole(context.Logger, Region.Name, context.Name, answer.Failure);
         Failure = answer.Failure;
         _view = _view.OfHole(answer.Version, observedAt);

@@ -35,7 +35,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     private readonly ConcurrentDictionary<Region, bool> _silent = [];
 
     /// <summary>The store itself, for what no register asks of it.</summary>
-    public PatientRegionStore Store { get; } = new(target, context);
+    public PatientRegionStore Store { get; } = new(target, context) { ReturnsUnreadableAsDamaged = true };
 
     /// <summary>A region that leaves, and may have the last good copy of a blob; <see langword="null"/> if none does.</summary>
     public Region? Leaving { get; init; }
@@ -303,6 +303,11 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
                 if (IsIntact(key, blob.Content.Span))
                     return blob.Content;
                 region.Figures.Violations.Add(IntegrityViolation.Blob);
+                damaged++;
+            }
+            catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Unreadable && region != Leaving)
+            {
+                RepairLog.Unreadable(context.Logger, key, region.Name, exception.Message);
                 damaged++;
             }
             catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived && region != Leaving)

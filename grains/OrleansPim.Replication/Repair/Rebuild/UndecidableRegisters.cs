@@ -72,7 +72,8 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
     private bool IsDefective(ReplicaAnswer[] answers)
     {
         var trusted = answers.Where((_, index) => !_others[index].Standing.IsForgetful).ToList();
-        return trusted.Exists(static answer => answer.Kind is AnswerKind.Damaged or AnswerKind.Foreign or AnswerKind.Undecided) || AwaitsRehydration(trusted);
+        return trusted.Exists(static answer => answer.Kind is AnswerKind.Damaged or AnswerKind.Foreign or AnswerKind.Undecided || answer.IsUnreadable)
+            || AwaitsRehydration(trusted);
     }
 
     // Only if the others will be a quorum of records once rehydrated: with fewer, the undecided mark would need an operator to accept a loss.
@@ -88,7 +89,7 @@ internal sealed class UndecidableRegisters(Region target, RegionSet regions, Rep
 
     // An unreachable region is expected to respond again, at worst without a record. Then the register needs all N responses (rule V2b).
     private static ReplicaAnswer ExpectedResponse(ReplicaAnswer answer, Region region) =>
-        answer is { Kind: AnswerKind.Unavailable, IsArchived: false } && !region.Standing.IsQuarantined
+        answer is { Kind: AnswerKind.Unavailable, IsArchived: false, IsUnreadable: false } && !region.Standing.IsQuarantined
             ? ReplicaAnswer.Absent with { IsForgetful = region.Standing.IsForgetful }
             : answer;
 }

@@ -62,7 +62,10 @@ internal sealed class ComparedStores(IReadOnlyList<Region> voters, RepairContext
         catch (RegionUnavailableException exception)
         {
             Count(region, key, isCompleted: false);
-            LeaveOut(region, exception.Message);
+            if (exception.IsBrokenRead)
+                RepairLog.NotCompleted(context.Logger, key, exception.Message);
+            else
+                LeaveOut(region, exception.Message);
         }
         catch (CorruptReplicasException exception)
         {

@@ -20,14 +20,18 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <summary>How many blobs are read at a time: each waits for its store most of the time, and more would make others wait.</summary>
     public const int Lanes = 8;
 
+    /// <summary>How many blobs in a row may time out, or stay unreadable although they were overwritten, before the store counts as failing.</summary>
+    private const int MaximumUnreadableInARow = 2 * Lanes;
+
     // A set, because a page may be read again. Beyond its limit the count is a lower bound.
-    private readonly ConcurrentDictionary<BlobKey, bool> _archived = [];
+    private readonly ConcurrentDictionary<BlobKey, bool> _skipped = [];
 
     // Where in a page this process begins: all that are told to verify at once would otherwise repair each blob at the same moment.
     private readonly byte _turn = context.Ids.NextId().ToByteArray()[^1];
 
-    private readonly PatientRegionStore _store = new(region, context);
+    private readonly PatientRegionStore _store = new(region, context) { ChecksTimeouts = true };
     private BlobKey? _unreadable;
+    private int _unreadableInARow;
     private long _bytes;
     private long _done;
     private long _damaged;
@@ -51,8 +55,8 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <summary>How many of them were damaged.</summary>
     public long Damaged => Interlocked.Read(ref _damaged);
 
-    /// <summary>How many of those still are, plus the archived blobs that could not be verified.</summary>
-    public long Failed => Volatile.Read(ref _failures) + _archived.Count;
+    /// <summary>How many of those still are, plus the blobs that were skipped because they are archived or time out.</summary>
+    public long Failed => Volatile.Read(ref _failures) + _skipped.Count;
 
     /// <summary>Reads the next blobs.</summary>
     /// <param name="limit">At most so many, 1 to <see cref="IRegionStore.MaximumPageSize"/>.</param>
@@ -72,10 +76,17 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
     /// <exception cref="RegionUnavailableException">It still fails.</exception>
     public async Task ProbeAsync(CancellationToken cancellationToken)
     {
-        if (_unreadable is { } key)
-            await _store.ReadAsync(key, cancellationToken);
-        else
-            await _store.ListAsync(string.Empty, Cursor, DeepScrubCycle.MaximumBatch, cancellationToken);
+        try
+        {
+            if (_unreadable is { } key)
+                await _store.ReadAsync(key, cancellationToken);
+            else
+                await _store.ListAsync(string.Empty, Cursor, DeepScrubCycle.MaximumBatch, cancellationToken);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Unreadable && _unreadableInARow < MaximumUnreadableInARow)
+        {
+            // An outage has ended, and has left this blob unreadable. The next step repairs it.
+        }
     }
 
     private async Task VerifyAsync(List<BlobKey> keys, CancellationToken cancellationToken)
@@ -85,7 +96,7 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         try
         {
             foreach (var together in keys.Skip(first).Concat(keys.Take(first)).Chunk(Lanes))
-                await Task.WhenAll(together.Select(key => VerifyUnlessArchivedAsync(key, cancellationToken)));
+                await Task.WhenAll(together.Select(key => VerifyOrSkipAsync(key, cancellationToken)));
         }
         catch
         {
@@ -101,6 +112,7 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         // Collected meanwhile, or a hole: that is for the comparison to tell.
         if (await ReadAsync(key, cancellationToken) is not { } blob)
             return;
+        Volatile.Write(ref _unreadableInARow, 0);
         Interlocked.Add(ref _bytes, blob.Content.Length);
         if (BlobRefill.IsIntact(key, blob.Content.Span))
         {
@@ -108,8 +120,6 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
             return;
         }
 
-        Interlocked.Increment(ref _damaged);
-        region.Figures.Scrubbed.Add(ScrubOutcome.Damaged);
         await RepairAsync(key, cancellationToken);
     }
 
@@ -119,30 +129,34 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         {
             return await _store.ReadAsync(key, cancellationToken);
         }
-        catch (RegionUnavailableException)
+        catch (RegionUnavailableException exception) when (exception.Reason is not (RegionFailure.Unreadable or RegionFailure.Archived))
         {
             _unreadable = key;
             throw;
         }
     }
 
-    private async Task RepairAsync(BlobKey key, CancellationToken cancellationToken)
+    private async Task<bool> RepairAsync(BlobKey key, CancellationToken cancellationToken)
     {
+        Interlocked.Increment(ref _damaged);
+        region.Figures.Scrubbed.Add(ScrubOutcome.Damaged);
         try
         {
             await new BlobRefill(region, regions, context, RepairReason.Scrub).FillVotingAsync(key, cancellationToken);
             region.Figures.Scrubbed.Add(ScrubOutcome.Completed);
+            return true;
         }
-        catch (ReplicationException exception)
+        catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException { MayConcernOneBlob: true })
         {
             // The other blobs must not wait for this one; the next cycle comes to it again.
             Interlocked.Increment(ref _failures);
             region.Figures.Scrubbed.Add(ScrubOutcome.Failed);
             RepairLog.NotCompleted(context.Logger, key, exception.Message);
+            return false;
         }
     }
 
-    private async Task VerifyUnlessArchivedAsync(BlobKey key, CancellationToken cancellationToken)
+    private async Task VerifyOrSkipAsync(BlobKey key, CancellationToken cancellationToken)
     {
         try
         {
@@ -150,9 +164,40 @@ internal sealed class DeepScrub(Region region, RegionSet regions, RepairContext 
         }
         catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived)
         {
-            region.Figures.Scrubbed.Add(ScrubOutcome.Failed);
-            if (_archived.Count < MissedWrites.MaximumCount && _archived.TryAdd(key, true))
+            if (Skip(key))
                 RepairLog.SkippedArchived(context.Logger, key, region.Name);
         }
+        catch (RegionUnavailableException exception) when (exception is { Reason: RegionFailure.Unreadable, DamagedVersion: { } version })
+        {
+            RepairLog.Unreadable(context.Logger, key, region.Name, exception.Message);
+            if (!await RepairAsync(key, cancellationToken) && await WasOverwrittenAsync(key, version, cancellationToken))
+                CountUnreadable(key, exception);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Unreadable)
+        {
+            if (Skip(key))
+                RepairLog.SkippedSlow(context.Logger, key, region.Name);
+            CountUnreadable(key, exception);
+        }
+    }
+
+    // Returns whether the blob is skipped for the first time.
+    private bool Skip(BlobKey key)
+    {
+        region.Figures.Scrubbed.Add(ScrubOutcome.Failed);
+        return _skipped.Count < MissedWrites.MaximumCount && _skipped.TryAdd(key, true);
+    }
+
+    private async Task<bool> WasOverwrittenAsync(BlobKey key, BlobVersion version, CancellationToken cancellationToken) =>
+        (await _store.ListAsync(key.Value, after: null, limit: 1, cancellationToken)).Blobs is [var listed] && listed.Version != version;
+
+    // A store that returns only its marker has an outage. Continuing would upload the whole region again.
+    private void CountUnreadable(BlobKey key, RegionUnavailableException failure)
+    {
+        if (Interlocked.Increment(ref _unreadableInARow) < MaximumUnreadableInARow)
+            return;
+        _unreadable = key;
+        throw new RegionUnavailableException(
+            RegionFailure.Unreachable, $"Region {region.Name} failed to return {MaximumUnreadableInARow} blobs in a row, such as {key}.", failure);
     }
 }

@@ -149,7 +149,7 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         await compared.ForEachAsync(keys, async key =>
         {
             var accepted = await ReadAsync(key, cancellationToken);
-            if (accepted.HasArchived)
+            if (accepted.IsUnknown)
             {
                 // It cannot be compared, so only a store that shows the newest readable value counts as having it.
                 foreach (var region in accepted.ByWhetherBehind[true].Union(accepted.Undecided))
@@ -170,7 +170,9 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
         {
             Damaged = [.. answers.Where(answer => answer.IsDamaged).Select(answer => answer.Region)],
             Undecided = [.. answers.Where(answer => answer.IsUndecided).Select(answer => answer.Region)],
-            HasArchived = answers.Exists(answer => answer.IsArchived),
+
+            // An unreadable record is repaired like a damaged one, but only from a value. Without one, it may be the last copy, so it is no stray.
+            IsUnknown = answers.Exists(answer => answer.IsSkipped || (answer.IsUnreadable && !answers.Exists(other => other.Accepted is { Version: > 0 }))),
         };
     }
 
@@ -178,14 +180,22 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
     {
         try
         {
-            return await new PatientRegionStore(region, context).ReadAsync(key, cancellationToken) is { } found
+            return await new PatientRegionStore(region, context) { ChecksTimeouts = true }.ReadAsync(key, cancellationToken) is { } found
                 ? Judge(found, region, key)
                 : new Answer(region, null, IsDamaged: false, IsUndecided: false);
         }
         catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived)
         {
             RepairLog.SkippedArchived(context.Logger, key, region.Name);
-            return new Answer(region, null, IsDamaged: false, IsUndecided: false, IsArchived: true);
+            return new Answer(region, null, IsDamaged: false, IsUndecided: false, IsSkipped: true);
+        }
+        catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Unreadable)
+        {
+            if (exception.DamagedVersion is null)
+                RepairLog.SkippedSlow(context.Logger, key, region.Name);
+            else
+                RepairLog.Unreadable(context.Logger, key, region.Name, exception.Message);
+            return new Answer(region, null, IsDamaged: false, IsUndecided: false, IsSkipped: exception.DamagedVersion is null, IsUnreadable: true);
         }
         catch (RegionUnavailableException exception)
         {
@@ -204,40 +214,5 @@ internal sealed class LaggardSearch(RegionSet regions, ComparedStores compared, 
     }
 
     /// <summary>What one store holds of a register.</summary>
-    private sealed record Answer(Region Region, AcceptedAt? Accepted, bool IsDamaged, bool IsUndecided, bool IsArchived = false);
-}
-
-/// <summary>What the stores have accepted of one register.</summary>
-/// <param name="stores">Those that answered, each with <see langword="null"/> where it holds no good record. One that did not answer is never behind.</param>
-internal sealed class AcceptedValues(IReadOnlyDictionary<Region, AcceptedAt?> stores)
-{
-    /// <summary>The highest of them; <see langword="null"/> if no store holds a good record.</summary>
-    public AcceptedAt? Newest { get; } = stores.Values.Max();
-
-    /// <summary>Whether any store holds a value: otherwise there is nothing to bring to the others.</summary>
-    public bool HaveValue => Newest is { Version: > 0 };
-
-    /// <summary>Whether all of them hold the same.</summary>
-    public bool AreEqual => stores.Values.Distinct().Count() <= 1;
-
-    /// <summary>Those whose blob is no record.</summary>
-    public IReadOnlyCollection<Region> Damaged { get; init; } = [];
-
-    /// <summary>Those that were rebuilt when nobody could tell what they had held.</summary>
-    public IReadOnlyCollection<Region> Undecided { get; init; } = [];
-
-    /// <summary>Whether any store's record is in an offline tier, so that its value is unknown.</summary>
-    public bool HasArchived { get; init; }
-
-    /// <summary>Those that hold the newest, and those that do not.</summary>
-    public ILookup<bool, Region> ByWhetherBehind => stores.ToLookup(store => store.Value is not { } at || at < Newest, store => store.Key);
-
-    /// <summary>Whether a store holds a value at least as new as this one.</summary>
-    public bool Has(Region region, AcceptedAt value) => stores.TryGetValue(region, out var at) && at >= value;
-
-    /// <summary>Whether nothing was brought to any of them since.</summary>
-    /// <remarks>A lane that makes a blank of a hole has brought nothing yet, and may rest then.</remarks>
-    public bool IsAsIn(AcceptedValues before) => stores.All(store => before.Of(store.Key) == (store.Value ?? AcceptedAt.Nothing));
-
-    private AcceptedAt Of(Region region) => stores.GetValueOrDefault(region) ?? AcceptedAt.Nothing;
+    private sealed record Answer(Region Region, AcceptedAt? Accepted, bool IsDamaged, bool IsUndecided, bool IsSkipped = false, bool IsUnreadable = false);
 }

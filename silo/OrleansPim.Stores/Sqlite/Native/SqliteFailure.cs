@@ -10,6 +10,9 @@ internal static class SqliteFailure
 {
     private const int PrimaryCodeMask = 0xFF;
 
+    /// <summary>SQLITE_IOERR_CORRUPTFS: a read failed with EIO or a similar error.</summary>
+    private const int UnreadableSector = SQLITE_IOERR | (33 << 8);
+
     // Linux' own numbers (errno-base.h, errno.h).
     private const int NotPermitted = 1;
     private const int NoSpace = 28;
@@ -21,7 +24,10 @@ internal static class SqliteFailure
     /// <param name="connection">Who failed: it knows what the operating system said.</param>
     public static RegionUnavailableException From(int code, sqlite3 connection) => new(
         OfDisk(code, connection) ?? ReasonOf(code),
-        code == SQLITE_IOERR_FSYNC ? DescribeFailedSync(connection) : $"SQLite failed with code {code}: {MessageOf(code, connection)}.");
+        code == SQLITE_IOERR_FSYNC ? DescribeFailedSync(connection) : $"SQLite failed with code {code}: {MessageOf(code, connection)}.")
+    {
+        IsBrokenRead = (code & PrimaryCodeMask) == SQLITE_CORRUPT || code is SQLITE_IOERR_READ or UnreadableSector,
+    };
 
     /// <summary>Tells whether the connections that met <paramref name="failure"/> can go on being used: nothing was written, and nothing lost.</summary>
     /// <remarks>A file cannot be opened where nobody may write, but goes on being read.</remarks>

@@ -1,0 +1,95 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Web;
+using System.Xml.Linq;
+using OrleansPim.Stores.S3;
+
+namespace OrleansPim.Tests.Stores.S3;
+
+/// <summary>One bucket in memory, with the documented traits of providers that no local server has. It opens no socket, and checks no signature.</summary>
+internal sealed class MemoryS3 : HttpMessageHandler
+{
+    private const string Bucket = "region";
+
+    private readonly Lock _gate = new();
+    private readonly SortedDictionary<string, (byte[] Body, string ETag)> _objects = new(StringComparer.Ordinal);
+
+    /// <summary>Whether ETags are unrelated to the body.</summary>
+    public bool HasOpaqueETags { get; init; }
+
+    /// <summary>Returns the options of the bucket.</summary>
+    public static S3RegionStoreOptions NewOptions() => S3Fixture.OptionsOf("https://s3.invalid", Bucket);
+
+    /// <summary>Returns a store whose requests come here.</summary>
+    public S3RegionStore Open(S3RegionStoreOptions? options = null) => new(options ?? NewOptions(), this, TimeProvider.System);
+
+    /// <summary>Flips the last bit of an object, and keeps its ETag.</summary>
+    public void Rot(string name)
+    {
+        lock (_gate)
+            _objects[name].Body[^1] ^= 1;
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellationToken);
+        lock (_gate)
+            return Respond(request, body);
+    }
+
+    private static HttpResponseMessage Response(HttpStatusCode status, byte[] body, string? etag = null)
+    {
+        var response = new HttpResponseMessage(status) { Headers = { { "x-amz-request-id", "1" } }, Content = new ByteArrayContent(body) };
+        response.Content.Headers.ContentLength = body.Length;
+        if (etag is not null)
+            response.Headers.TryAddWithoutValidation("ETag", $"\"{etag}\"");
+        return response;
+    }
+
+    private static HttpResponseMessage Response(HttpStatusCode status, XElement body) => Response(status, System.Text.Encoding.UTF8.GetBytes(body.ToString()));
+
+    private static HttpResponseMessage Error(HttpStatusCode status, string code) => Response(status, new XElement("Error", new XElement("Code", code)));
+
+    private HttpResponseMessage Respond(HttpRequestMessage request, byte[] body)
+    {
+        var address = request.RequestUri!;
+        var name = Uri.UnescapeDataString(address.AbsolutePath[$"/{Bucket}".Length..]).TrimStart('/');
+        if (name.Length == 0)
+            return address.Query.Contains("list-type", StringComparison.Ordinal) ? List(address.Query) : Error(HttpStatusCode.NotFound, "NoSuchConfiguration");
+        var exists = _objects.TryGetValue(name, out var current);
+        var expected = request.Headers.NonValidated.TryGetValues("If-Match", out var values) ? values.ToString() : null;
+        if (!exists && (request.Method == HttpMethod.Get || expected is not null))
+            return Error(HttpStatusCode.NotFound, "NoSuchKey");
+        if (request.Method == HttpMethod.Get)
+            return Response(HttpStatusCode.OK, [.. current.Body], current.ETag);
+        if (expected is null ? exists : expected != $"\"{current.ETag}\"")
+            return Error(HttpStatusCode.PreconditionFailed, "PreconditionFailed");
+        if (request.Method == HttpMethod.Put)
+            return Put(name, body);
+        _objects.Remove(name);
+        return Response(HttpStatusCode.NoContent, []);
+    }
+
+    private HttpResponseMessage Put(string name, byte[] body)
+    {
+#pragma warning disable CA5351 // The ETag of Amazon S3.
+        var etag = Convert.ToHexStringLower(HasOpaqueETags ? SHA256.HashData(body)[..16] : MD5.HashData(body));
+#pragma warning restore CA5351
+        _objects[name] = (body, etag);
+        return Response(HttpStatusCode.OK, [], etag);
+    }
+
+    private HttpResponseMessage List(string text)
+    {
+        var query = HttpUtility.ParseQueryString(text);
+        var (after, limit) = (query["continuation-token"] ?? query["start-after"], int.Parse(query["max-keys"]!, provider: null));
+        var found = _objects.Where(one => one.Key.StartsWith(query["prefix"] ?? "", StringComparison.Ordinal) && string.CompareOrdinal(one.Key, after) > 0)
+            .Take(limit + 1).ToList();
+        return Response(HttpStatusCode.OK, new XElement(
+            "ListBucketResult",
+            new XElement("IsTruncated", found.Count > limit),
+            found.Count > limit ? new XElement("NextContinuationToken", found[limit - 1].Key) : null,
+            found.Take(limit).Select(one => new XElement(
+                "Contents", new XElement("Key", one.Key), new XElement("ETag", $"\"{one.Value.ETag}\""), new XElement("Size", one.Value.Body.Length)))));
+    }
+}
