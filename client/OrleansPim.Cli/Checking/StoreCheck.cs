@@ -2,15 +2,22 @@ using System.Security.Cryptography;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Stores.Cloud;
 using OrleansPim.Stores.Listing;
+using OrleansPim.Stores.S3;
+using static OrleansPim.Cli.Checking.CheckSteps;
 
 namespace OrleansPim.Cli.Checking;
 
 /// <summary>Tests an empty bucket or container against the contract of a region store, and removes what it wrote.</summary>
 /// <param name="store">The store.</param>
-/// <param name="time">The clock.</param>
-/// <param name="report">Receives each step when it ends.</param>
-internal sealed class StoreCheck(ICloudRegionStore store, TimeProvider time, Action<CheckedStep> report)
+/// <param name="steps">Runs and records the steps.</param>
+internal sealed class StoreCheck(ICloudRegionStore store, CheckSteps steps)
 {
+    /// <summary>The default of <see cref="Versions"/>: above the lowest limit that a provider documents.</summary>
+    public const int DefaultVersions = 1_100;
+
+    /// <summary>How often one blob is overwritten in a row to find a limit on its write rate.</summary>
+    private const int Burst = 20;
+
     private const string Prefix = "check/";
     private const int Racers = 8;
     private const int Races = 3;
@@ -18,64 +25,40 @@ internal sealed class StoreCheck(ICloudRegionStore store, TimeProvider time, Act
     private static readonly byte[] One = [1];
     private static readonly byte[] Two = [2];
 
-    private readonly List<CheckedStep> _steps = [];
+    /// <summary>How many versions of one blob are written to a bucket with versioning.</summary>
+    public int Versions { get; init; } = DefaultVersions;
 
     /// <summary>Runs all steps. If the location is not empty or not accessible, it writes nothing.</summary>
-    public async Task<IReadOnlyList<CheckedStep>> RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        if (!await StepAsync("empty", EmptyAsync, cancellationToken).ConfigureAwait(false))
-            return _steps;
-        (string Name, Func<CancellationToken, Task> Run)[] steps =
+        if (!await steps.RunAsync("empty", EmptyAsync, cancellationToken).ConfigureAwait(false))
+            return;
+        (string Name, Func<CancellationToken, Task> Run)[] contract =
         [
             ("create", CreateAsync), ("replace", ReplaceAsync), ("race", RaceAsync), ("sizes", SizesAsync), ("names", NamesAsync),
-            ("longest name", LongestNameAsync), ("list", ListAsync), ("delete", DeleteAsync),
+            ("longest name", LongestNameAsync), ("list", ListAsync), ("delete", DeleteAsync), ("write rate", WriteRateAsync),
         ];
         try
         {
-            if (await StepAsync("probe", store.ProbeAsync, cancellationToken).ConfigureAwait(false))
+            if (await steps.RunAsync("probe", store.ProbeAsync, cancellationToken).ConfigureAwait(false))
             {
-                foreach (var (name, run) in steps)
-                    await StepAsync(name, run, cancellationToken).ConfigureAwait(false);
+                foreach (var (name, run) in contract)
+                    await steps.RunAsync(name, run, cancellationToken).ConfigureAwait(false);
+                if (store is S3RegionStore { HasVersioning: true })
+                    await steps.RunAsync("versions", VersionsAsync, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
         {
             // Also after Ctrl+C.
-            await StepAsync("clean up", token => store.RemoveScratchAsync(Prefix, token), CancellationToken.None).ConfigureAwait(false);
+            await steps.RunAsync("clean up", token => store.RemoveScratchAsync(Prefix, token), CancellationToken.None).ConfigureAwait(false);
         }
-
-        return _steps;
     }
 
     private static BlobKey Key(string name) => new(Prefix + name);
 
-    private static void Expect(bool holds, string otherwise)
-    {
-        if (!holds)
-            throw new CliException(ExitCode.Failed, otherwise);
-    }
-
-    private async Task<bool> StepAsync(string name, Func<CancellationToken, Task> run, CancellationToken cancellationToken)
-    {
-        var began = time.GetTimestamp();
-        string? failure = null;
-        try
-        {
-            await run(cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception exception) when (exception is RegionUnavailableException or CliException)
-        {
-            failure = exception.Message;
-        }
-
-        _steps.Add(new CheckedStep(name, (long)time.GetElapsedTime(began).TotalMilliseconds, failure));
-        report(_steps[^1]);
-        return failure is null;
-    }
-
-    private async Task EmptyAsync(CancellationToken cancellationToken) => Expect(
-        await store.IsEmptyAsync(cancellationToken).ConfigureAwait(false),
-        "The location is not empty, so nothing was written. Use a new bucket or container, never one of a deployment.");
+    private async Task EmptyAsync(CancellationToken cancellationToken) =>
+        Expect(await store.IsEmptyAsync(cancellationToken).ConfigureAwait(false), NotEmpty);
 
     private async Task CreateAsync(CancellationToken cancellationToken)
     {
@@ -155,6 +138,27 @@ internal sealed class StoreCheck(ICloudRegionStore store, TimeProvider time, Act
         await ExpectBlobAsync(key, One, second, cancellationToken).ConfigureAwait(false);
     }
 
+    // A head is written several times within a second.
+    private Task WriteRateAsync(CancellationToken cancellationToken) => OverwriteAsync(Key("rate"), Burst, cancellationToken);
+
+    private Task VersionsAsync(CancellationToken cancellationToken) => OverwriteAsync(Key("versions"), Versions, cancellationToken);
+
+    private async Task OverwriteAsync(BlobKey key, int count, CancellationToken cancellationToken)
+    {
+        BlobVersion? version = null;
+        for (var write = 1; write <= count; write++)
+        {
+            try
+            {
+                version = await WriteAsync(key, One, version, cancellationToken).ConfigureAwait(false);
+            }
+            catch (RegionUnavailableException failure)
+            {
+                throw new CliException(ExitCode.Failed, $"Write {write} of {count} in a row to one blob failed. {failure.Message}");
+            }
+        }
+    }
+
     private async Task<BlobVersion> RoundTripAsync(BlobKey key, byte[] content, CancellationToken cancellationToken)
     {
         var version = await WriteAsync(key, content, null, cancellationToken).ConfigureAwait(false);
@@ -176,9 +180,3 @@ internal sealed class StoreCheck(ICloudRegionStore store, TimeProvider time, Act
     private ValueTask<List<BlobInfo>> ListAllAsync(string prefix, int pageSize, CancellationToken cancellationToken) =>
         store.ListAllAsync(prefix, pageSize, cancellationToken).ToListAsync(cancellationToken);
 }
-
-/// <summary>The result of one step.</summary>
-/// <param name="Name">The name of the step.</param>
-/// <param name="Milliseconds">Its duration.</param>
-/// <param name="Failure">The reason why it failed, or <see langword="null"/> if it passed.</param>
-internal sealed record CheckedStep(string Name, long Milliseconds, string? Failure);

@@ -20,12 +20,23 @@ internal sealed class RegionCheckCommand(CommandContext context)
         "--container", "URL|NAME", "An empty Azure container: its URL, or its name if the credential file has a connection string.");
     private readonly Option<string> _credentials = Text(
         "--credential-file", "FILE", "The credential, in the format of the setting CredentialFile. Without it, an Azure container uses Entra ID.");
+    private readonly Option<string> _role = Text("--role-arn", "ARN", "An IAM role to assume instead, with the token of --token-file.");
+    private readonly Option<string> _token = Text("--token-file", "FILE", "The web identity token for --role-arn.");
+    private readonly Option<string> _sts = Text("--sts-endpoint", "URL", "The token service for --role-arn, if it is not Amazon's in the bucket's region.");
+    private readonly Option<bool> _virtualHosted = new("--virtual-hosted") { Description = "Put the bucket's name before the host of --endpoint." };
+    private readonly Option<bool> _vault = new("--vault") { Description = "Test the bucket as a vault instead. It needs Object Lock." };
+    private readonly Option<int> _versions = new("--versions")
+    {
+        HelpName = "COUNT",
+        Description = "How many versions of one object to write if the bucket has versioning.",
+        DefaultValueFactory = _ => StoreCheck.DefaultVersions,
+    };
 
     public Command Create()
     {
         var command = new Command("check", "Test whether an empty scratch bucket or container behaves as a region must. Needs no node, and cleans up.")
         {
-            _bucket, _region, _endpoint, _owner, _container, _credentials,
+            _bucket, _region, _endpoint, _owner, _container, _credentials, _role, _token, _sts, _virtualHosted, _vault, _versions,
         };
         command.SetAction(RunAsync);
         return command;
@@ -42,22 +53,22 @@ internal sealed class RegionCheckCommand(CommandContext context)
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var (printer, isJson) = (context.NewPrinter(), context.IsJson(parsed));
-        var (store, location) = Open(parsed);
-        using var connections = store as IDisposable;
-        var check = new StoreCheck(store, context.Environment.Time, step =>
+        var steps = new CheckSteps(context.Environment.Time, step =>
         {
             if (!isJson)
                 printer.Line($"{(step.Failure is null ? "ok" : "FAILED"),-7}{step.Name,-13}{step.Milliseconds,6} ms  {step.Failure}".TrimEnd());
         });
-        var steps = await check.RunAsync(cancellationToken).ConfigureAwait(false);
-        var passed = steps.All(step => step.Failure is null);
+        var (location, traits, warnings) = await CheckAsync(parsed, steps, cancellationToken).ConfigureAwait(false);
+        var passed = steps.Results.All(step => step.Failure is null);
         if (isJson)
         {
-            printer.Json(new { Location = location, Passed = passed, Steps = steps, store.Warnings });
+            printer.Json(new { Location = location, Passed = passed, Steps = steps.Results, Traits = traits, Warnings = warnings });
         }
         else
         {
-            foreach (var warning in store.Warnings)
+            if (traits.Count > 0)
+                printer.Line($"Traits: {string.Join(", ", traits)}.");
+            foreach (var warning in warnings)
                 printer.Line($"Warning: {warning}");
             printer.Line(passed ? $"{location} passed. No check can show whether a server syncs to disk before it responds." : $"{location} did not pass.");
         }
@@ -65,36 +76,73 @@ internal sealed class RegionCheckCommand(CommandContext context)
         return (int)(passed ? ExitCode.Ok : ExitCode.Failed);
     }
 
-    private (ICloudRegionStore Store, string Location) Open(ParseResult parsed)
+    private async Task<Outcome> CheckAsync(ParseResult parsed, CheckSteps steps, CancellationToken cancellationToken)
     {
-        var file = parsed.GetValue(_credentials) is { Length: > 0 } path ? Path.GetFullPath(path, context.Environment.Folder) : null;
-        var s3 = new S3RegionStoreOptions
+        Refuse(parsed.GetValue(_versions) < 1 ? ["--versions must be at least 1."] : []);
+        var isForBucket = Array.Exists<Option>([_region, _endpoint, _owner, _role, _token, _sts, _virtualHosted, _vault], IsGiven);
+        return (parsed.GetValue(_bucket), parsed.GetValue(_container)) switch
         {
+            ({ } bucket, null) => await CheckBucketAsync(parsed, bucket, steps, cancellationToken).ConfigureAwait(false),
+            (null, { } container) when !isForBucket => await CheckContainerAsync(parsed, container, steps, cancellationToken).ConfigureAwait(false),
+            _ => throw new CliException(ExitCode.Usage, "Pass either --bucket or --container. A container takes no other option than --credential-file."),
+        };
+
+        bool IsGiven(Option option) => parsed.GetResult(option) is { Implicit: false };
+    }
+
+    private async Task<Outcome> CheckBucketAsync(ParseResult parsed, string bucket, CheckSteps steps, CancellationToken cancellationToken)
+    {
+        var options = new S3RegionStoreOptions
+        {
+            Bucket = bucket,
             Region = parsed.GetValue(_region),
             Endpoint = parsed.GetValue(_endpoint),
+            VirtualHosted = parsed.GetValue(_virtualHosted),
             Owner = parsed.GetValue(_owner),
-            CredentialFile = file,
+            CredentialFile = PathOf(parsed, _credentials),
+            RoleArn = parsed.GetValue(_role),
+            WebIdentityTokenFile = PathOf(parsed, _token),
+            StsEndpoint = parsed.GetValue(_sts),
             NetworkTimeoutMilliseconds = TimeoutMilliseconds,
         };
-        switch (parsed.GetValue(_bucket), parsed.GetValue(_container))
+        Refuse((options.CredentialFile ?? options.RoleArn) is null
+            ? ["--bucket needs --credential-file or --role-arn."]
+            : S3RegionStoreOptionsValidator.FailuresOf(options));
+        if (parsed.GetValue(_vault))
         {
-            case ({ } bucket, null):
-                s3.Bucket = bucket;
-                Refuse(file is null ? ["--bucket needs --credential-file."] : S3RegionStoreOptionsValidator.FailuresOf(s3));
-                return (new S3RegionStore(s3), S3Location.AddressOf(s3));
-            case (null, { } container) when (s3.Region ?? s3.Endpoint ?? s3.Owner) is null:
-                var isUrl = container.Contains("://", StringComparison.Ordinal);
-                var azure = new AzureRegionStoreOptions
-                {
-                    ContainerUri = isUrl ? container : null,
-                    Container = isUrl ? null : container,
-                    CredentialFile = file,
-                    NetworkTimeoutMilliseconds = TimeoutMilliseconds,
-                };
-                Refuse(AzureRegionStoreOptionsValidator.FailuresOf(azure));
-                return (new AzureRegionStore(azure), AzureContainer.AddressOf(azure));
-            default:
-                throw new CliException(ExitCode.Usage, "Pass either --bucket or --container. --region, --endpoint and --owner apply only to a bucket.");
+            using var vault = new S3VaultTraits(options, transport: null, TimeProvider.System);
+            await new VaultCheck(vault, steps).RunAsync(cancellationToken).ConfigureAwait(false);
+            return new Outcome(S3Location.AddressOf(options), [], []);
         }
+
+        using var store = new S3RegionStore(options);
+        await new StoreCheck(store, steps) { Versions = parsed.GetValue(_versions) }.RunAsync(cancellationToken).ConfigureAwait(false);
+        string[] traits =
+        [
+            options.VirtualHosted || options.Endpoint is null ? "virtual-hosted URLs" : "path-style URLs",
+            store.SendsBareETags ? "bare ETags" : "quoted ETags", store.HasVersioning ? "versioning" : "no versioning",
+        ];
+        return new Outcome(S3Location.AddressOf(options), steps.Results.Any(step => step is { Name: "probe", Failure: null }) ? traits : [], store.Warnings);
     }
+
+    private async Task<Outcome> CheckContainerAsync(ParseResult parsed, string container, CheckSteps steps, CancellationToken cancellationToken)
+    {
+        var isUrl = container.Contains("://", StringComparison.Ordinal);
+        var options = new AzureRegionStoreOptions
+        {
+            ContainerUri = isUrl ? container : null,
+            Container = isUrl ? null : container,
+            CredentialFile = PathOf(parsed, _credentials),
+            NetworkTimeoutMilliseconds = TimeoutMilliseconds,
+        };
+        Refuse(AzureRegionStoreOptionsValidator.FailuresOf(options));
+        using var store = new AzureRegionStore(options);
+        await new StoreCheck(store, steps).RunAsync(cancellationToken).ConfigureAwait(false);
+        return new Outcome(AzureContainer.AddressOf(options), [], ((ICloudRegionStore)store).Warnings);
+    }
+
+    private string? PathOf(ParseResult parsed, Option<string> option) =>
+        parsed.GetValue(option) is { Length: > 0 } path ? Path.GetFullPath(path, context.Environment.Folder) : null;
+
+    private sealed record Outcome(string Location, IReadOnlyList<string> Traits, IReadOnlyList<string> Warnings);
 }

@@ -31,7 +31,8 @@ internal static class NextStep
             DiagnosisKind.Expiring =>
                 $"Replace the SAS token for region {name}'s {place}; keep the regions' expiry dates weeks apart, and renew one token at a time.",
             DiagnosisKind.Full when place.IsBucket =>
-                $"Raise the quota or add capacity for region {name}'s {place}, but do not delete anything in it; the region then catches up automatically.",
+                $"Raise the quota or add capacity for region {name}'s {place}, or expire its old versions, but do not delete any current object in it; "
+                + "the region then catches up automatically.",
             DiagnosisKind.Full =>
                 $"Free up disk space for region {name}'s {place}, but do not delete anything in it; the region then catches up automatically.",
             DiagnosisKind.ReadOnly =>

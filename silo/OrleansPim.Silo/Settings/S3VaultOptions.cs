@@ -14,6 +14,9 @@ internal sealed class S3VaultOptions
     /// <summary>The address of a server other than AWS's, https except on the loopback address.</summary>
     public string? Endpoint { get; set; }
 
+    /// <inheritdoc cref="S3RegionStoreOptions.VirtualHosted"/>
+    public bool VirtualHosted { get; set; }
+
     /// <summary>The key's id; by default, the environment or the machine tells who we are.</summary>
     public string? AccessKey { get; set; }
 
@@ -23,6 +26,15 @@ internal sealed class S3VaultOptions
     /// <summary>A file with the key as AWS's tools keep it, <c>[default]</c>; it is read again when it changes.</summary>
     public string? CredentialFile { get; set; }
 
+    /// <inheritdoc cref="S3RegionStoreOptions.RoleArn"/>
+    public string? RoleArn { get; set; }
+
+    /// <inheritdoc cref="S3RegionStoreOptions.WebIdentityTokenFile"/>
+    public string? WebIdentityTokenFile { get; set; }
+
+    /// <inheritdoc cref="S3RegionStoreOptions.StsEndpoint"/>
+    public string? StsEndpoint { get; set; }
+
     /// <summary>What to do about files behind delete markers; <see cref="HiddenFiles.Report"/> by default.</summary>
     public HiddenFiles HiddenFiles { get; set; }
 
@@ -31,8 +43,19 @@ internal sealed class S3VaultOptions
         .Concat(Enum.IsDefined(HiddenFiles) ? [] : ["HiddenFiles must be Report, Read or Ignore."]);
 
     /// <summary>The same settings in the form that the S3 client takes.</summary>
-    public S3RegionStoreOptions ToStoreOptions() =>
-        new() { Bucket = Bucket, Region = Region, Endpoint = Endpoint, AccessKey = AccessKey, SecretKey = SecretKey, CredentialFile = CredentialFile };
+    public S3RegionStoreOptions ToStoreOptions() => new()
+    {
+        Bucket = Bucket,
+        Region = Region,
+        Endpoint = Endpoint,
+        VirtualHosted = VirtualHosted,
+        AccessKey = AccessKey,
+        SecretKey = SecretKey,
+        CredentialFile = CredentialFile,
+        RoleArn = RoleArn,
+        WebIdentityTokenFile = WebIdentityTokenFile,
+        StsEndpoint = StsEndpoint,
+    };
 }
 
 /// <summary>How a vault in S3 treats files behind delete markers.</summary>

@@ -121,6 +121,11 @@ public sealed class AzureRegionStore : IRegionStore, ICloudRegionStore, IDisposa
         {
             return false;
         }
+        catch (RequestFailedException failure) when (failure.ErrorCode == "AuthorizationPermissionMismatch")
+        {
+            var told = Describe(failure);
+            throw new RegionUnavailableException(told.Reason, $"{told.Message} The credential may not delete blobs.", told);
+        }
         catch (Exception failure) when (AzureFailure.IsOfStore(failure, cancellationToken))
         {
             throw Describe(failure);

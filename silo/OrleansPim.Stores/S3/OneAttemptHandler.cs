@@ -79,6 +79,13 @@ internal sealed class S3RefusalException(HttpStatusCode status, string? code, st
     /// <summary>Whether the text names Object Lock. Amazon has no error code for a write that Object Lock prevents.</summary>
     public bool MentionsObjectLock { get; } = text?.Contains("Object Lock", StringComparison.OrdinalIgnoreCase) ?? false;
 
+    /// <summary>Whether the object has as many versions as the provider allows. The codes are those of OVHcloud and MinIO.</summary>
+    public bool IsAtVersionLimit { get; } = code is "MaxVersionsReached" or "MaxVersionsExceeded"
+        || (text?.Contains("number of versions", StringComparison.OrdinalIgnoreCase) ?? false);
+
+    /// <summary>Whether the bucket's encryption key (SSE-KMS) is the cause.</summary>
+    public bool MentionsKms { get; init; } = NamesKms(code, text);
+
     /// <summary>The bucket's actual region, if the response names it.</summary>
     public string? BucketRegion { get; init; }
 
@@ -90,4 +97,8 @@ internal sealed class S3RefusalException(HttpStatusCode status, string? code, st
 
     /// <summary>Whether the bucket exists and has no such object.</summary>
     public bool IsAbsent => this is { Status: 404, Code: "NoSuchKey" };
+
+    /// <summary>Tells whether an error is one of KMS, or names a permission of KMS.</summary>
+    public static bool NamesKms(string? code, string? text) =>
+        code?.StartsWith("KMS.", StringComparison.Ordinal) == true || text?.Contains("kms:", StringComparison.Ordinal) == true;
 }

@@ -13,6 +13,10 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
     public static readonly BlobVersion NeverIssued = new(new string('0', 32));
 
     private readonly string? _owner = string.IsNullOrEmpty(owner) ? null : owner;
+    private volatile bool _sendsBareETags;
+
+    /// <summary>Whether <c>If-Match</c> has no quotes, which some providers require. The probe sets it before the first write.</summary>
+    public bool SendsBareETags { get => _sendsBareETags; set => _sendsBareETags = value; }
 
     /// <summary>The name of the bucket.</summary>
     public string Name => name;
@@ -162,19 +166,24 @@ internal sealed class S3Bucket(S3Connections connections, string name, string? o
     private static BlobVersion VersionOf(string? etag) =>
         etag?.Trim('"') is var token && S3Failure.IsWord(token) ? new BlobVersion(token) : throw S3Failure.Foreign("It has no valid ETag.");
 
-    // A token such as "*" would match every version.
-    private static string ConditionOf(BlobVersion version) => $"\"{(S3Failure.IsWord(version.Token) ? version : NeverIssued).Token}\"";
-
     private static S3Page WithoutNonces(S3Page page) =>
         page with { Lines = [.. page.Lines.Select(line => line with { Length = ContentLengthOf(line.Length) })] };
 
-    // Returns the default value if the server's refusal is an expected outcome.
-    private async Task<T?> SendAsync<T>(
+    private string ConditionOf(BlobVersion version)
+    {
+        // A token such as "*" would match every version.
+        var token = (S3Failure.IsWord(version.Token) ? version : NeverIssued).Token;
+        return SendsBareETags ? token : $"\"{token}\"";
+    }
+
+    /// <summary>Sends one request, and returns the default value if the server's refusal is an expected outcome.</summary>
+    public async Task<T?> SendAsync<T>(
         string permission, Func<AmazonS3Client, Task<T>> send, Func<S3RefusalException, bool> isExpected, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         try
         {
+            await connections.WaitForCredentialAsync(cancellationToken).ConfigureAwait(false);
             return await send(connections.Client).ConfigureAwait(false);
         }
         catch (S3RefusalException refusal) when (isExpected(refusal))

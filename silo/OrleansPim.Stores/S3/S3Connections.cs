@@ -13,6 +13,7 @@ internal sealed class S3Connections : HttpClientFactory, IDisposable
 
     private readonly HttpClient _http;
     private readonly S3CredentialFile? _file;
+    private readonly S3Role? _role;
 
     private S3Connections(S3RegionStoreOptions options, AmazonS3Config config, HttpMessageHandler handler, S3Findings findings, TimeProvider time)
     {
@@ -31,12 +32,14 @@ internal sealed class S3Connections : HttpClientFactory, IDisposable
         }
         else
         {
-            (config.ServiceURL, config.ForcePathStyle) = (options.Endpoint, true);
+            (config.ServiceURL, config.ForcePathStyle) = (options.Endpoint, !options.VirtualHosted);
             config.AuthenticationRegion = options.Region is { Length: > 0 } region ? region : AnyRegion;
         }
 
         _file = string.IsNullOrEmpty(options.CredentialFile) ? null : new S3CredentialFile(options.CredentialFile, time);
-        var key = (AWSCredentials?)_file ?? (string.IsNullOrEmpty(options.AccessKey) ? null : new BasicAWSCredentials(options.AccessKey, options.SecretKey));
+        _role = string.IsNullOrEmpty(options.RoleArn) ? null : new S3Role(options, NewSockets(Timeout.InfiniteTimeSpan), time);
+        var key = (AWSCredentials?)_file ?? (AWSCredentials?)_role
+            ?? (string.IsNullOrEmpty(options.AccessKey) ? null : new BasicAWSCredentials(options.AccessKey, options.SecretKey));
         Client = key is null ? new AmazonS3Client(config) : new AmazonS3Client(key, config);
     }
 
@@ -46,10 +49,10 @@ internal sealed class S3Connections : HttpClientFactory, IDisposable
     /// <summary>What the responses have revealed about the server.</summary>
     public S3Findings Findings { get; }
 
-    /// <summary>The reason why the current contents of the credential file are not used, or <see langword="null"/>.</summary>
-    public string? CredentialFailure => _file?.Failure;
+    /// <summary>The reason why the current contents of the credential file are not used or the role's key is not renewed, if any.</summary>
+    public string? CredentialFailure => _file?.Failure ?? _role?.Failure;
 
-    /// <summary>Creates a client that repeats failed requests. Without a configured key, it uses the SDK's default credentials.</summary>
+    /// <summary>Creates a client that repeats failed requests. Without a configured key or role, it uses the SDK's default credentials.</summary>
     /// <remarks>With <paramref name="isPaced"/>, the caller repeats the throttled ones.</remarks>
     public static S3Connections ForVault(S3RegionStoreOptions options, TimeProvider time, bool isPaced = false)
     {
@@ -65,9 +68,10 @@ internal sealed class S3Connections : HttpClientFactory, IDisposable
     /// <exception cref="ArgumentException">The options name no credential.</exception>
     public static S3Connections ForRegion(S3RegionStoreOptions options, HttpMessageHandler? transport, TimeProvider time)
     {
-        if (string.IsNullOrEmpty(options.AccessKey) && string.IsNullOrEmpty(options.CredentialFile))
-            throw new ArgumentException("An S3 region needs AccessKey with SecretKey, or CredentialFile.", nameof(options));
-        var (findings, timeout) = (new S3Findings(time), TimeSpan.FromMilliseconds(options.NetworkTimeoutMilliseconds));
+        if (string.IsNullOrEmpty(options.AccessKey) && string.IsNullOrEmpty(options.CredentialFile) && string.IsNullOrEmpty(options.RoleArn))
+            throw new ArgumentException("An S3 region needs AccessKey with SecretKey, or CredentialFile, or RoleArn.", nameof(options));
+        var findings = new S3Findings(time) { ExpectsVersioning = !options.WithoutVersioning };
+        var timeout = TimeSpan.FromMilliseconds(options.NetworkTimeoutMilliseconds);
         var whole = new WholeAnswerHandler(request => IsSlow(request) ? timeout * S3Limits.SlowFactor : timeout, S3Limits.LongestResponse, findings, time)
         {
             InnerHandler = transport ?? NewSockets(S3Limits.ConnectTimeout),
@@ -88,6 +92,10 @@ internal sealed class S3Connections : HttpClientFactory, IDisposable
         return new S3Connections(options, config, new OneAttemptHandler { InnerHandler = whole }, findings, time);
     }
 
+    /// <summary>Waits until a request can be signed. Call it before each request.</summary>
+    /// <exception cref="Replication.Stores.RegionUnavailableException">The role cannot be assumed.</exception>
+    public ValueTask WaitForCredentialAsync(CancellationToken cancellationToken) => _role?.WaitAsync(cancellationToken) ?? ValueTask.CompletedTask;
+
     /// <inheritdoc/>
     public override HttpClient CreateHttpClient(IClientConfig clientConfig) => _http;
 
@@ -102,6 +110,7 @@ internal sealed class S3Connections : HttpClientFactory, IDisposable
     {
         Client.Dispose();
         _http.Dispose();
+        _role?.Dispose();
     }
 
     private static bool IsSlow(HttpRequestMessage request) => request.RequestUri is { } address

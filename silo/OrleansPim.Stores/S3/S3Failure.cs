@@ -32,8 +32,11 @@ internal static class S3Failure
     {
         S3RefusalException refusal => Refused(refusal, permission, owner, findings),
         AmazonUnmarshallingException or XmlException or FormatException => Foreign("Its body cannot be parsed."),
-        AmazonServiceException { StatusCode: not 0 } refusal =>
-            Refused(new S3RefusalException(refusal.StatusCode, refusal.ErrorCode, text: null), permission, owner, findings),
+        AmazonServiceException { StatusCode: not 0 } refusal => Refused(
+            new(refusal.StatusCode, refusal.ErrorCode, text: null) { MentionsKms = S3RefusalException.NamesKms(refusal.ErrorCode, refusal.Message) },
+            permission,
+            owner,
+            findings),
         S3CredentialException => new(RegionFailure.Denied, failure.Message),
         S3TimeoutException or TimeoutException or OperationCanceledException =>
             new(RegionFailure.TimedOut, "The server did not respond within the network timeout."),
@@ -78,6 +81,12 @@ internal static class S3Failure
             RegionFailure.Denied,
             $"The bucket is in another region{(IsWord(refusal.BucketRegion) ? $", {refusal.BucketRegion}" : string.Empty)}. Correct Region or Endpoint."),
         { Status: 400 or 403, MentionsObjectLock: true } => (RegionFailure.Denied, ObjectLock),
+        { IsAtVersionLimit: true } => (
+            RegionFailure.Full,
+            "An object has reached the provider's limit of versions per object. "
+            + "Expire its noncurrent versions, and move the region to a bucket without versioning (docs/reference/providers.md)."),
+        { Status: 400 or 403, MentionsKms: true } => (
+            RegionFailure.Denied, "The bucket's KMS key is disabled or missing, or the credential lacks kms:GenerateDataKey or kms:Decrypt for it."),
         { Code: "KeyTooLongError" } => (
             RegionFailure.Denied, "The blob's name is too long for this server. Names have up to 1,024 bytes and no slash; raise the server's limit."),
         { Code: "InvalidObjectState" } => (RegionFailure.Archived, "A blob is in an archive storage class, and cannot be read until it is restored."),

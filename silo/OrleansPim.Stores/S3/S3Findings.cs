@@ -8,7 +8,14 @@ internal sealed class S3Findings(TimeProvider time)
 {
     private volatile bool _isSeaweed;
     private volatile bool _lacksVersioning;
+    private volatile bool _hasVersioning;
     private long _ticksAhead;
+
+    /// <summary>Whether the bucket is meant to have versioning.</summary>
+    public bool ExpectsVersioning { get; init; } = true;
+
+    /// <summary>Whether the last write created a version.</summary>
+    public bool HasVersioning => _hasVersioning;
 
     /// <summary>How far this machine's clock was ahead of the server's at the last response; negative if it was behind.</summary>
     public TimeSpan ClockAhead => new(Interlocked.Read(ref _ticksAhead));
@@ -24,8 +31,10 @@ internal sealed class S3Findings(TimeProvider time)
             // SeaweedFS lists a versioned bucket wrongly, so it gets no advice to enable versioning.
             if (_isSeaweed)
                 yield return "Its server is SeaweedFS, which acknowledges a write before it is on disk, so a power failure can lose it. Use it only for tests.";
-            else if (_lacksVersioning)
-                yield return "Its bucket has versioning disabled, so an overwritten blob may be unrecoverable. Enable versioning.";
+            else if (_lacksVersioning && ExpectsVersioning)
+                yield return "Its bucket has versioning disabled, so an overwritten blob may be unrecoverable. Enable versioning, or set WithoutVersioning.";
+            if (_hasVersioning && !ExpectsVersioning)
+                yield return "Its bucket has versioning although WithoutVersioning is set, so writes may fail at the provider's limit of versions per object.";
             if (IsClockWrong)
                 yield return $"Its server may soon deny all requests. {ClockSkew.Describe(ClockAhead, "server")}";
         }
@@ -44,6 +53,10 @@ internal sealed class S3Findings(TimeProvider time)
         if (answer.Headers.NonValidated.TryGetValues("Server", out var server))
             _isSeaweed = server.ToString().StartsWith("SeaweedFS", StringComparison.OrdinalIgnoreCase);
         if (request.Method == HttpMethod.Put && answer.IsSuccessStatusCode && answer.Headers.NonValidated.Contains("ETag"))
-            _lacksVersioning = !answer.Headers.Contains("x-amz-version-id");
+        {
+            // A bucket with suspended versioning sends "null".
+            var isVersioned = answer.Headers.NonValidated.TryGetValues("x-amz-version-id", out var id) && id.ToString() != "null";
+            (_hasVersioning, _lacksVersioning) = (isVersioned, !isVersioned);
+        }
     }
 }

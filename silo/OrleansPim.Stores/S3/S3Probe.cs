@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Stores.S3;
@@ -5,7 +6,7 @@ namespace OrleansPim.Stores.S3;
 /// <summary>Tests whether a bucket honours conditions and lists in order. Many servers accept a condition and ignore it.</summary>
 /// <remarks>
 /// All processes use the same few objects and leave them in place, so the probe needs no permission to delete and nothing accumulates. A step therefore fails
-/// only on a result that no concurrent probe can cause.
+/// only on a result that no concurrent probe can cause. Only the race of creations needs a new object each time; see <see cref="CreateRaceAsync"/>.
 /// </remarks>
 /// <param name="bucket">The bucket.</param>
 /// <param name="racers">The number of concurrent writes in the race.</param>
@@ -18,12 +19,22 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     /// <summary>The end of the name of the object that writers race for.</summary>
     public const string Raced = "probe.s3-race";
 
-    /// <summary>An upper bound for the number of the probe's objects.</summary>
-    public const int MostObjects = 12;
+    /// <summary>About the largest number of the probe's objects.</summary>
+    public const int MostObjects = 12 + MostCreated;
+
+    /// <summary>How many objects of creation races may remain in a bucket whose credentials cannot delete.</summary>
+    public const int MostCreated = 8;
+
+    /// <summary>How often the correct <c>If-Match</c> must be refused for an unchanged object before that counts as the server's behaviour.</summary>
+    private const int Refusals = 5;
+
+    private const string AlwaysRefused = "Every write with the correct If-Match was refused, with and without quotes.";
 
     private const string Written = Prefix + "write";
     private const string Absent = Prefix + "absent";
     private const string Deleted = Prefix + "delete";
+    private const string Created = Prefix + "create-";
+    private const string CreatedTwice = Prefix + "twice";
     private const string Listed = Prefix + "list-";
 
     private static readonly string[] ListedNames = [.. new[] { "B", "a", "a!", "a-b", "a.b", "a/b", "a0" }.Select(key => Listed + S3ObjectName.Of(key))];
@@ -36,8 +47,8 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         // The first step only reads, because some servers create a missing bucket on a write.
         (string Name, Func<CancellationToken, Task<string?>> Run)[] steps =
         [
-            ("access", AccessAsync), ("object lock", ObjectLockAsync), ("create", CreateAsync), ("replace", ReplaceAsync),
-            ("replace absent", ReplaceAbsentAsync), ("race", RaceAsync), ("list", OrderAsync),
+            ("access", AccessAsync), ("object lock", ObjectLockAsync), ("create", CreateAsync), ("replace", FindETagFormAsync),
+            ("replace absent", ReplaceAbsentAsync), ("race", RaceAsync), ("create race", CreateRaceAsync), ("list", OrderAsync),
         ];
         foreach (var (name, run) in steps)
         {
@@ -86,15 +97,35 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
             : "A write with If-None-Match: * replaced an existing object.";
     }
 
+    // HTTP requires quotes, but some servers compare the header with the bare ETag. The whole step, and every later one, runs with the form that is kept.
+    private async Task<string?> FindETagFormAsync(CancellationToken cancellationToken)
+    {
+        bucket.SendsBareETags = false;
+        try
+        {
+            if (await ReplaceAsync(cancellationToken).ConfigureAwait(false) is var defect and not AlwaysRefused)
+                return defect;
+        }
+        catch (RegionUnavailableException failure) when (failure.InnerException is S3RefusalException { Status: 400, Code: "InvalidArgument" })
+        {
+            // The server may reject the quotes as malformed. Otherwise the failure recurs.
+        }
+
+        bucket.SendsBareETags = true;
+        return await ReplaceAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     private async Task<string?> ReplaceAsync(CancellationToken cancellationToken)
     {
         if (await WriteAsync(Written, S3Bucket.NeverIssued, cancellationToken).ConfigureAwait(false) is not null)
             return "A write with a wrong If-Match was accepted.";
-        var seen = new HashSet<BlobVersion>();
+        var refused = new List<BlobVersion>();
         for (var attempt = 0; attempt < S3Limits.ProbeAttempts; attempt++)
         {
             var before = await RequireAsync(Written, cancellationToken).ConfigureAwait(false);
-            seen.Add(before);
+            if (refused.Count(version => version == before) == Refusals)
+                return AlwaysRefused;
+            refused.Add(before);
             if (await WriteAsync(Written, before, cancellationToken).ConfigureAwait(false) is not { } after)
                 continue;
             if (after == before || (await ReadAsync(Written, cancellationToken).ConfigureAwait(false))?.Version == before)
@@ -104,9 +135,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
                 : "A write with an outdated If-Match was accepted.";
         }
 
-        return seen.Count == 1
-            ? "Every write with the correct If-Match was refused."
-            : throw new RegionUnavailableException(RegionFailure.Busy, "Too many processes are probing the bucket.");
+        throw new RegionUnavailableException(RegionFailure.Busy, "Too many processes are probing the bucket.");
     }
 
     // A server that fails keeps the object. Deleting it could let the probe of another process pass.
@@ -124,6 +153,41 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         var results = await Task.WhenAll(Enumerable.Range(0, racers).Select(_ => WriteAsync(name, version, cancellationToken))).ConfigureAwait(false);
         var winners = results.Count(result => result is not null);
         return winners <= 1 ? null : $"{winners} of {racers} concurrent writes with the same If-Match were accepted.";
+    }
+
+    // An object can be created only once, and deleting a shared one would give the race of another process a second winner. So each probe has its own, and
+    // deletes it if it may. Without that permission, only the first probes race, so a failure is recorded in the bucket for all later ones.
+    private async Task<string?> CreateRaceAsync(CancellationToken cancellationToken)
+    {
+        const string remedy = $"Ceph with versioning is reported to do that. Once the server is fixed, delete the objects {CreatedTwice} and {Created}*.";
+        if (await ReadAsync(CreatedTwice, cancellationToken).ConfigureAwait(false) is not null)
+            return $"An earlier probe found that several concurrent writes with If-None-Match: * were accepted. {remedy}";
+        if ((await ListAsync(Created, after: null, continuation: null, MostCreated, cancellationToken).ConfigureAwait(false)).Lines.Count >= MostCreated)
+            return null;
+        var name = $"{Created}{RandomNumberGenerator.GetHexString(16, lowercase: true)}-{Raced}";
+        var results = await Task.WhenAll(Enumerable.Range(0, racers).Select(_ => WriteAsync(name, null, cancellationToken))).ConfigureAwait(false);
+        var winners = results.OfType<BlobVersion>().ToList();
+        if (winners.Count > 1)
+        {
+            await TryAsync(WriteAsync(CreatedTwice, null, cancellationToken)).ConfigureAwait(false);
+            return $"{winners.Count} of {racers} concurrent writes with If-None-Match: * were accepted. {remedy}";
+        }
+
+        if (winners is [var version])
+            await TryAsync(bucket.TryDeleteAsync(name, version, cancellationToken)).ConfigureAwait(false);
+        return null;
+    }
+
+    private static async Task TryAsync(Task request)
+    {
+        try
+        {
+            await request.ConfigureAwait(false);
+        }
+        catch (RegionUnavailableException)
+        {
+            // The step has its verdict, which this failure must not replace.
+        }
     }
 
     private async Task<string?> OrderAsync(CancellationToken cancellationToken)

@@ -49,10 +49,16 @@ public sealed class S3RegionStore : IRegionStore, ICloudRegionStore, IDisposable
 
     AzureCredentialState ICloudRegionStore.Credential => new(HasSignature: false, EndsAt: null, _connections.CredentialFailure);
 
+    /// <summary>Whether the last write created a version.</summary>
+    internal bool HasVersioning => _connections.Findings.HasVersioning;
+
+    /// <summary>Whether the probe found that the server needs ETags without quotes.</summary>
+    internal bool SendsBareETags => _bucket.SendsBareETags;
+
     /// <summary>Tests that the server honours conditions and lists in order, unless that is already known.</summary>
     /// <remarks>
     /// The first write does this too, but the probe can take a few seconds, so call this method at startup. A store that fails is refused: all its operations
-    /// then throw. The probe leaves ten small objects in the bucket, which all processes share and listings omit.
+    /// then throw. The probe leaves some small objects in the bucket, which listings omit.
     /// </remarks>
     /// <param name="cancellationToken">Cancels the wait, but not the probe.</param>
     /// <exception cref="RegionUnavailableException">The store is refused, or could not be probed. The message names the step.</exception>

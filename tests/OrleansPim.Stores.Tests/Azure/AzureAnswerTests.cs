@@ -165,6 +165,19 @@ public sealed class AzureAnswerTests
     }
 
     [Fact]
+    public async Task A_credential_that_may_not_delete_is_told_so()
+    {
+        await using var server = new ScriptedServer(
+            ScriptedServer.Answer("403 Forbidden", RequestId + "x-ms-error-code: AuthorizationPermissionMismatch\r\n"));
+        using var store = NewStore(server);
+
+        var failure = await FailureOfAsync(async () => await store.TryDeleteAsync(Key, new BlobVersion("0x8DB1"), Stop));
+
+        Assert.Equal(RegionFailure.Denied, failure.Reason);
+        Assert.Contains("may not delete", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_listing_out_of_order_is_refused()
     {
         const string line = "<Blob><Name>{0}</Name><Properties><Etag>0x8D</Etag><Content-Length>1</Content-Length></Properties></Blob>";

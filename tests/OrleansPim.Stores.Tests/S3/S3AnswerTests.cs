@@ -91,6 +91,8 @@ public sealed class S3AnswerTests : IDisposable
     [InlineData("403 Forbidden", "InvalidAccessKeyId", RegionFailure.Denied, "access key is unknown")]
     [InlineData("403 Forbidden", "SignatureDoesNotMatch", RegionFailure.Denied, "secret key is wrong")]
     [InlineData("400 Bad Request", "KeyTooLongError", RegionFailure.Denied, "name is too long")]
+    [InlineData("400 Bad Request", "MaxVersionsExceeded", RegionFailure.Full, "limit of versions per object")]
+    [InlineData("400 Bad Request", "KMS.DisabledException", RegionFailure.Denied, "kms:GenerateDataKey")]
     [InlineData("404 Not Found", "NoSuchBucket", RegionFailure.Missing, "bucket does not exist")]
     [InlineData("404 Not Found", "", RegionFailure.Unreachable, "404")]
     [InlineData("403 Forbidden", "InvalidObjectState", RegionFailure.Archived, "archive")]

@@ -180,7 +180,7 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
 
     private VaultUnavailableException Unfit(string detail) => new(
         $"The vault {Place} cannot be written. Its server refuses the condition 'If-None-Match: *' ({detail}). "
-        + "Check that no proxy changes that header, or move the vault to a provider that supports it (docs/s3.md, \"Which stores qualify\").");
+        + "Check that no proxy changes that header, or move the vault to a provider that supports it (docs/reference/providers.md).");
 
     private async Task<bool> TryPutAsync(string name, IReadOnlyList<ReadOnlyMemory<byte>> content, CancellationToken cancellationToken)
     {
@@ -214,6 +214,9 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
             IfNoneMatch = "*",
             UseChunkEncoding = false,
             MD5Digest = ChecksumOf(stream),
+
+            // The server checks that digest. The SDK would also require the ETag to equal it.
+            DisableDefaultChecksumValidation = true,
         };
         if (string.IsNullOrEmpty((await _client.PutObjectAsync(request, cancellationToken)).ETag))
             throw S3Failure.Foreign("It has no ETag, so it does not confirm the write.");
@@ -233,6 +236,7 @@ internal sealed partial class S3VaultStore : IPrunableVault, IDisposable
     {
         try
         {
+            await _connections.WaitForCredentialAsync(cancellationToken);
             return await act();
         }
         catch (Exception failure) when (failure is RegionUnavailableException || S3Failure.IsOfStore(failure, cancellationToken))

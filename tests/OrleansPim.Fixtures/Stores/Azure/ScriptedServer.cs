@@ -44,6 +44,9 @@ internal sealed class ScriptedServer : IAsyncDisposable
         }
     }
 
+    /// <summary>The body of the last request.</summary>
+    public byte[] LastBody { get; private set; } = [];
+
     /// <summary>Ends with the first request.</summary>
     public Task Asked => _asked.Task;
 
@@ -122,7 +125,9 @@ internal sealed class ScriptedServer : IAsyncDisposable
         var lines = head.ToString().Split("\r\n");
         const string header = "Content-Length: ";
         var length = lines.FirstOrDefault(line => line.StartsWith(header, StringComparison.OrdinalIgnoreCase))?[header.Length..] ?? "0";
-        await stream.ReadExactlyAsync(new byte[int.Parse(length, System.Globalization.CultureInfo.InvariantCulture)], _stop.Token);
+        var body = new byte[int.Parse(length, System.Globalization.CultureInfo.InvariantCulture)];
+        await stream.ReadExactlyAsync(body, _stop.Token);
+        LastBody = body;
         return head.ToString();
     }
 }

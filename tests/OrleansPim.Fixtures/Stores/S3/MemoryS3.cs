@@ -13,9 +13,38 @@ internal sealed class MemoryS3 : HttpMessageHandler
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, (byte[] Body, string ETag)> _objects = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _versions = new(StringComparer.Ordinal);
 
     /// <summary>Whether ETags are unrelated to the body.</summary>
     public bool HasOpaqueETags { get; init; }
+
+    /// <summary>The status for an <c>If-Match</c> with quotes, or <see langword="null"/> if the server requires quotes.</summary>
+    public HttpStatusCode? RefusesQuotes { get; init; }
+
+    /// <summary>Whether the server answers only virtual-hosted URLs, instead of only path-style ones.</summary>
+    public bool IsVirtualHosted { get; init; }
+
+    /// <summary>Whether every write with <c>If-None-Match</c> to an object of a race succeeds.</summary>
+    public bool HasRacyCreates { get; set; }
+
+    /// <summary>The limit of versions per object, or <see langword="null"/> for a bucket without versioning.</summary>
+    public int? VersionLimit { get; init; }
+
+    /// <summary>Whether the credential may delete.</summary>
+    public bool MayDelete { get; init; } = true;
+
+    /// <summary>The headers of the last request.</summary>
+    public string LastHeaders { get; private set; } = string.Empty;
+
+    /// <summary>The number of objects.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_gate)
+                return _objects.Count;
+        }
+    }
 
     /// <summary>Returns the options of the bucket.</summary>
     public static S3RegionStoreOptions NewOptions() => S3Fixture.OptionsOf("https://s3.invalid", Bucket);
@@ -53,16 +82,24 @@ internal sealed class MemoryS3 : HttpMessageHandler
     private HttpResponseMessage Respond(HttpRequestMessage request, byte[] body)
     {
         var address = request.RequestUri!;
-        var name = Uri.UnescapeDataString(address.AbsolutePath[$"/{Bucket}".Length..]).TrimStart('/');
+        LastHeaders = request.Headers.ToString();
+        if (address.Host != (IsVirtualHosted ? $"{Bucket}.s3.invalid" : "s3.invalid"))
+            return Error(HttpStatusCode.Forbidden, "AccessDenied");
+        var name = Uri.UnescapeDataString(address.AbsolutePath[(IsVirtualHosted ? 0 : $"/{Bucket}".Length)..]).TrimStart('/');
         if (name.Length == 0)
             return address.Query.Contains("list-type", StringComparison.Ordinal) ? List(address.Query) : Error(HttpStatusCode.NotFound, "NoSuchConfiguration");
         var exists = _objects.TryGetValue(name, out var current);
         var expected = request.Headers.NonValidated.TryGetValues("If-Match", out var values) ? values.ToString() : null;
+        if (request.Method == HttpMethod.Delete && !MayDelete)
+            return Error(HttpStatusCode.Forbidden, "AccessDenied");
+        if (RefusesQuotes is { } status && expected is ['"', ..])
+            return Error(status, status == HttpStatusCode.BadRequest ? "InvalidArgument" : "PreconditionFailed");
         if (!exists && (request.Method == HttpMethod.Get || expected is not null))
             return Error(HttpStatusCode.NotFound, "NoSuchKey");
         if (request.Method == HttpMethod.Get)
             return Response(HttpStatusCode.OK, [.. current.Body], current.ETag);
-        if (expected is null ? exists : expected != $"\"{current.ETag}\"")
+        var isRacy = HasRacyCreates && name.EndsWith(S3Probe.Raced, StringComparison.Ordinal);
+        if (expected is null ? exists && !isRacy : expected != (RefusesQuotes is null ? $"\"{current.ETag}\"" : current.ETag))
             return Error(HttpStatusCode.PreconditionFailed, "PreconditionFailed");
         if (request.Method == HttpMethod.Put)
             return Put(name, body);
@@ -72,11 +109,17 @@ internal sealed class MemoryS3 : HttpMessageHandler
 
     private HttpResponseMessage Put(string name, byte[] body)
     {
+        if (_versions.GetValueOrDefault(name) >= VersionLimit)
+            return Error(HttpStatusCode.Forbidden, "MaxVersionsReached");
+        _versions[name] = _versions.GetValueOrDefault(name) + 1;
 #pragma warning disable CA5351 // The ETag of Amazon S3.
         var etag = Convert.ToHexStringLower(HasOpaqueETags ? SHA256.HashData(body)[..16] : MD5.HashData(body));
 #pragma warning restore CA5351
         _objects[name] = (body, etag);
-        return Response(HttpStatusCode.OK, [], etag);
+        var response = Response(HttpStatusCode.OK, [], etag);
+        if (VersionLimit is not null)
+            response.Headers.Add("x-amz-version-id", etag);
+        return response;
     }
 
     private HttpResponseMessage List(string text)

@@ -60,7 +60,7 @@ public sealed class S3VaultProbeTests
         var failure = await Assert.ThrowsAsync<VaultUnavailableException>(() => CreateAsync(store));
 
         Assert.Contains("Its server refuses the condition 'If-None-Match: *'", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("docs/s3.md", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("docs/reference/providers.md", failure.Message, StringComparison.Ordinal);
         Assert.All(server.Requests, request => Assert.Contains("/vault/probe.txt", request, StringComparison.Ordinal));
     }
 
