@@ -11,6 +11,9 @@
  * With UPKEEP the blob is a chunk that two snapshots share. The writer may upload it while the head still names it, then commit a head of
  * its own that gives up the older snapshot, and only then name the blob again by a commit without an entry.
  *
+ * With WEAK the collector may leave out the last store, at any step. The head records whether deletions were permitted there. If so, the collector may
+ * overwrite that store's copy instead of waiting for it to disappear.
+ *
  * Asserted: whenever the head names the blob, a quorum of the stores holds it.
  */
 #define STORES 3
@@ -23,6 +26,7 @@ byte version;           /* of the head */
 bool named;             /* what the head says */
 bool condemned;
 byte condemnations;
+bool in_scope;          /* whether deletions were permitted in the last store since the blob came on the list */
 byte doomed[SLOTS];     /* tokens of deletions on their way; slot i is for store i % STORES */
 bool landed;
 hidden byte slot_of;
@@ -167,10 +171,13 @@ proctype rival() {
 proctype collector() {
     byte seen, store, round;
     byte listed[STORES];
-    bool is_gone;
+    bool is_gone, is_weak, is_renewed;
     do
     :: round == ATTEMPTS_1 -> break
     :: round < ATTEMPTS_1 ->
+#ifdef WRONG_RENEWED_BEFORE
+        atomic { if :: copy[STORES - 1] != 0 -> fresh(STORES - 1); is_renewed = true :: true fi };
+#endif
 #ifndef WRONG_LIST_AFTER
         store = 0;
         do
@@ -181,7 +188,15 @@ proctype collector() {
         /* It reads the newest head and commits directly after it. An attempt that a writer overtakes changes nothing, and is left out. */
         atomic {
             if
-            :: !named -> version++; condemnations++; seen = condemnations; condemned = true
+            :: !named ->
+#ifdef WEAK
+                in_scope = in_scope && condemned;
+                if
+                :: listed[STORES - 1] = 0
+                :: in_scope = true
+                fi;
+#endif
+                version++; condemnations++; seen = condemnations; condemned = true
             :: else -> goto next
             fi
         };
@@ -207,11 +222,21 @@ proctype collector() {
         };
         /* The list forgets the blob once every store was seen without it. */
         is_gone = true;
+#ifdef WEAK
+        if
+        :: is_weak = true
+        :: atomic { copy[STORES - 1] != 0 -> fresh(STORES - 1); is_weak = true; is_renewed = true }
+        :: true
+        fi;
+#ifndef WRONG_SCOPE_IGNORED
+        is_gone = !is_weak || is_renewed || !in_scope;
+#endif
+#endif
 #ifndef WRONG_FORGET
         store = 0;
         do
-        :: store == STORES -> break
-        :: store < STORES -> is_gone = is_gone && copy[store] == 0; store++
+        :: store == STORES - is_weak -> break
+        :: store < STORES - is_weak -> is_gone = is_gone && copy[store] == 0; store++
         od;
 #endif
         lift();
@@ -221,6 +246,8 @@ next:
             seen = 0;
             store = 0;
             is_gone = false;
+            is_weak = false;
+            is_renewed = false;
             listed[0] = 0;
             listed[1] = 0;
             listed[2] = 0
