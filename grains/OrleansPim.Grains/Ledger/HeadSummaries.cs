@@ -3,6 +3,7 @@ using OrleansPim.Grains.State;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Register.Acquiring;
 
 namespace OrleansPim.Grains.Ledger;
 
@@ -16,6 +17,7 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
     private Task? _reading;
     private Admission? _admission;
     private Summary? _newest;
+    private RecentRead? _lastRead;
 
     // Numbers the reads. A read keeps its result only if this number has not changed since the read started.
     private long _lastNumber;
@@ -66,13 +68,20 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         return null;
     }
 
+    /// <summary>Returns the newest read of the head, so that an opening need not wait for the slowest region again.</summary>
+    /// <param name="marks">The current high-water marks. A mark that is newer than the read must not be mistaken for data loss (rule L2).</param>
+    public RecentRead? FindLastRead(List<LedgerSighting> marks) => MayAnswer && _newest is { } newest
+        && (newest.State is { } state ? subscriber.Holds.Check(state, marks) is null : marks.SequenceEqual(newest.Marks!))
+        ? _lastRead
+        : null;
+
     /// <summary>Discards the result of a running read, because an opening begins. The previous summary still answers while it is fresh.</summary>
     public void IgnoreReadInProgress() => _lastNumber++;
 
     /// <summary>Drops the summary, because an opening or an adopted ledger has superseded it.</summary>
     public void Clear()
     {
-        (_newest, LastHead) = (null, null);
+        (_newest, _lastRead, LastHead) = (null, null, null);
         IgnoreReadInProgress();
     }
 
@@ -88,12 +97,13 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
 
         // Both are taken before the read, because its result may miss a commit that happens meanwhile.
         var (marks, readAt) = (subscriber.Marks.Read(), subscriber.Settings.Time.GetTimestamp());
-        var head = await TryReadHeadAsync();
+        var (head, read) = await TryReadHeadAsync();
         if (number != _lastNumber)
             return;
         var state = head is null ? null : StateSummary.Read(head);
-        _newest = new Summary(state is not null && TryAccept(state, marks) ? state : null, number, readAt, head is not null);
-        LastHead = head?.WithoutTail();
+        var isAccepted = state is not null && TryAccept(state, marks);
+        _newest = new Summary(isAccepted ? state : null, isAccepted ? null : marks, number, readAt, head is not null);
+        (_lastRead, LastHead) = (read, head?.WithoutTail());
     }
 
     private bool TryAccept(SubscriberState summary, List<LedgerSighting> marks)
@@ -104,27 +114,29 @@ internal sealed class HeadSummaries(SubscriberLedger subscriber, MembershipWatch
         return true;
     }
 
-    private async Task<LedgerHead?> TryReadHeadAsync()
+    private async Task<(LedgerHead? Head, RecentRead? Read)> TryReadHeadAsync()
     {
         var keys = subscriber.Blobs.Keys;
         await using var register = subscriber.Settings.NewRegister(keys.Head);
+        register.Uncontested = subscriber.Settings.RecentReads;
         try
         {
-            return await register.ReadAsync(CancellationToken.None) is { } value ? LedgerHead.Read(keys.Id, value.Payload) : null;
+            return await register.ReadAsync(CancellationToken.None) is { } value ? (LedgerHead.Read(keys.Id, value.Payload), register.LastRead) : default;
         }
         catch (CorruptReplicasException)
         {
             // The opening finds the same damage, logs it and puts the subscriber on hold.
-            return null;
+            return default;
         }
     }
 
     /// <summary>The result of one read of the head.</summary>
     /// <param name="State">A state without items; <see langword="null"/> if the head has no summary that may be served.</param>
+    /// <param name="Marks">The marks from before the read, if there is no state.</param>
     /// <param name="Number">The number of the read.</param>
     /// <param name="ReadAt">The timestamp at which the read began.</param>
     /// <param name="HasHead">Whether the read found a head.</param>
-    private sealed record Summary(SubscriberState? State, long Number, long ReadAt, bool HasHead);
+    private sealed record Summary(SubscriberState? State, List<LedgerSighting>? Marks, long Number, long ReadAt, bool HasHead);
 }
 
 /// <summary>A state that may lack its items.</summary>

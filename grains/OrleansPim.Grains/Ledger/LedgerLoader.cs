@@ -206,6 +206,8 @@ internal sealed class LedgerLoader(SubscriberLedger subscriber)
             Known = Current?.Superseded,
             Earlier = earlier,
             MayBePartial = mayBePartial,
+            IsUncontested = Current is null && !_leadsNextOpening,
+            LastRead = subscriber.Summaries.FindLastRead(marks),
 
             // A change that follows a poll acquires the leadership while the blobs load, which saves two round trips.
             Leads = _leadsNextOpening || (earlier is not null && isChange),

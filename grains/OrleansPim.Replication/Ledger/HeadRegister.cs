@@ -42,6 +42,15 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
     /// <inheritdoc cref="OpenAsync"/>
     public async Task<LedgerHead?> OpenAfterLossAsync(CancellationToken cancellationToken) => Read(await register.AcquireAfterLossAsync(cancellationToken));
 
+    /// <summary>Continues from a value that a read or an acquisition of the register returned.</summary>
+    public LedgerHead? Read(RegisterValue? value)
+    {
+        if (value is null)
+            return null;
+        _stamp = new HeadStamp(value.Version, value.WriteId);
+        return LedgerHead.Read(blobs.Keys.Id, value.Payload);
+    }
+
     /// <summary>Confirms with a quorum that the head is unchanged.</summary>
     /// <exception cref="FencedException">Another writer committed: drop the in-memory state.</exception>
     /// <exception cref="QuorumUnavailableException">No quorum responded. The in-memory state may still be current.</exception>
@@ -87,14 +96,6 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
     {
         _stamp = new HeadStamp(value.Version, value.WriteId);
         return true;
-    }
-
-    private LedgerHead? Read(RegisterValue? value)
-    {
-        if (value is null)
-            return null;
-        _stamp = new HeadStamp(value.Version, value.WriteId);
-        return LedgerHead.Read(blobs.Keys.Id, value.Payload);
     }
 
     private bool IsCurrent(RegisterValue? value)

@@ -85,8 +85,12 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         try
         {
             var heads = new HeadRegister(register, blobs, settings.Ids, settings.Logger);
-            var confirmedAt = settings.Time.GetTimestamp();
-            var (found, known) = await ReadHeadAsync(settings, blobs, heads, opening, cancellationToken);
+            if (opening.IsUncontested)
+                (register.Uncontested, register.LastRead) = (settings.RecentReads, opening.LastRead);
+            var reused = opening.Leads ? null : register.LastRead?.Result;
+            var confirmedAt = reused is null ? settings.Time.GetTimestamp() : register.LastRead!.BeganAt;
+            var reading = reused is null ? heads.OpenAsync(forWriting: opening.Leads, cancellationToken) : Task.FromResult(heads.Read(reused.Value));
+            var (found, known) = await PreloadAsync(settings, blobs, reading, opening, cancellationToken);
             if ((found ?? (opening.MayCreate ? LedgerHead.Empty(id) : null)) is not { } head)
                 return null;
             if (opening is { Earlier: null, BeforeLoad: not null })
@@ -216,10 +220,9 @@ internal sealed class Ledger<TState> : IAsyncDisposable
         }
     }
 
-    private static async Task<(LedgerHead? Head, LedgerMemory<TState>? Known)> ReadHeadAsync(
-        LedgerSettings settings, LedgerBlobs blobs, HeadRegister heads, LedgerOpening<TState> opening, CancellationToken cancellationToken)
+    private static async Task<(LedgerHead? Head, LedgerMemory<TState>? Known)> PreloadAsync(
+        LedgerSettings settings, LedgerBlobs blobs, Task<LedgerHead?> reading, LedgerOpening<TState> opening, CancellationToken cancellationToken)
     {
-        var reading = heads.OpenAsync(forWriting: opening.Leads, cancellationToken);
         if (opening.Earlier is not { } earlier)
             return (await reading, opening.Known);
         var loading = TryPreloadAsync(settings, blobs, earlier, opening.MayBePartial, cancellationToken);

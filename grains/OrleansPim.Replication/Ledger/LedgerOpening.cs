@@ -1,3 +1,5 @@
+using OrleansPim.Replication.Register.Acquiring;
+
 namespace OrleansPim.Replication.Ledger;
 
 /// <summary>How a ledger is opened.</summary>
@@ -24,6 +26,12 @@ internal sealed record LedgerOpening<TState>
     /// the hash chain has to lead from the result to the current head, or the ledger is read again from that head.
     /// </summary>
     public LedgerHead? Earlier { get; init; }
+
+    /// <summary>Whether no other writer is known to be active; see <see cref="Register.QuorumRegister.Uncontested"/>.</summary>
+    public bool IsUncontested { get; init; }
+
+    /// <summary>A read of the head that takes the place of the opening's own, if it is still recent. The ledger's age then counts from that read.</summary>
+    public RecentRead? LastRead { get; init; }
 
     /// <summary>Awaited once before any blob is read, with the head that tells how much there is to load. Its failure ends the opening.</summary>
     public Func<LedgerHead, Task>? BeforeLoad { get; init; }

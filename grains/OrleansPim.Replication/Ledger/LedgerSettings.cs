@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Register.Acquiring;
 
 namespace OrleansPim.Replication.Ledger;
 
@@ -25,6 +26,9 @@ internal sealed record LedgerSettings(
     /// <summary>Asks a ledger's writer to <see cref="Ledger{TState}.Pause"/>. It may not comply; <see langword="null"/> if none can be reached.</summary>
     public Func<LedgerId, TimeSpan, CancellationToken, Task>? PauseWriterAsync { get; init; }
 
+    /// <inheritdoc cref="Register.Acquiring.RecentReads"/>
+    public RecentReads RecentReads { get; } = new();
+
     /// <summary>Makes a proposer for one register.</summary>
     public QuorumRegister NewRegister(RegisterName name) => new(name, Regions, Ids, Time, RegisterOptions, Logger);
 
@@ -34,6 +38,14 @@ internal sealed record LedgerSettings(
     {
         await using var register = NewRegister(new LedgerKeys(id).Head);
         return await register.ReadAsync(cancellationToken) is { } value ? LedgerHead.Read(id, value.Payload) : null;
+    }
+
+    /// <summary>Like <see cref="ReadHeadAsync"/>, but never fences the ledger's writer. It may fail while that writer commits without a pause.</summary>
+    /// <inheritdoc cref="ReadHeadAsync"/>
+    public async Task<LedgerHead?> ObserveHeadAsync(LedgerId id, CancellationToken cancellationToken)
+    {
+        await using var register = NewRegister(new LedgerKeys(id).Head);
+        return await register.ObserveAsync(cancellationToken) is { } value ? LedgerHead.Read(id, value.Payload) : null;
     }
 
     /// <summary>A region's store, for who has much to ask of it.</summary>

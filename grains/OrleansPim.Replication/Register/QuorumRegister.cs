@@ -4,7 +4,6 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register.Acquiring;
 using OrleansPim.Replication.Register.Leading;
-using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Register;
 
@@ -28,9 +27,6 @@ namespace OrleansPim.Replication.Register;
 /// </remarks>
 public sealed class QuorumRegister : IAsyncDisposable
 {
-    /// <summary>The number of times a read checks whether a quorum has caught up with the newest record, before it writes that record itself.</summary>
-    private const int MaximumReadAttempts = 5;
-
     private readonly AsyncLock _operationLock = new();
     private readonly RegisterContext _context;
     private Leadership? _leadership;
@@ -69,32 +65,24 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// </summary>
     internal Func<Task>? BeforePromises { get; init; }
 
+    /// <summary>
+    /// The process's recent reads, if no other proposer is known to be active. The first acquisition then waits for a distant region at most once (rule V2d):
+    /// it starts from <see cref="LastRead"/>, and does not await that region's promise.
+    /// </summary>
+    internal RecentReads? Uncontested { get; set; }
+
+    /// <summary>The newest read of this register, by this instance or another one. Only kept while <see cref="Uncontested"/> is set.</summary>
+    internal RecentRead? LastRead { get; set; }
+
     /// <summary>Performs a linearizable read of the register. Nothing is written if the replicas agree.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The chosen value, or <see langword="null"/> if healthy stores prove that no value was ever chosen.</returns>
     /// <exception cref="QuorumUnavailableException">Too few replicas responded. The value is unknown, and must not be treated as absent.</exception>
     /// <exception cref="CorruptReplicasException">Too few replicas can be trusted.</exception>
-    public async ValueTask<RegisterValue?> ReadAsync(CancellationToken cancellationToken)
-    {
-        await _operationLock.TakeAsync(cancellationToken);
-        try
-        {
-            var quorum = _context.Regions.Quorum;
-            var (answers, decision) = await ReadAgreedAsync(quorum, cancellationToken);
-            return decision switch
-            {
-                ReadDecision.Chosen => Chosen(answers),
-                ReadDecision.Nothing => null,
-                ReadDecision.Settle => (await LeadAsync(mustAccept: false, acceptsLoss: false, cancellationToken)).Adopted?.Value,
-                ReadDecision.Unavailable => throw new QuorumUnavailableException(RegisterReads.Describe(_context, answers)),
-                _ => throw new CorruptReplicasException(RegisterReads.Describe(_context, answers)),
-            };
-        }
-        finally
-        {
-            _operationLock.Release();
-        }
-    }
+    public ValueTask<RegisterValue?> ReadAsync(CancellationToken cancellationToken) => ReadAsync(maySettle: true, cancellationToken);
+
+    /// <summary>Like <see cref="ReadAsync(CancellationToken)"/>, but never writes or fences. It fails if the replicas keep disagreeing.</summary>
+    internal ValueTask<RegisterValue?> ObserveAsync(CancellationToken cancellationToken) => ReadAsync(maySettle: false, cancellationToken);
 
     /// <summary>Acquires leadership under a new ballot, which fences every other leader.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -279,43 +267,36 @@ public sealed class QuorumRegister : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    // Reads all replicas. A value on which a quorum agrees may still be stale, because one store may be rolled back and another may lag (rule V2d). So the
-    // result must be at least as new as the newest record of the first attempt. The cases:
-    // 1. A quorum agrees on such a value, or the result is "absent" or a failure: return it.
-    // 2. A quorum agrees on an older value: read again, because the newer record is usually a write in flight. After MaximumReadAttempts, settle.
-    // 3. No quorum agrees: settle at once in the first attempt; in later attempts, continue as in case 2.
-    // 4. This process lacks the integrity key, and so cannot settle: it returns any agreed value, and otherwise waits for another process to settle.
-    private async Task<(ReplicaAnswer[] Answers, ReadDecision Decision)> ReadAgreedAsync(Quorum quorum, CancellationToken cancellationToken)
+    private async ValueTask<RegisterValue?> ReadAsync(bool maySettle, CancellationToken cancellationToken)
     {
-        AcceptedAt? newest = null;
-        for (var attempt = 1; ; attempt++)
+        await _operationLock.TakeAsync(cancellationToken);
+        try
         {
-            var reads = RegisterReads.Start(_context, answers => new Votes(answers, quorum).Read != ReadDecision.Wait, cancellationToken);
-            var answers = await RegisterReads.WaitForAllAsync(_context, reads, static region => region.Figures.Reads, cancellationToken);
-            var decision = new Votes(answers, quorum).Read;
-            var mayWrite = _context.Regions.Seals.MayWrite;
-            newest ??= answers.Max(answer => answer.Record?.Accepted ?? AcceptedAt.Nothing);
-            var isStale = decision == ReadDecision.Chosen && mayWrite && AgreedRecord(answers, quorum).Accepted < newest;
-            if (!isStale && (decision != ReadDecision.Settle || (mayWrite && attempt == 1)))
-                return (answers, decision);
-            if (mayWrite && attempt == MaximumReadAttempts)
-                return (answers, ReadDecision.Settle);
-            if (!mayWrite && attempt >= _context.Options.MaximumAcquireAttempts)
-                throw new QuorumUnavailableException($"The replicas of register {Name} currently disagree. {RecordSeals.NoKey}");
-            if (!mayWrite)
-                await BackOffAsync(attempt, cancellationToken);
+            var began = _context.Clock.Timestamp;
+            LastRead = null;
+            var read = await AgreedRead.RunAsync(_context, maySettle, cancellationToken);
+            var answers = read.Answers;
+            return read.Decision switch
+            {
+                ReadDecision.Chosen => Chosen(read, began),
+                ReadDecision.Nothing => null,
+                ReadDecision.Settle => (await LeadAsync(mustAccept: false, acceptsLoss: false, cancellationToken)).Adopted?.Value,
+                ReadDecision.Unavailable => throw new QuorumUnavailableException(RegisterReads.Describe(_context, answers)),
+                _ => throw new CorruptReplicasException(RegisterReads.Describe(_context, answers)),
+            };
+        }
+        finally
+        {
+            _operationLock.Release();
         }
     }
 
-    // Two quorums intersect, so at most one accepted value has a quorum, and any of its records will do.
-    private static RegisterRecord AgreedRecord(ReplicaAnswer[] answers, Quorum quorum) => answers.First(answer => answer.Record is { } record
-        && answers.Count(other => other.Record?.Accepted == record.Accepted) >= quorum.Size).Record!;
-
-    private RegisterValue Chosen(ReplicaAnswer[] answers)
+    private RegisterValue Chosen(AgreedRead read, long began)
     {
-        var chosen = AgreedRecord(answers, _context.Regions.Quorum);
+        var chosen = read.RecordOf(_context.Regions.Quorum);
         if (_leadership is { } leadership && chosen.Accepted.Ballot > leadership.Ballot)
             leadership.End();
+        LastRead = Uncontested?.Add(new RecentRead(_context.Clock, began, read.Requests, chosen.Value!));
         return chosen.Value!;
     }
 
@@ -327,7 +308,13 @@ public sealed class QuorumRegister : IAsyncDisposable
     {
         _leadership?.End();
         _leadership = null;
-        var acquisition = new Acquisition(_context, BeforePromises) { AcceptsLoss = acceptsLoss };
+        var acquisition = new Acquisition(_context, BeforePromises)
+        {
+            AcceptsLoss = acceptsLoss,
+            IsUncontested = Uncontested is not null,
+            EarlierReads = LastRead?.Result?.Answers,
+        };
+        (Uncontested, LastRead) = (null, null);
         var start = _failedWriteBegan ?? _context.Clock.Timestamp;
         _failedWriteBegan = null;
         for (var attempt = 1; attempt <= _context.Options.MaximumAcquireAttempts; attempt++)
@@ -341,7 +328,7 @@ public sealed class QuorumRegister : IAsyncDisposable
             // A lost race is retried. Stores that do not respond are not, once the timeout has passed: each further attempt would cost another replica timeout.
             if (acquisition.QuorumFailure is { } description && _context.Clock.HasTimedOutSince(start))
                 throw new QuorumUnavailableException(description);
-            await BackOffAsync(attempt, cancellationToken);
+            await _context.BackOffAsync(attempt, cancellationToken);
         }
 
         if (acquisition.QuorumFailure is { } quorumFailure)
@@ -361,12 +348,5 @@ public sealed class QuorumRegister : IAsyncDisposable
         if (outcome == WriteOutcome.Chosen)
             return true;
         return leadership.IsFenced ? false : throw new QuorumUnavailableException(description);
-    }
-
-    private Task BackOffAsync(int attempt, CancellationToken cancellationToken)
-    {
-        // The jitter keeps two proposers from fencing each other in lockstep. It comes from the id source, so a simulation can replay it.
-        var longest = _context.Options.LaneDelay * attempt;
-        return _context.Clock.DelayAsync(longest * _context.Ids.NextFraction(), cancellationToken);
     }
 }

@@ -9,4 +9,8 @@ internal sealed record RegisterContext(
 {
     /// <summary>Leaders begin above it (rule B6).</summary>
     public Ballot Floor => Ballot.FloorOf(Regions.Outranking);
+
+    /// <summary>Pauses before another attempt. The jitter keeps two proposers from fencing each other in lockstep; a simulation can replay it.</summary>
+    public Task BackOffAsync(int attempt, CancellationToken cancellationToken) =>
+        Clock.DelayAsync(Options.LaneDelay * attempt * Ids.NextFraction(), cancellationToken);
 }

@@ -1,4 +1,5 @@
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register.Leading;
 
 namespace OrleansPim.Replication.Register.Acquiring;
@@ -12,7 +13,10 @@ namespace OrleansPim.Replication.Register.Acquiring;
 /// <see cref="Votes"/> then decides whether to continue the register, create it, or finish its creation.
 /// </para>
 /// <para>2. Choose a ballot above all promises that were read, and above the floor (rule B6).</para>
-/// <para>3. Write the promise to each eligible replica, conditional on the version that was read.</para>
+/// <para>
+/// 3. Write the promise to each eligible replica, conditional on the version that was read. Wait for every one that responds in time, in case another leader
+/// has committed since step 1 in a store that was then rolled back. Without any sign of another leader, a distant region is not awaited (model <c>replay</c>).
+/// </para>
 /// <para>4. Read again each replica on which the promise lost a race. Give up if it has accepted a higher ballot, or has any value during a creation.</para>
 /// <para>
 /// 5. Adopt the highest accepted value among all records seen. The promising quorum intersects every earlier accepting quorum, so that value is at least as new
@@ -23,6 +27,12 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
 {
     /// <summary>Whether the caller accepts that an undecided register may lose its last value (rule V2e).</summary>
     public bool AcceptsLoss { get; init; }
+
+    /// <summary>Whether nothing indicates another proposer. Only true for the first attempt.</summary>
+    public bool IsUncontested { get; set; }
+
+    /// <summary>A finished read that the first attempt takes as its step 1.</summary>
+    public AnswerCollector? EarlierReads { get; set; }
 
     /// <summary>The error message if the last attempt failed because too few replicas responded; <see langword="null"/> if it lost a race.</summary>
     public string? QuorumFailure { get; private set; }
@@ -35,7 +45,9 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
     public async Task<AcquiredLeadership?> TryAsync(CancellationToken cancellationToken)
     {
         var quorum = context.Regions.Quorum;
-        var reads = RegisterReads.Start(context, answers => new Votes(answers, quorum).Acquire != AcquireDecision.Wait, cancellationToken);
+        var reads = EarlierReads ?? RegisterReads.Start(context, answers => new Votes(answers, quorum).Acquire != AcquireDecision.Wait, cancellationToken);
+        var isUncontested = IsUncontested;
+        (IsUncontested, EarlierReads) = (false, null);
         var answers = await RegisterReads.WaitForAllAsync(context, reads, static region => region.Figures.Reads, cancellationToken);
         var decision = new Votes(answers, quorum).Acquire;
         var isLossAccepted = AcceptsLoss && decision is AcquireDecision.Corrupt;
@@ -51,7 +63,7 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
         var ballot = isLossAccepted ? highest.NextAfterLoss(proposer) : highest.Next(proposer);
         if (beforePromises is not null)
             await beforePromises();
-        if (await PromiseAsync(ballot, answers, decision, cancellationToken) is not { } promises)
+        if (await PromiseAsync(ballot, answers, decision, isUncontested && decision == AcquireDecision.Promise, cancellationToken) is not { } promises)
             return null;
         var changed = await RereadChangedAsync(promises.Snapshot(), cancellationToken);
         return changed.Any(record => decision != AcquireDecision.Promise || record.Accepted.Ballot > ballot)
@@ -63,7 +75,7 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
         RegisterRemains.FindNewest(answers.Select(answer => answer.Record)) is { } newest ? [newest] : [];
 
     private async Task<AnswerCollector?> PromiseAsync(
-        Ballot ballot, ReplicaAnswer[] answers, AcquireDecision decision, CancellationToken cancellationToken)
+        Ballot ballot, ReplicaAnswer[] answers, AcquireDecision decision, bool isUncontested, CancellationToken cancellationToken)
     {
         var promiser = new Promises(context, ballot);
 
@@ -84,13 +96,21 @@ internal sealed class Acquisition(RegisterContext context, Func<Task>? beforePro
                 ? promiser.AskAsync(index, answers[index], cancellationToken)
                 : Task.FromResult(ReplicaAnswer.Unavailable("was not contacted")),
             received => CountGranted(received) >= needed || CountRefused(received) > answers.Length - needed);
-        var responses = await RegisterReads.WaitForAllAsync(context, promises, static region => region.Figures.Promises, cancellationToken);
+        var distant = isUncontested ? DistantRegions.Of(context.Regions) : [];
+        var responses = await WaitForPromisesAsync(promises, distant, cancellationToken);
+
+        // A promise that lost a race shows another proposer.
+        if (distant.Length > 0 && Array.Exists(responses, static answer => answer.Kind == AnswerKind.Changed))
+            responses = await WaitForPromisesAsync(promises, skipped: [], cancellationToken);
         if (CountGranted(responses) >= needed)
             return promises;
 
         QuorumFailure = CountUnavailable(responses) > answers.Length - needed ? RegisterReads.Describe(context, responses) : null;
         return null;
     }
+
+    private Task<ReplicaAnswer[]> WaitForPromisesAsync(AnswerCollector promises, Region[] skipped, CancellationToken cancellationToken) =>
+        RegisterReads.WaitForAllAsync(context, promises, region => skipped.Contains(region) ? null : region.Figures.Promises, cancellationToken);
 
     // Step 4. A replica that changed since it was read may now hold a chosen value, while the rest of that value's quorum lags or was rolled back.
     private async Task<List<RegisterRecord>> RereadChangedAsync(ReplicaAnswer[] responses, CancellationToken cancellationToken)

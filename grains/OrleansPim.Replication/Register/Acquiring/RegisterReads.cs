@@ -25,21 +25,21 @@ internal static class RegisterReads
     /// </summary>
     /// <param name="context">The register.</param>
     /// <param name="collector">The requests.</param>
-    /// <param name="promptness">Selects a region's latency history for this kind of request.</param>
+    /// <param name="promptness">Selects a region's latency history for this kind of request; <see langword="null"/> for a region not to await.</param>
     /// <param name="cancellationToken">Stops the wait for the remaining responses.</param>
     public static async Task<ReplicaAnswer[]> WaitForAllAsync(
-        RegisterContext context, AnswerCollector collector, Func<Region, Promptness> promptness, CancellationToken cancellationToken)
+        RegisterContext context, AnswerCollector collector, Func<Region, Promptness?> promptness, CancellationToken cancellationToken)
     {
         var answers = await collector.WaitAsync();
         var regions = context.Regions.Regions;
         var late = Enumerable.Range(0, answers.Length)
-            .Where(index => answers[index].Kind == AnswerKind.Pending && !promptness(regions[index]).IsLate).ToList();
+            .Where(index => answers[index].Kind == AnswerKind.Pending && promptness(regions[index]) is { IsLate: false }).ToList();
         if (late.Count == 0)
             return answers;
         await context.Clock.TryWaitAsync(Task.WhenAll(late.Select(collector.AnswerOf)), context.Clock.Patience, cancellationToken);
         answers = collector.Snapshot();
         foreach (var index in late)
-            promptness(regions[index]).Learn(answers[index].Kind == AnswerKind.Pending);
+            promptness(regions[index])!.Learn(answers[index].Kind == AnswerKind.Pending);
         return answers;
     }
 
