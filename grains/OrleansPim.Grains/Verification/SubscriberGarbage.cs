@@ -51,7 +51,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     {
         try
         {
-            return await FindAsync(id, 0, null, cancellationToken);
+            return await FindAsync(id, await LedgerListing.ReadAsync(settings, new LedgerId(id.Value), cancellationToken), 0, null, cancellationToken);
         }
         catch (ReplicationException exception)
         {
@@ -70,7 +70,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
     /// <param name="grace">How long a blob stays condemned. Zero is safe, but a running upload may then have to be repeated.</param>
     /// <param name="cancellationToken">Stops the collection between two steps.</param>
     /// <exception cref="InvalidException">No such subscriber was ever provisioned.</exception>
-    /// <exception cref="UnavailableException">The history cannot be read to its end, or a region cannot be listed, so the garbage is unknown.</exception>
+    /// <exception cref="UnavailableException">The history cannot be read to its end, or no quorum can be listed, so the garbage is unknown.</exception>
     /// <exception cref="ConflictException">Other writers won every race, or replaced the history; try again.</exception>
     public async Task<CollectedGarbage> CollectAsync(SubscriberId id, long seen, TimeSpan grace, CancellationToken cancellationToken)
     {
@@ -130,7 +130,7 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
 
     /// <summary>Lists the regions and reads the whole history, to find out what a collection would have to do. Changes nothing.</summary>
     /// <exception cref="PimException">The subscriber does not exist, or the history cannot be read to its end.</exception>
-    /// <exception cref="ReplicationException">A region cannot be listed.</exception>
+    /// <exception cref="ReplicationException">No quorum can be listed.</exception>
     public async Task<GarbageFinding> ExamineAsync(SubscriberId id, CancellationToken cancellationToken)
     {
         var history = NewHistory();
@@ -139,6 +139,22 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
             ? GarbageFinding.Everything
             : new GarbageFinding(hasWork ? GarbageWork.Collect : GarbageWork.None, IsExamined: true, history is { IsNearLimit: true });
         return finding with { DeletedAt = history?.DeletedAt };
+    }
+
+    /// <summary>Returns the blobs that a ledger references, for <see cref="RegionSet.FindLiveBlobsAsync"/>; <see langword="null"/> in any doubt.</summary>
+    public async Task<IReadOnlySet<BlobKey>?> TryFindLiveAsync(string ledger, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // During a recovery, the head may lack entries whose content an operator still wants.
+            return settings.Regions.Recovery is null && SubscriberId.TryParse(ledger, out var id)
+                ? await FindLiveAsync(id, seen: 0, history: null, cancellationToken)
+                : null;
+        }
+        catch (Exception exception) when (exception is ReplicationException or PimException)
+        {
+            return null;
+        }
     }
 
     // Either clock may be the wrong one, so an operator decides: erasing early cannot be undone.
@@ -174,17 +190,19 @@ internal sealed class SubscriberGarbage(LedgerSettings settings)
         && await HistoryThinning.RunAsync<SubscriberState>(
             settings, new LedgerId(id.Value), beginning, history.IsGone ? null : history.Days, cancellationToken);
 
-    private async Task<Dictionary<BlobKey, long>> FindAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
+    // The listing comes first. In the other order, a blob that is committed in between would be listed but not live.
+    private async Task<Dictionary<BlobKey, long>> FindAsync(
+        SubscriberId id, LedgerListing listing, long seen, HistoryLength? history, CancellationToken cancellationToken)
     {
-        // List first. In the other order, a blob that is committed in between would be listed but not live.
-        var listing = await LedgerListing.ReadAsync(settings, new LedgerId(id.Value), cancellationToken);
         var live = await FindLiveAsync(id, seen, history, cancellationToken);
         return listing.Blobs.Where(blob => !live.Contains(blob.Key)).ToDictionary();
     }
 
     private async Task<bool> HasWorkAsync(SubscriberId id, long seen, HistoryLength? history, CancellationToken cancellationToken)
     {
-        if ((await FindAsync(id, seen, history, cancellationToken)).Count > 0)
+        // A region that was not listed may have garbage. The collector reports it, so that the subscriber stays due.
+        var listing = await LedgerListing.ReadQuorumAsync(settings, new LedgerId(id.Value), cancellationToken);
+        if ((await FindAsync(id, listing, seen, history, cancellationToken)).Count > 0 || listing.Unlisted.Count > 0)
             return true;
         var keys = new LedgerKeys(new LedgerId(id.Value));
         await using var register = settings.NewRegister(keys.Head);

@@ -1,7 +1,6 @@
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Garbage;
@@ -21,7 +20,8 @@ namespace OrleansPim.Replication.Garbage;
 /// A head also has a list of <i>condemned</i> blobs (<see cref="LedgerHead.Condemned"/>). A <i>condemnation</i> is a head that a collector commits; it
 /// sets the list, increments <see cref="LedgerHead.Condemnations"/>, and changes no reference. Every head of a collector is one, even if it only takes
 /// blobs off the list. A blob usually gets two: the first starts a grace period, and the second permits the delete. A <i>copy</i> is one version of a blob
-/// in one region, and a <i>listing</i> is a region's report of its copies.
+/// in one region, and a <i>listing</i> is a region's report of its copies. A condemnation also records its <i>scope</i>
+/// (<see cref="LedgerHead.DeletionScope"/>): outside these regions, no delete that was permitted so far can hit a copy of a blob on the list.
 /// </para>
 /// <para><b>Invariant.</b> While the newest head references a blob, that blob has a quorum of copies that no delete, however late, can remove.</para>
 /// <para><b>Assumptions.</b></para>
@@ -35,12 +35,14 @@ namespace OrleansPim.Replication.Garbage;
 /// <para><b>Rules.</b> This class keeps G1 and G2; writers keep G3 and G4.</para>
 /// <list type="bullet">
 /// <item>
-/// G1. List, condemn, delete, in this order. The collector lists all regions with versions, and then commits a condemnation directly after a head H.
-/// Only then does it delete, and only the listed versions of blobs that the condemnation contains and that H does not reference. Writers may commit
-/// between the listing and H.
+/// G1. List, condemn, delete, in this order. The collector lists the regions with versions, and then commits a condemnation directly after a head H.
+/// Only then does it delete, only within that condemnation's scope, and only the listed versions of blobs that the condemnation contains and that H does
+/// not reference. Writers may commit between the listing and H.
 /// </item>
 /// <item>
-/// G2. The collector takes a blob off the list only if that listing shows no copy in any of the N regions, and began after the latest condemnation.
+/// G2. A region is <i>clear</i> of a blob if it is outside the latest condemnation's scope, or if after that condemnation the collector listed no copy
+/// there, or overwrote the copy. The collector takes a blob off the list only if all N regions are clear of it. It drops a region from the scope only if
+/// that region is clear of all blobs that stay on the list.
 /// </item>
 /// <item>
 /// G3. A writer that adds a reference to a condemned blob <i>renews</i> the blob after it read the latest condemnation: it overwrites a remaining copy's
@@ -75,8 +77,9 @@ namespace OrleansPim.Replication.Garbage;
 /// still stored.
 /// </item>
 /// <item>
-/// Case 5: a collector took b off the list, between C and W. By G2 its listing began after C, when all old versions had been written, and showed none. By
-/// A2 none returns. That removal was itself a condemnation, so by G4 the writer of W found b on a quorum afterwards. Those copies are not old.
+/// Case 5: a collector took b off the list, between C and W. By G1, each delete of b has its region in the scope of its condemnation. By G2, that
+/// region stays in the scope until a listing or an overwrite after that condemnation showed that the version named is gone, and by A2 it does not
+/// return. The removal was itself a condemnation, so by G4 the writer of W found b on a quorum afterwards. No delete names those copies.
 /// </item>
 /// </list>
 /// <para>
@@ -92,7 +95,7 @@ namespace OrleansPim.Replication.Garbage;
 /// new versions, and are garbage for a later run.
 /// </item>
 /// <item>Two collectors fence each other like any two writers. The deletes that the loser has already sent obey G1, so the proof covers them.</item>
-/// <item>If a failed delete leaves a copy behind, by G2 the blob stays on the list.</item>
+/// <item>A weak region keeps its garbage, and the others are collected (<see cref="GarbageRegions"/>). A later run condemns the remaining copies.</item>
 /// <item>A reader of an older head may find its blobs deleted. <see cref="CollectedMeanwhile"/> distinguishes that from data loss.</item>
 /// <item>
 /// A software version that lacks G3 and G4 rejects any head after a condemnation as too new, and puts the subscriber on hold
@@ -101,7 +104,7 @@ namespace OrleansPim.Replication.Garbage;
 /// </list>
 /// <para><b>Limits.</b></para>
 /// <list type="bullet">
-/// <item>G2 needs all N regions, so a region that is unreachable or has no vote stops the collection.</item>
+/// <item>A region that fails while it is in the scope keeps those blobs on the list, and so blocks this ledger, until it responds again.</item>
 /// <item>A store that was rolled back, or an undeleted Azure blob, violates A2: an old version returns, and a late delete may remove that one copy.</item>
 /// <item>A ledger that resumes from an older head after data loss violates A1: that head may lack a condemnation, and reference deleted blobs.</item>
 /// <item>An upload that is deleted before an entry references it must be repeated. The grace period makes that rare; the proof does not need it.</item>
@@ -113,8 +116,6 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
 {
     /// <summary>The maximum number of rounds in one run. Each round lists the regions once; the remaining garbage waits for the next run.</summary>
     private const int MaximumRounds = 200;
-
-    private const int DeleteConcurrency = 16;
 
     private readonly CollectedGarbage _result = new();
 
@@ -145,15 +146,16 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         // The call reads the opened head or a later one. Every attempt to commit reads a head that is later still, and first adds its references.
         var referenced = new ReferencedBlobs<TState>(blobs, await findReferencedAsync(cancellationToken));
         var race = new HeadRace(settings, blobs, heads, opened) { OnAdvanceAsync = referenced.AdvanceAsync };
+        var regions = new GarbageRegions(settings, id, _result);
         IReadOnlyCollection<BlobKey>? candidates = condemnsMore ? null : [];
         for (var round = 1; round <= MaximumRounds; round++)
         {
             var listedAfter = race.Head.Condemnations;
-            var listing = await LedgerListing.ReadAsync(settings, id, cancellationToken);
+            var copies = await regions.ListAsync(race.Head, referenced.Contains, cancellationToken);
 
             // A fenced writer leaves new garbage. It waits for the next run, or this one would not end.
-            candidates ??= [.. listing.Blobs.Keys.Order()];
-            if (!await RunRoundAsync(race, new Round(listing, listedAfter, candidates, referenced, grace), cancellationToken))
+            candidates ??= [.. copies.Listing.Blobs.Keys.Order()];
+            if (!await RunRoundAsync(race, regions, new Round(copies, listedAfter, candidates, referenced, grace), cancellationToken))
                 break;
         }
 
@@ -161,14 +163,14 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
     }
 
     // Runs one round of G1. Returns whether another round is needed.
-    private async Task<bool> RunRoundAsync(HeadRace race, Round round, CancellationToken cancellationToken)
+    private async Task<bool> RunRoundAsync(HeadRace race, GarbageRegions regions, Round round, CancellationToken cancellationToken)
     {
         Step step = default;
         if (!await race.CommitAsync(head => Task.FromResult((step = Decide(head, round)).Next), cancellationToken))
             return step.NeedsNewListing;
         _result.Condemned += step.Added;
         _result.Waiting += step.Added;
-        return step.Deletable is not { } deletable || await DeleteAsync(round.Listing, deletable, cancellationToken) > 0;
+        return step.Deletable is not { } deletable || await regions.DeleteAsync(round.Copies, deletable, cancellationToken) > 0;
     }
 
     // Decides the condemnation that follows the given head, which is H.
@@ -178,77 +180,49 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         if (head.Condemnations != round.ListedAfter)
             return new Step(Next: null, NeedsNewListing: true);
 
-        // G2: a blob stays on the list while any region has a copy. That includes a condemned blob that is referenced again because a clock went back and moved
-        // the retention window. Such a blob is not deletable.
-        var stillStored = head.Condemned.Where(round.Stored.ContainsKey).ToHashSet();
-        var deletable = stillStored.Where(key => !round.Referenced.Contains(key)).ToHashSet();
-        _result.Waiting = deletable.Count;
+        // G2: a blob stays on the list until all regions are clear of it. That includes a condemned blob that is referenced again because a clock went back
+        // and moved the retention window. Such a blob is not deletable.
+        var copies = round.Copies;
+        var stillStored = head.Condemned.Where(copies.Keeps).ToHashSet();
+        var deletable = stillStored.Where(round.IsDeletable).ToHashSet();
+        _result.Waiting = stillStored.Count(key => !round.Referenced.Contains(key));
         if (deletable.Count == 0)
-            return Condemn(head, stillStored, round.Candidates.Where(key => round.Stored.ContainsKey(key) && !round.Referenced.Contains(key)));
+            return Condemn(head, stillStored, round.Candidates.Where(round.IsDeletable), copies.ScopeOf(stillStored, deletes: false));
 
         // A clock that was ahead must not postpone the deletion, and with it truncation and erasure, until its date. So the grace starts again.
         var now = settings.Time.GetUtcNow();
         if (head.CondemnedAt > now)
-            return new Step(head.Condemning(head.Condemned.Order(), now));
+            return new Step(head.Condemning(stillStored.Order(), now, copies.ScopeOf(stillStored, deletes: false)));
         if (now - head.CondemnedAt < round.Grace)
             return new Step(Next: null);
 
         // G1: the condemnation that began the grace period preceded this listing, so it authorizes no delete of the listed versions. Condemn again, without the
         // blobs that have no copy left (G2).
-        return new Step(head.Condemning(stillStored.Order(), head.CondemnedAt), Deletable: deletable);
+        return new Step(head.Condemning(stillStored.Order(), head.CondemnedAt, copies.ScopeOf(stillStored, deletes: true)), Deletable: deletable);
     }
 
     // Adds new garbage to the list, and starts the grace period. Deletes nothing.
-    private Step Condemn(LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> garbage)
+    private Step Condemn(LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> garbage, IEnumerable<string> scope)
     {
         var condemned = stillStored.Concat(garbage.Take(CondemnedBlobs.Maximum - stillStored.Count)).ToHashSet();
         if (condemned.SetEquals(head.Condemned))
             return new Step(Next: null);
-        var next = head.Condemning(condemned.Order(), settings.Time.GetUtcNow());
+        var next = head.Condemning(condemned.Order(), settings.Time.GetUtcNow(), scope);
         if (next.CalculateLength() > LedgerHead.MaximumLength)
             throw new QuorumUnavailableException($"The head of ledger {id} has no space to list condemned blobs until its tail is folded into a segment.");
         return new Step(next, Added: condemned.Count - stillStored.Count);
     }
 
-    private async Task<long> DeleteAsync(LedgerListing listing, HashSet<BlobKey> deletable, CancellationToken cancellationToken)
-    {
-        var deleted = 0L;
-        foreach (var (region, blobs) in listing.Regions)
-        {
-            foreach (var copies in blobs.Values.Where(blob => deletable.Contains(blob.Key)).OrderBy(blob => blob.Key).Chunk(DeleteConcurrency))
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                var outcomes = await Task.WhenAll(copies.Select(copy => DeleteAsync(region, copy)));
-                deleted += outcomes.Count(outcome => outcome.IsDeleted);
-                _result.AddDeletions(region.Name, copies.Zip(outcomes, (copy, outcome) => (outcome.IsDeleted ? copy.Length : 0, outcome)));
-            }
-        }
-
-        return deleted;
-    }
-
-    private async Task<DeletionOutcome> DeleteAsync(Region region, BlobInfo copy)
-    {
-        try
-        {
-            return new DeletionOutcome(await settings.NewStore(region).TryDeleteAsync(copy.Key, copy.Version, CancellationToken.None), Failure: null);
-        }
-        catch (RegionUnavailableException exception)
-        {
-            return new DeletionOutcome(false, $"{exception.Reason}: {exception.Message}");
-        }
-    }
-
     /// <summary>What the decisions of one round depend on, besides the head.</summary>
-    /// <param name="Listing">The copies.</param>
+    /// <param name="Copies">The copies.</param>
     /// <param name="ListedAfter">The <see cref="LedgerHead.Condemnations"/> of a head that was read before the listing began.</param>
     /// <param name="Candidates">The blobs that this run may add to the list, in order.</param>
     /// <param name="Referenced">The blobs that must stay.</param>
     /// <param name="Grace">How long a blob stays condemned.</param>
     private sealed record Round(
-        LedgerListing Listing, long ListedAfter, IReadOnlyCollection<BlobKey> Candidates, ReferencedBlobs<TState> Referenced, TimeSpan Grace)
+        GarbageCopies Copies, long ListedAfter, IReadOnlyCollection<BlobKey> Candidates, ReferencedBlobs<TState> Referenced, TimeSpan Grace)
     {
-        public IReadOnlyDictionary<BlobKey, long> Stored { get; } = Listing.Blobs;
+        public bool IsDeletable(BlobKey key) => Copies.IsDeletable(key) && !Referenced.Contains(key);
     }
 
     /// <summary>The decision for one head.</summary>

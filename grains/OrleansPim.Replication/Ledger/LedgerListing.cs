@@ -4,8 +4,8 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Ledger;
 
-/// <summary>The copies of one ledger's immutable blobs in all N regions, with their versions.</summary>
-/// <remarks>A listing is complete or fails, because the garbage collector's rule G2 takes a blob's absence from it as proof that no copy exists.</remarks>
+/// <summary>The copies of one ledger's immutable blobs in the regions, with their versions.</summary>
+/// <remarks>A region is listed completely or not at all, because the garbage collector's rule G2 takes a blob's absence as proof that no copy exists.</remarks>
 internal sealed class LedgerListing
 {
     private readonly Dictionary<Region, Dictionary<BlobKey, BlobInfo>> _regions = [];
@@ -18,21 +18,40 @@ internal sealed class LedgerListing
     public IReadOnlyDictionary<BlobKey, long> Blobs => _regions.Values.SelectMany(region => region.Values)
         .GroupBy(blob => blob.Key).ToDictionary(blob => blob.Key, blob => blob.Max(copy => copy.Length));
 
-    /// <summary>The copies in each region.</summary>
-    public IEnumerable<KeyValuePair<Region, Dictionary<BlobKey, BlobInfo>>> Regions => _regions;
+    /// <summary>The copies in each region that was listed.</summary>
+    public IReadOnlyDictionary<Region, Dictionary<BlobKey, BlobInfo>> Regions => _regions;
+
+    /// <summary>Why each of the other regions was not listed.</summary>
+    public Dictionary<Region, string> Unlisted { get; } = [];
 
     /// <summary>Lists all regions.</summary>
     /// <exception cref="QuorumUnavailableException">A region cannot be listed or has no vote, so its contents are unknown.</exception>
-    public static async Task<LedgerListing> ReadAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken)
+    public static Task<LedgerListing> ReadAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken) =>
+        ReadAsync(settings, id, tolerated: 0, cancellationToken);
+
+    /// <summary>Lists the regions that vote and respond.</summary>
+    /// <exception cref="QuorumUnavailableException">Those are fewer than a quorum.</exception>
+    public static Task<LedgerListing> ReadQuorumAsync(LedgerSettings settings, LedgerId id, CancellationToken cancellationToken) =>
+        ReadAsync(settings, id, settings.Regions.Quorum.Tolerated, cancellationToken);
+
+    private static async Task<LedgerListing> ReadAsync(LedgerSettings settings, LedgerId id, int tolerated, CancellationToken cancellationToken)
     {
         var listing = new LedgerListing();
         foreach (var region in settings.Regions.Regions)
         {
-            if (!region.Standing.HasVote)
-                throw new QuorumUnavailableException($"Region {region.Name} currently has no vote: {region.Standing.Reason}");
-            var blobs = listing._regions[region] = [];
-            foreach (var prefix in CondemnedBlobs.Prefixes)
-                await ReadAsync(settings, region, $"{prefix}{id.Value}/", blobs, cancellationToken);
+            try
+            {
+                if (!region.Standing.HasVote)
+                    throw new QuorumUnavailableException($"Region {region.Name} currently has no vote: {region.Standing.Reason}");
+                Dictionary<BlobKey, BlobInfo> blobs = [];
+                foreach (var prefix in CondemnedBlobs.Prefixes)
+                    await ReadAsync(settings, region, $"{prefix}{id.Value}/", blobs, cancellationToken);
+                listing._regions[region] = blobs;
+            }
+            catch (QuorumUnavailableException exception) when (listing.Unlisted.Count < tolerated)
+            {
+                listing.Unlisted[region] = exception.Message;
+            }
         }
 
         return listing;

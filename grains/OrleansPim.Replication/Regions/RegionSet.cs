@@ -100,6 +100,9 @@ public sealed class RegionSet
     /// <summary>The ledgers whose requests wait for a pending photo.</summary>
     internal WaitingLedgers WaitingForContent { get; } = new();
 
+    /// <summary>Finds the blobs that the ledger with an id references, so that a scrub leaves garbage alone; <see langword="null"/> in any doubt.</summary>
+    internal Func<string, CancellationToken, Task<IReadOnlySet<Stores.BlobKey>?>>? FindLiveBlobsAsync { get; set; }
+
     /// <summary>Whoever chooses a version because of a loss takes a turn.</summary>
     internal AsyncLock Losses { get; } = new();
 

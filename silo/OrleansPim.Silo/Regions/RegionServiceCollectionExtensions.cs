@@ -106,6 +106,7 @@ internal static class RegionServiceCollectionExtensions
         if (!role.HoldsLedgers())
             return new RegionScrubber(regions, supervisor, context, options);
         var ledgers = node.GetRequiredService<LedgerSettings>();
+        regions.FindLiveBlobsAsync = new SubscriberGarbage(ledgers) { ReadsOneCopy = true }.TryFindLiveAsync;
         var losses = new LossSearch(regions, context, SubscriberVerification.NewSearch(ledgers), new QuickLossCheck(ledgers));
         return new RegionScrubber(regions, supervisor, context, options, role == NodeRole.All ? AloneView(context.Ids) : MembershipView(node), losses);
     }

@@ -71,7 +71,7 @@ public sealed class BusyLedgerTests
 
         await CollectAsync(Hook(store => new HookedRegionStore(store) { AfterList = RaceAsync }), TimeSpan.FromHours(1));
 
-        Assert.NotEmpty(late);
+        Assert.True(late.Count > 3, "The rival sent only its probes.");
         Assert.Contains(PhotoKey, (await AssertSoundAsync()).Condemned);
 
         async Task RaceAsync(string prefix)

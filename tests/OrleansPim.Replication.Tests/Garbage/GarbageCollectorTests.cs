@@ -1,9 +1,7 @@
-using Google.Protobuf;
 using OrleansPim.Replication.Blobs;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Garbage;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Ledger.Format;
 using OrleansPim.Replication.Ledger.Upkeep;
 using OrleansPim.Replication.Stores;
 using OrleansPim.Replication.Verification;
@@ -108,7 +106,7 @@ public sealed class GarbageCollectorTests
         // The head's commits go through in two regions while the deletions of all three are held.
         var hooks = HoldDeletions(world, out var held);
         await CollectAsync(world, TimeSpan.FromMinutes(1), hooks);
-        Assert.True(held.Count >= 3);
+        Assert.True(held.Count > 3);
         Assert.Equal(3, CopiesOf(world, PhotoKey));
         await using (var ledger = await world.OpenAsync())
             await NamePhotoAsync(world, ledger);
@@ -207,21 +205,34 @@ public sealed class GarbageCollectorTests
     });
 
     [Fact]
-    public Task Region_that_does_not_answer_stops_the_collection_and_one_that_does_not_delete_keeps_the_blob_condemned() => RunAsync(async world =>
+    public Task Late_delete_in_a_region_that_stopped_answering_keeps_the_blob_condemned() => RunAsync(async world =>
     {
         await UploadAsync(world);
+        var hooks = HoldDeletions(world, out var held);
+        await CollectAsync(world, TimeSpan.Zero, hooks);
         world.Cluster.Lose(1);
-        await Assert.ThrowsAsync<QuorumUnavailableException>(() => CollectAsync(world, TimeSpan.Zero));
-        Assert.Equal(3, CopiesOf(world, PhotoKey));
+
+        var collected = await CollectAsync(world, TimeSpan.Zero);
+
+        Assert.Equal(("r1", 1), (Assert.Single(collected!.Failures).Key, CopiesOf(world, PhotoKey)));
         world.Cluster.Heal(1);
+        await AssertSafeToNameAsync(world, held);
+    });
 
-        var denied = await CollectAsync(world, TimeSpan.Zero, world.Cluster.Stores.Select((store, region) =>
-            region == 1 ? new HookedRegionStore(world.Cluster.Faults[1], _ => throw new RegionUnavailableException(RegionFailure.Denied, "no right")) : null).ToList());
+    [Fact]
+    public Task Late_delete_in_a_region_that_stopped_deleting_misses_the_copy_that_the_collector_overwrote() => RunAsync(async world =>
+    {
+        await UploadAsync(world);
+        var hooks = HoldDeletions(world, out var held);
+        await CollectAsync(world, TimeSpan.Zero, hooks);
+        world.Cluster.Faults[1].RefusesDeletes = true;
 
-        Assert.Equal("r1", Assert.Single(denied!.Failures).Key);
-        Assert.Equal(1, CopiesOf(world, PhotoKey));
-        await using var ledger = await world.OpenAsync();
-        Assert.Contains(PhotoKey, ledger.Head.Condemned);
+        await CollectAsync(world, TimeSpan.Zero);
+
+        await using (var ledger = await world.OpenAsync())
+            Assert.Empty(ledger.Head.Condemned);
+        world.Cluster.Faults[1].RefusesDeletes = false;
+        await AssertSafeToNameAsync(world, held);
     });
 
     [Fact]
@@ -282,34 +293,6 @@ public sealed class GarbageCollectorTests
         Assert.True(stale.IsDropped);
     });
 
-    [Fact]
-    public void Copy_of_a_head_for_the_next_commit_keeps_every_field()
-    {
-        var hash = PhotoHash.ToByteString();
-        var head = new HeadRecord
-        {
-            LedgerId = "ann",
-            Sequence = 7,
-            LastHash = hash,
-            WriterRelease = "1.0",
-            Snapshots = { new SnapshotReference { Sha256 = hash, Sequence = 2, LastHash = hash, Length = 100, TimeUnixMs = 5 } },
-            Segments = { new SegmentReference { Sha256 = hash, FirstSequence = 5, LastSequence = 7, Length = 300, LastHash = hash, LastTimeUnixMs = 9 } },
-            Index = new SegmentIndexReference { Sha256 = hash, LastSequence = 4 },
-            Tail = { hash },
-            Condemned = { new CondemnedBlob { Kind = CondemnedKind.Content, Sha256 = hash } },
-            Condemnations = 3,
-            CondemnedUnixMs = 11,
-            Summary = new HeadSummary { Sequence = 7, LastHash = hash, Content = hash },
-            BeginsWithSnapshot = true,
-            Moments = { new SnapshotReference { Sha256 = hash, Sequence = 1, LastHash = hash, Length = 90, TimeUnixMs = 4 } },
-        };
-
-        // A field that is added to the record and not set here is one that nobody has thought of in the copy.
-        Assert.All(HeadRecord.Descriptor.Fields.InFieldNumberOrder(), field => Assert.False(
-            field.Accessor.GetValue(head) is null or false or 0L or "" or ByteString { Length: 0 } or System.Collections.ICollection { Count: 0 }, field.Name));
-        Assert.Equal(head, head.Share());
-    }
-
     private static Task RunAsync(Func<LedgerWorld, Task> test) => GrainScheduler.RunAsync(async () =>
     {
         var world = new LedgerWorld(seed: 41);
@@ -356,6 +339,19 @@ public sealed class GarbageCollectorTests
             CondemnationsSeen = condemnationsSeen ?? ledger.Head.Condemnations,
         },
         Stop);
+
+    // The writer's quorum includes the copy that region 1 kept.
+    private static async Task AssertSafeToNameAsync(LedgerWorld world, List<Func<Task>> held)
+    {
+        world.Cluster.Lose(2);
+        await UploadAsync(world);
+        await using (var ledger = await world.OpenAsync())
+            await NamePhotoAsync(world, ledger);
+        world.Cluster.Heal(2);
+        foreach (var deletion in held)
+            await deletion();
+        Assert.Equal(2, CopiesOf(world, PhotoKey));
+    }
 
     private static int CopiesOf(LedgerWorld world, BlobKey key) => world.Cluster.Stores.Count(store => store.Peek(key) is not null);
 

@@ -29,13 +29,17 @@ internal static class SubscriberMutants
             "        if (MUTANT)\n            return new Step(head, Deletable: [.. round.Candidates.Where(key => !round.Referenced.Contains(key))]);\n"
             + "        // G2: the listing may lack versions")) { IsOfGarbage = true },
         new("copies listed after they were condemned are deleted", new MutantEdit(Collector,
-            "        return step.Deletable is not { } deletable || await DeleteAsync(round.Listing, ",
+            "        return step.Deletable is not { } deletable || await regions.DeleteAsync(round.Copies, ",
             "        if (MUTANT && step.Deletable is not null)\n            await Task.Delay(TimeSpan.FromSeconds(1), settings.Time);\n"
             + "        return step.Deletable is not { } deletable\n"
-            + "            || await DeleteAsync(MUTANT ? await LedgerListing.ReadAsync(settings, id, cancellationToken) : round.Listing, ")) { IsOfGarbage = true },
+            + "            || await regions.DeleteAsync(MUTANT ? await regions.ListAsync(race.Head, round.Referenced.Contains, cancellationToken) "
+            + ": round.Copies, ")) { IsOfGarbage = true },
+        new("late deletes in a region that is left out are ignored", new MutantEdit("Garbage/GarbageRegions.cs",
+            "|| Scope.Any(region => MayHave(region, key));",
+            "|| (!MUTANT && Scope.Any(region => MayHave(region, key)));")) { IsOfGarbage = true },
         new("condemned blobs forgotten before their copies are gone", new MutantEdit(Collector,
-            "head.Condemning(stillStored.Order(), head.CondemnedAt)",
-            "head.Condemning((MUTANT ? [] : stillStored).Order(), head.CondemnedAt)")) { IsOfGarbage = true },
+            "head.Condemning(stillStored.Order(), head.CondemnedAt, ",
+            "head.Condemning((MUTANT ? [] : stillStored).Order(), head.CondemnedAt, ")) { IsOfGarbage = true },
         new("content named that was seen before blobs were condemned", new MutantEdit(Pump,
             "if (draft.CondemnationsSeen is { } condemnationsSeen && condemnationsSeen != Head.Condemnations)",
             "if (draft.CondemnationsSeen is { } condemnationsSeen && condemnationsSeen != Head.Condemnations && !MUTANT)"),
@@ -105,6 +109,9 @@ internal static class SubscriberMutants
         new("summary never read again", new MutantEdit(Grains + "Ledger/HeadSummaries.cs",
             "(newest.Number > startedBefore || ",
             "(MUTANT || newest.Number > startedBefore || ")) { IsOfSubscribers = true },
+        new("earlier read of the head taken for a fresh one", new MutantEdit("Ledger/Ledger.cs",
+            "var confirmedAt = reused is null ?",
+            "var confirmedAt = reused is null || MUTANT ?")) { IsOfSubscribers = true },
         new("changed token answered as unchanged", new MutantEdit(Grains + "State/CollectionState.cs",
             "=> sequence < Stored.Sequence;",
             "=> sequence < Stored.Sequence - (MUTANT && SummarizedCount is not null ? 3 : 0);")) { IsOfSubscribers = true },

@@ -7,6 +7,7 @@ using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Subscribers;
 using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Blobs;
 using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Registers;
 using OrleansPim.TestKit.Simulation;
@@ -52,7 +53,8 @@ internal sealed class SubscriberPhotos(SubscriberBook book, SimulatedProcess pro
 
         // Deletions that are on their way for long meet whoever names the blob again.
         var late = _random.Chance(0.4)
-            ? _world.Network.Add(new NetworkRule(request => request.Verb == "delete" && request.Process == process.Gate.Name))
+            ? _world.Network.Add(new NetworkRule(request => request.Verb == "delete" && request.Process == process.Gate.Name
+                && BlobHash.In(request.Key) != default))
             : null;
         var garbage = new SubscriberGarbage(process.NewLedgerSettings(SubscriberBook.Options)) { Retention = TimeSpan.Zero };
         try

@@ -36,6 +36,9 @@ public sealed class FaultyRegionStore(IRegionStore store, TimeProvider time) : I
     /// <summary>Selects the blobs whose reads time out; none by default.</summary>
     public Predicate<BlobKey>? FailsRead { get; set; }
 
+    /// <summary>Whether every delete is denied.</summary>
+    public bool RefusesDeletes { get; set; }
+
     /// <summary>Does what was held, in the order of the calls; nobody hears of the results.</summary>
     public async ValueTask ReleaseHeldAsync()
     {
@@ -62,7 +65,9 @@ public sealed class FaultyRegionStore(IRegionStore store, TimeProvider time) : I
 
     /// <inheritdoc/>
     public ValueTask<bool> TryDeleteAsync(BlobKey key, BlobVersion expected, CancellationToken cancellationToken) =>
-        ChangeAsync(default, (_, token) => store.TryDeleteAsync(key, expected, token), cancellationToken);
+        RefusesDeletes
+            ? throw new RegionUnavailableException(RegionFailure.Denied, "The credential may not delete.")
+            : ChangeAsync(default, (_, token) => store.TryDeleteAsync(key, expected, token), cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<BlobPage> ListAsync(string prefix, BlobKey? after, int limit, CancellationToken cancellationToken)

@@ -19,6 +19,7 @@ internal sealed partial class HeadRecord
             Summary = Summary,
             Condemnations = Condemnations,
             CondemnedUnixMs = CondemnedUnixMs,
+            DeletionScope = DeletionScope,
             BeginsWithSnapshot = BeginsWithSnapshot,
             _unknownFields = UnknownFieldSet.Clone(_unknownFields),
         };

@@ -23,6 +23,7 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
     public const int LongPage = 4 * KeyWalk.Length;
 
     private readonly ComparedStores _stores = new(voters, context);
+    private readonly LeftoverGarbage _leftovers = new(regions);
     private IReadOnlyDictionary<Region, BlobKey> _lastCopies = new Dictionary<Region, BlobKey>();
     private readonly Dictionary<Region, long> _held = voters.ToDictionary(region => region, _ => 0L);
 
@@ -113,7 +114,7 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
 
     private async Task<int> CompleteAsync(List<BlobKey> keys, Dictionary<Region, HashSet<BlobKey>> held, CancellationToken cancellationToken)
     {
-        var holes = keys.Where(key => held.Values.Any(there => !there.Contains(key))).ToList();
+        var holes = await _leftovers.ExceptAsync(keys.Where(key => held.Values.Any(there => !there.Contains(key))), held.Values, cancellationToken);
         foreach (var (region, there) in held)
             region.Figures.Scrubbed.Add(ScrubOutcome.Present, keys.Count(there.Contains));
         await _stores.ForEachAsync(holes, async key =>

@@ -1,0 +1,147 @@
+using OrleansPim.Replication.Ledger;
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Replication.Garbage;
+
+/// <summary>Sends the deletes of one ledger's collection, and finds the <i>weak</i> regions: those that cannot be listed, or do not delete.</summary>
+/// <remarks>Each weak region is named in the result's failures, so the ledger stays due. One call at a time.</remarks>
+internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, CollectedGarbage result)
+{
+    private const int Concurrency = 16;
+
+    private readonly Dictionary<Region, bool> _deletes = [];
+
+    /// <summary>Lists the regions, and prepares the weak ones so that they keep no blob on the condemned list.</summary>
+    /// <param name="head">A head that was read before this call.</param>
+    /// <param name="referenced">The blobs that must stay.</param>
+    /// <param name="cancellationToken">Stops the call between two requests.</param>
+    /// <exception cref="Errors.QuorumUnavailableException">Fewer regions than a quorum can be listed.</exception>
+    public async Task<GarbageCopies> ListAsync(LedgerHead head, Predicate<BlobKey> referenced, CancellationToken cancellationToken)
+    {
+        var listing = await LedgerListing.ReadQuorumAsync(settings, id, cancellationToken);
+        foreach (var (region, reason) in listing.Unlisted)
+            result.Failures.TryAdd(region.Name.Value, reason);
+        foreach (var (region, blobs) in listing.Regions)
+        {
+            if (!_deletes.ContainsKey(region) && blobs.Values.Where(blob => !referenced(blob.Key)).Take(1).ToList() is [var garbage])
+                _deletes[region] = await ProbeAsync(region, garbage.Version);
+        }
+
+        // The scrub copies a blob that is on a quorum back to the other regions. So deletes start only if the weak regions are a minority.
+        var deleting = listing.Regions.Keys.Where(region => _deletes.GetValueOrDefault(region, true)).ToList();
+        if (deleting.Count < settings.Regions.Quorum.Size)
+            return new GarbageCopies(listing, [], settings.Regions.Regions);
+
+        // A name that this process does not know belongs to another set of regions, so it says nothing about these.
+        var all = settings.Regions.Regions;
+        var scope = head.DeletionScope is { } names && names.All(name => all.Any(region => region.Name.Value == name))
+            ? all.Where(region => names.Contains(region.Name.Value)).ToList()
+            : [.. all];
+        foreach (var region in listing.Regions.Keys.Except(deleting).Intersect(scope).ToList())
+        {
+            if (await TryRenewAsync(region, head.Condemned.Where(listing.Regions[region].ContainsKey).Order(), cancellationToken))
+                scope.Remove(region);
+        }
+
+        return new GarbageCopies(listing, deleting, scope);
+    }
+
+    /// <summary>Deletes the listed versions of the blobs in the regions that delete, and returns the number of copies that were removed.</summary>
+    public async Task<long> DeleteAsync(GarbageCopies copies, HashSet<BlobKey> deletable, CancellationToken cancellationToken)
+    {
+        var deleted = 0L;
+        foreach (var region in copies.Deleting)
+        {
+            var listed = copies.Listing.Regions[region].Values;
+            foreach (var batch in listed.Where(blob => deletable.Contains(blob.Key)).OrderBy(blob => blob.Key).Chunk(Concurrency))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                var outcomes = await Task.WhenAll(batch.Select(copy => DeleteAsync(region, copy)));
+                deleted += outcomes.Count(outcome => outcome.IsDeleted);
+                result.AddDeletions(region.Name, batch.Zip(outcomes, (copy, outcome) => (outcome.IsDeleted ? copy.Length : 0, outcome)));
+                if (Array.Exists(outcomes, outcome => outcome.Failure is not null))
+                    _deletes[region] = false;
+            }
+        }
+
+        return deleted;
+    }
+
+    // No content has the hash zero, so this delete removes nothing, however late it arrives. A store that may not delete refuses it all the same.
+    private async Task<bool> ProbeAsync(Region region, BlobVersion version)
+    {
+        try
+        {
+            using var timeout = new CancellationTokenSource(settings.RegisterOptions.ReplicaTimeout, settings.Time);
+            await region.Store.TryDeleteAsync(new LedgerKeys(id).Content(default), version, timeout.Token);
+            return true;
+        }
+        catch (RegionUnavailableException exception) when (!Patience.MayPass(exception))
+        {
+            result.Failures.TryAdd(region.Name.Value, $"{exception.Reason}: {exception.Message}");
+            return false;
+        }
+        catch (Exception exception) when (exception is RegionUnavailableException or OperationCanceledException)
+        {
+            // A transient failure says nothing. The real deletes are retried.
+            return true;
+        }
+    }
+
+    private async Task<DeletionOutcome> DeleteAsync(Region region, BlobInfo copy)
+    {
+        try
+        {
+            return new DeletionOutcome(await settings.NewStore(region).TryDeleteAsync(copy.Key, copy.Version, CancellationToken.None), Failure: null);
+        }
+        catch (RegionUnavailableException exception)
+        {
+            return new DeletionOutcome(false, $"{exception.Reason}: {exception.Message}");
+        }
+    }
+
+    // Rule G2: gives each copy a new version, which no delete that was permitted so far can name. It creates no copy.
+    private async Task<bool> TryRenewAsync(Region region, IEnumerable<BlobKey> keys, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var key in keys)
+            {
+                // One attempt each: a retry would take a conflict with the same bytes for its own success.
+                using var timeout = new ReplicaDeadline(settings.Time, settings.Options.BlobTimeout, cancellationToken);
+                if (await region.Store.ReadAsync(key, timeout.Token) is { } copy
+                    && await region.Store.TryWriteAsync(key, copy.Content, copy.Version, timeout.Token) is null)
+                    return false;
+            }
+
+            return true;
+        }
+        catch (Exception exception) when (exception is RegionUnavailableException
+            || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            // The region is already among the failures, and stays in the scope.
+            return false;
+        }
+    }
+}
+
+/// <summary>What one round of a collection knows about the copies of a ledger's blobs. Valid until the next condemnation.</summary>
+/// <param name="Listing">The copies.</param>
+/// <param name="Deleting">The regions in which this round may delete: a quorum, or none.</param>
+/// <param name="Scope">The regions in which an earlier delete may still hit a copy of a condemned blob.</param>
+internal sealed record GarbageCopies(LedgerListing Listing, IReadOnlyList<Region> Deleting, IReadOnlyList<Region> Scope)
+{
+    /// <summary>Whether a region that deletes has a copy.</summary>
+    public bool IsDeletable(BlobKey key) => Deleting.Any(region => MayHave(region, key));
+
+    /// <summary>Whether a condemned blob stays on the list: it can be deleted, or rule G2 keeps it there.</summary>
+    public bool Keeps(BlobKey key) => IsDeletable(key) || Scope.Any(region => MayHave(region, key));
+
+    /// <summary>The scope of a condemnation that keeps these blobs on the list, and permits deletes or not.</summary>
+    public IEnumerable<string> ScopeOf(IReadOnlySet<BlobKey> kept, bool deletes) => Scope.Where(region => kept.Any(key => MayHave(region, key)))
+        .Union(deletes ? Deleting : []).Select(region => region.Name.Value).Order(StringComparer.Ordinal);
+
+    private bool MayHave(Region region, BlobKey key) => !Listing.Regions.TryGetValue(region, out var blobs) || blobs.ContainsKey(key);
+}
