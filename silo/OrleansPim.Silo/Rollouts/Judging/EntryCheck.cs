@@ -23,7 +23,7 @@ internal static class EntryCheck
         var id = new LedgerId(receipts[0].Subscriber);
         try
         {
-            var head = await ledgers.ReadHeadAsync(id, cancellationToken);
+            var head = await ledgers.ObserveHeadAsync(id, cancellationToken);
             if (head is null || receipts.Any(receipt => receipt.Sequence < 1 || receipt.Sequence > head.Sequence))
                 return [new EntryFault("An acknowledged change is not in the regions.", null)];
             var bySequence = receipts.ToLookup(receipt => receipt.Sequence);

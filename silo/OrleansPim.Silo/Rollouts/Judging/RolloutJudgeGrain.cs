@@ -63,11 +63,21 @@ internal sealed partial class RolloutJudgeGrain(
         if (plan.Rollout.State == RolloutState.None)
             return [];
         using var timeout = new CancellationTokenSource(CheckTimeout, time);
-        var results = await Task.WhenAll(receipts.GroupBy(receipt => receipt.Subscriber)
-            .Select(async own => (own.Key, Count: own.Count(), Faults: await TryCheckAsync(plan.Rollout, [.. own], timeout.Token))));
+        var checks = receipts.GroupBy(receipt => receipt.Subscriber)
+            .Select(async own => (own.Key, Count: own.Count(), Faults: await TryCheckAsync(plan.Rollout, [.. own], timeout.Token))).ToList();
+
+        // The first fault stops the rollout at once, because another ledger may take the whole timeout. The record gets all damage afterwards.
+        var judged = plan.Rollout;
+        await foreach (var check in Task.WhenEach(checks))
+        {
+            if (judged.State == RolloutState.Running && (await check).Faults is [var first, ..])
+                judged = await StopAsync(judged, first.Reason, DamageOf([first]), cancellationToken);
+        }
+
+        var results = await Task.WhenAll(checks);
         var faults = results.SelectMany(result => result.Faults ?? []).ToList();
         if (faults.Count > 0)
-            await StopAsync(plan.Rollout, faults[0].Reason, [.. faults.Select(fault => fault.Damage).OfType<DamagedSubscriber>()], cancellationToken);
+            await StopAsync(judged, faults[0].Reason, DamageOf(faults), cancellationToken);
         var done = results.Where(result => result.Faults is not null).Sum(result => result.Count);
         StepOf(plan.Rollout).Checked += done;
         instruments.Checked("damaged", faults.Count);
@@ -121,12 +131,15 @@ internal sealed partial class RolloutJudgeGrain(
         }
     }
 
-    private async Task StopAsync(Rollout judged, string reason, IReadOnlyList<DamagedSubscriber> damaged, CancellationToken cancellationToken)
+    private static List<DamagedSubscriber> DamageOf(List<EntryFault> faults) => [.. faults.Select(fault => fault.Damage).OfType<DamagedSubscriber>()];
+
+    private async Task<Rollout> StopAsync(Rollout judged, string reason, IReadOnlyList<DamagedSubscriber> damaged, CancellationToken cancellationToken)
     {
         await ChangeAsync(judged, stored => stored.WithFault(reason, damaged), cancellationToken);
         if (judged.State == RolloutState.Running)
             LogStopped(judged.Version, reason);
         await watch.RefreshAsync(cancellationToken);
+        return judged.WithFault(reason, damaged);
     }
 
     private async Task ChangeAsync(Rollout judged, Func<Rollout, Rollout> change, CancellationToken cancellationToken)
