@@ -12,9 +12,10 @@ namespace OrleansPim.Drills.Catalog;
 /// <param name="Blobs">For corruption and release, how many contacts are there to be damaged.</param>
 /// <param name="AgeSeconds">For rollback, how old the copy is.</param>
 /// <param name="OffsetsSeconds">For clock, how far it is set wrong each time.</param>
-/// <param name="Subscribers">For heap, overload, neighbour and rollout, the crowd. For total and forged, the number of realistic subscribers.</param>
+/// <param name="Subscribers">For heap, overload, neighbour and rollout, the crowd. For total, forged and latency, the realistic subscribers.</param>
 /// <param name="Shards">For total and forged, the number of processes that share the restore. The last one is killed and run again.</param>
 /// <param name="Defects">For rollout, the defect of the new version in each pulse, as in the setting <c>Pim:Faults:Release</c>.</param>
+/// <param name="DelaysMilliseconds">For latency, the delays of three regions in each pulse, nearest first. The victim gets the last.</param>
 internal sealed record DrillInjection(
     string Fault,
     int Seconds,
@@ -27,7 +28,8 @@ internal sealed record DrillInjection(
     IReadOnlyList<int>? OffsetsSeconds = null,
     int? Subscribers = null,
     int? Shards = null,
-    IReadOnlyList<string>? Defects = null)
+    IReadOnlyList<string>? Defects = null,
+    IReadOnlyList<IReadOnlyList<int>>? DelaysMilliseconds = null)
 {
     /// <summary>Whether it ends by itself as soon as the cluster has repaired what was broken.</summary>
     public bool EndsWithRepair => Fault is "wipe" or "rollback" || DamagesBlobs;

@@ -8,6 +8,8 @@ internal static class DrillRules
     private const int MaximumPulses = 20;
     private const int MaximumCrowd = 1_000;
     private const int MaximumShards = 8;
+    private const int MaximumColdSubscribers = 10;
+    private const int MaximumDelay = 1_500;
 
     private static readonly string[] Faults =
     [
@@ -44,6 +46,13 @@ internal static class DrillRules
             || defects.Count != injection.Pulses || defects.Except(Defects).Any()))
         {
             return $"A rollout needs 1 to {MaximumCrowd} subscribers, and for each pulse one defect from {string.Join(", ", Defects)}.";
+        }
+
+        if (injection.DelaysMilliseconds is { } delays && (injection is not { Fault: "latency", Regions: 1, Subscribers: > 0 and <= MaximumColdSubscribers }
+            || delays.Count != injection.Pulses || !delays.All(pulse => pulse is [>= 0, _, <= MaximumDelay] && pulse.SequenceEqual(pulse.Order()))))
+        {
+            return $"Delays belong to the fault latency with 1 to {MaximumColdSubscribers} subscribers. "
+                + $"Each pulse needs three in ascending order, from 0 to {MaximumDelay} ms.";
         }
 
         if (injection is { IsTotalLoss: true, Subscribers: not null } and not { Subscribers: > 0 and <= MaximumCrowd, Pulses: 1 })

@@ -17,6 +17,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
 {
     private RestoreUnderLoad? _restore;
     private RolloutCrowd? _crowd;
+    private ColdPhones? _cold;
 
     private DrillInjection Injection => drill.Injection;
 
@@ -47,6 +48,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
             {
                 "clock" => (_, _, _) => new ClockInjection(Injection, silo, new ActivationProbe(target.Silos, silo)),
                 "release" => (_, _, _) => new ReleaseInjection(target.Silos, new BlobPile(target.Silos, target.Gateways[0], settings.Workload.Patience), time),
+                "latency" when Injection.DelaysMilliseconds is not null => Distance(regions[0], report),
                 "loss" => (_, _, _) => new LossInjection(Injection, regions, target.Silos, time),
                 _ => (_, watch, _) => new RegionInjection(Injection, regions, target.Silos, watch, time),
             };
@@ -74,6 +76,12 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
             await _crowd.FillAsync(Injection.Subscribers!.Value, cancellationToken).ConfigureAwait(false);
         }
 
+        if (_cold is not null)
+        {
+            say($"{drill.Name}: storing the contacts and events of {Injection.Subscribers} realistic subscribers");
+            await _cold.FillAsync(Injection.Subscribers!.Value, cancellationToken).ConfigureAwait(false);
+        }
+
         if (_restore is null || Injection.Subscribers is not { } count)
             return;
         say($"{drill.Name}: storing the contacts, events and photos of {count} realistic subscribers");
@@ -85,6 +93,7 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
     {
         _restore?.Dispose();
         _crowd?.Dispose();
+        _cold?.Dispose();
     }
 
     private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> ChooseVault(RegionsReport report)
@@ -131,6 +140,13 @@ internal sealed class InjectionFactory(DrillDefinition drill, DrillTarget target
     {
         var crowd = _crowd = new RolloutCrowd(target, time);
         return (_, _, say) => new RolloutInjection(Injection.Defects!, region, target, crowd, back, say, time);
+    }
+
+    private Func<DrillWorkload, RegionWatch, Action<string>, IInjection> Distance(string victim, RegionsReport report)
+    {
+        var phones = _cold = new ColdPhones(target, time);
+        List<string> regions = [.. report.Regions.Select(region => region.Name).Where(name => name != victim), victim];
+        return (_, _, _) => new DistanceInjection(Injection, regions, target.Silos, phones);
     }
 
     private IClusterProcesses Processes()

@@ -62,7 +62,10 @@ internal sealed class RegionInjection(DrillInjection injection, IReadOnlyList<st
     public async Task InspectAsync(CancellationToken cancellationToken) =>
         _repaired = _damaged - await CountDamagedAsync(cancellationToken).ConfigureAwait(false);
 
-    public async Task HealAsync(Action<string> say)
+    public Task HealAsync(Action<string> say) => HealAsync(silos, regions, say);
+
+    /// <summary>Removes the faults of these regions on every silo.</summary>
+    public static async Task HealAsync(SiloGroup silos, IReadOnlyList<string> regions, Action<string> say)
     {
         foreach (var silo in silos.All)
         {

@@ -59,6 +59,9 @@ internal sealed class PollingPhone(HttpClient http, SubscriberAdded account, Tim
         await SyncAsync(_calendar, _calendar.Token, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Sends only the first request of a poll.</summary>
+    public Task ListAddressBooksAsync(CancellationToken cancellationToken) => SendAsync("PROPFIND", _contacts.Home, Tags, Xml, cancellationToken);
+
     /// <summary>Changes one contact.</summary>
     public Task PutAsync(CancellationToken cancellationToken) =>
         SendAsync("PUT", $"{_contacts.Path}changed.vcf", SampleItems.Contact("changed"), "text/vcard", cancellationToken);
