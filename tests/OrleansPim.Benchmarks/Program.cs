@@ -42,6 +42,7 @@ var benchmarks = new Dictionary<string, Func<CancellationToken, Task>>
     ["provision"] = ProvisionBenchmark.RunAsync,
     ["scale"] = stop => ScaleBenchmark.RunAsync(ScaleBenchmark.Sizes, stop),
     ["recover"] = RecoverBenchmark.RunAsync,
+    ["rto"] = stop => RtoBenchmark.RunAsync(RtoBenchmark.Subscribers, stop),
     ["disaster"] = stop => DisasterBenchmark.RunAsync([], stop),
     ["grain-storage"] = GrainStorageBenchmark.RunAsync,
     ["vault"] = stop => VaultBenchmark.RunAsync(VaultBenchmark.Subscribers, stop),
@@ -72,6 +73,12 @@ if (args is ["dav", "--beside", var other])
 if (args is ["vault", "--subscribers", var subscribers])
 {
     await VaultBenchmark.RunAsync(int.Parse(subscribers, System.Globalization.CultureInfo.InvariantCulture), CancellationToken.None);
+    return 0;
+}
+
+if (args is ["rto", "--subscribers", var recovered])
+{
+    await RtoBenchmark.RunAsync(int.Parse(recovered, System.Globalization.CultureInfo.InvariantCulture), CancellationToken.None);
     return 0;
 }
 

@@ -12,39 +12,71 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("orleanspim-benchmark-");
     private readonly List<MeasuredProcess> _silos = [];
-    private readonly HttpClient _administration = new();
+    private readonly HttpClient _administration = new() { Timeout = TimeSpan.FromMinutes(10) };
+    private readonly (string Name, string Value)[] _settings;
+    private readonly Uri _siloAdministration = NewAddress();
     private MeasuredProcess? _gateway;
+    private TimeSpan _endedSiloTime;
 
-    private BenchmarkCluster()
-    {
-    }
+    private BenchmarkCluster((string Name, string Value)[] settings) => (_settings, _administration.BaseAddress) = (settings, _siloAdministration);
 
     /// <summary>Where phones connect.</summary>
-    public Uri Gateway { get; private set; } = null!;
+    public Uri Gateway { get; } = NewAddress();
+
+    /// <summary>The admin API of the first silo.</summary>
+    public AdministrationClient Administration => new(_administration, Token);
+
+    /// <summary>The data folder, which has the regions.</summary>
+    public string Folder => _folder.FullName;
 
     /// <summary>Processor time that the silos have used so far.</summary>
-    public TimeSpan SiloTime => _silos.Aggregate(TimeSpan.Zero, (sum, silo) => sum + silo.ProcessorTime);
+    public TimeSpan SiloTime => _silos.Aggregate(_endedSiloTime, (sum, silo) => sum + silo.ProcessorTime);
 
     /// <summary>Processor time that the gateway has used so far.</summary>
     public TimeSpan GatewayTime => _gateway!.ProcessorTime;
 
     /// <summary>Makes regions, and starts everything.</summary>
-    public static async Task<BenchmarkCluster> StartAsync(int silos, CancellationToken cancellationToken)
+    public static async Task<BenchmarkCluster> StartAsync(int silos, CancellationToken cancellationToken, params (string Name, string Value)[] settings)
     {
-        var cluster = new BenchmarkCluster();
+        var cluster = new BenchmarkCluster(settings);
         await using (var init = cluster.Launch("init", NewAddress(), NewAddress()))
             await init.WaitForExitAsync(cancellationToken);
-        for (var count = 0; count < silos; count++)
-            cluster._silos.Add(await cluster.StartAsync("silo", cancellationToken));
-        cluster._gateway = await cluster.StartAsync("gateway", cancellationToken);
+        await cluster.StartMissingAsync(silos, cancellationToken);
         return cluster;
+    }
+
+    /// <summary>Starts silos until there are this many, and the gateway if it is not running.</summary>
+    public async Task StartMissingAsync(int silos, CancellationToken cancellationToken)
+    {
+        while (_silos.Count < silos)
+            _silos.Add(await StartAsync("silo", NewAddress(), _silos.Count == 0 ? _siloAdministration : NewAddress(), cancellationToken));
+        _gateway ??= await StartAsync("gateway", Gateway, NewAddress(), cancellationToken);
+    }
+
+    /// <summary>Kills the newest silo.</summary>
+    public async Task KillSiloAsync()
+    {
+        var silo = _silos[^1];
+        _endedSiloTime += silo.ProcessorTime;
+        _silos.Remove(silo);
+        await silo.DisposeAsync();
+    }
+
+    /// <summary>Kills all processes.</summary>
+    public async Task KillAllAsync()
+    {
+        while (_silos.Count > 0)
+            await KillSiloAsync();
+        if (_gateway is not null)
+            await _gateway.DisposeAsync();
+        _gateway = null;
     }
 
     /// <summary>Adds a subscriber.</summary>
     /// <returns>Connected to the gateway as its phone.</returns>
     public async Task<(string Id, HttpClient Phone)> AddSubscriberAsync(string id, CancellationToken cancellationToken)
     {
-        var account = await new AdministrationClient(_administration, Token).AddSubscriberAsync(id, "phone", cancellationToken);
+        var account = await Administration.AddSubscriberAsync(id, "phone", cancellationToken);
         var phone = Phone.NewClient(Gateway, account.Id, account.Password);
         return (account.Id, phone);
     }
@@ -52,18 +84,14 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        foreach (var process in _silos.Append(_gateway).OfType<MeasuredProcess>())
-            await process.DisposeAsync();
+        await KillAllAsync();
         _administration.Dispose();
         _folder.Delete(recursive: true);
     }
 
-    private async Task<MeasuredProcess> StartAsync(string role, CancellationToken cancellationToken)
+    private async Task<MeasuredProcess> StartAsync(string role, Uri phones, Uri operators, CancellationToken cancellationToken)
     {
-        var (phones, operators) = (NewAddress(), NewAddress());
         var process = Launch(role, phones, operators);
-        if (role == "gateway")
-            (Gateway, _administration.BaseAddress) = (phones, operators);
         await process.WaitUntilReadyAsync(operators, cancellationToken);
         return process;
     }
@@ -71,13 +99,16 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     private MeasuredProcess Launch(string role, Uri phones, Uri operators) => MeasuredProcess.Start(
         _folder.FullName,
         [MeasuredProcess.PathOf("OrleansPim.Silo.dll")],
-        ("Pim__Role", role),
-        ("Pim__DataPath", _folder.FullName),
-        ("Pim__Admin__Token", Token),
-        ("Pim__Gateway__Url", phones.GetLeftPart(UriPartial.Authority)),
-        ("Pim__Admin__Url", operators.GetLeftPart(UriPartial.Authority)),
-        ("Pim__Silo__Port", $"{FreePort.Take()}"),
-        ("Pim__Silo__GatewayPort", $"{FreePort.Take()}"));
+        [
+            ("Pim__Role", role),
+            ("Pim__DataPath", _folder.FullName),
+            ("Pim__Admin__Token", Token),
+            ("Pim__Gateway__Url", phones.GetLeftPart(UriPartial.Authority)),
+            ("Pim__Admin__Url", operators.GetLeftPart(UriPartial.Authority)),
+            ("Pim__Silo__Port", $"{FreePort.Take()}"),
+            ("Pim__Silo__GatewayPort", $"{FreePort.Take()}"),
+            .. _settings,
+        ]);
 
     private static Uri NewAddress() => new($"http://127.0.0.1:{FreePort.Take()}/");
 }
