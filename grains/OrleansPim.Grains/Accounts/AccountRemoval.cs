@@ -7,8 +7,8 @@ namespace OrleansPim.Grains.Accounts;
 
 /// <summary>Deletes an account, and brings it back while its history is there.</summary>
 /// <remarks>
-/// A deletion and a return exclude each other.
-/// Otherwise the deletion could remove the restored items, and the return would give the phones an empty account.
+/// A deletion could remove the items that a return has restored, and so give the phones an empty account. In one activation, the two exclude each other.
+/// Against another activation, each decision checks the state: items are removed only while the account is deleted, and it opens only with all its items.
 /// </remarks>
 internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChanges changes, HistoryRestore historyRestore)
 {
@@ -21,6 +21,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
     /// <summary>Lets no device in any more, and then removes what is there, as changes that can be undone.</summary>
     /// <remarks>One that broke off is completed by another.</remarks>
     /// <exception cref="UnavailableException">A return is running.</exception>
+    /// <exception cref="UnknownOutcomeException">Another activation has returned the account meanwhile.</exception>
     public async Task<AccountDeletion> DeleteAsync(CancellationToken cancellationToken)
     {
         if (subscriber.Returns > 0)
@@ -38,7 +39,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
 
     /// <summary>Brings everything back, and lets the devices in again only then: nobody sees half of it.</summary>
     /// <exception cref="InvalidException">It is not deleted, or its history is gone.</exception>
-    /// <exception cref="UnavailableException">A deletion is running.</exception>
+    /// <exception cref="UnavailableException">A deletion is running, or has removed restored items.</exception>
     public async Task ReturnAsync(CancellationToken cancellationToken)
     {
         ChangeAuthorization.RequireOperator();
@@ -64,7 +65,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         CallerCredential.Withdraw();
         await _profile.FollowAsync(cancellationToken);
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
-        var scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true);
+        var scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true) { NeedsDeletedAccount = true };
         await historyRestore.BringBackAsync(
             ledger, AccountDecider.Bare, scope, ledger.Head.Condemnations, RestoreIdentity.New(subscriber.Settings.Ids), cancellationToken);
         return new AccountDeletion(at, at + Grace);
@@ -80,12 +81,18 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
                 InvalidReason.HistoryLost, $"The account was deleted more than {Grace.TotalDays:0} days ago, and its data can no longer be restored.");
         using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);
         var past = await HistoryGap.ExplainAsync(ledger, () => ledger.ReplayAsync(deletion.BeforeSequence, cancellationToken), cancellationToken);
-        await historyRestore.RunAsync(new RestoreRequest { Sequence = deletion.BeforeSequence }, cancellationToken);
+
+        // A new order, because the continuation of an earlier one would skip the items that a deletion has removed since.
+        await historyRestore.RunAsync(new RestoreRequest { Sequence = deletion.BeforeSequence, Order = NewRequest() }, cancellationToken);
         await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => AccountDecider.DecideDeviceReturn(state, past), cancellationToken);
-        await changes.RunAsync(
-            NewRequest(), DeviceId.Administration, (state, _) => AccountDecider.DecideReturn(state, past), cancellationToken);
+        await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => DecideCompleteReturn(state, past), cancellationToken);
         await _profile.FollowAsync(cancellationToken);
     }
+
+    private static Decision<bool> DecideCompleteReturn(SubscriberState state, SubscriberState past) =>
+        state.Stored.Deletion is null || past.Collections.Values.All(then => state.FindCollection(then.Id)?.Items.Items.Count >= then.Items.Items.Count)
+            ? AccountDecider.DecideReturn(state, past)
+            : new(null, _ => throw new UnavailableException("A deletion has removed some of the restored items, so the account stays deleted. Try again."));
 
     private RequestId NewRequest() => new(subscriber.Settings.Ids.NextId());
 }

@@ -219,7 +219,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
             var committed = await changes.RunAsync(
                 identity.Id,
                 identity.Author,
-                (state, time) => identity.Share?.IsValidIn(state) == false ? RefuseShare() : Decide(step = decide(state, time), new StoredRestore
+                (state, time) => FindRefusal(state, scope, identity) ?? Decide(step = decide(state, time), new StoredRestore
                 {
                     BeforeSequence = before,
                     SeenSequence = seen,
@@ -266,9 +266,13 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         }
     }
 
-    // Earlier entries of the same undo may have committed.
-    private static Decision<long> RefuseShare() =>
-        new(null, _ => throw new UnknownOutcomeException("The share ended or changed during the undo, which may be incomplete."));
+    private static Decision<long>? FindRefusal(SubscriberState state, RestoreScope scope, RestoreIdentity identity) =>
+        identity.Share?.IsValidIn(state) == false ? Refuse("The share ended or changed during the undo, which may be incomplete.")
+        : scope.NeedsDeletedAccount && state.Stored.Deletion is null ? Refuse("The account was restored during its deletion, and is not deleted now.")
+        : null;
+
+    // Earlier entries of the same restore may have committed.
+    private static Decision<long> Refuse(string reason) => new(null, _ => throw new UnknownOutcomeException(reason));
 
     // The entries of a restore are in the operator's name, but every device may order one.
     private static Decision<long> Decide(RestoreStep step, StoredRestore sofar)

@@ -32,6 +32,9 @@ internal sealed record RestoreScope(CollectionId? Collection, bool Overwrites, b
     /// <summary>Where the items came from, if the past is assembled from several states; <see langword="null"/> if it is one state.</summary>
     public ItemOrigins? Origins { get; init; }
 
+    /// <summary>Whether each entry may be committed only while the account is deleted.</summary>
+    public bool NeedsDeletedAccount { get; init; }
+
     /// <summary>Everything as it was, or only what is missing: as the caller asked.</summary>
     public static RestoreScope Of(RestoreRequest request) => new(request.Collection, !request.OnlyMissing, !request.OnlyMissing);
 

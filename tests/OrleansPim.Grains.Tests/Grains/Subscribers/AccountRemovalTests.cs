@@ -109,6 +109,32 @@ public sealed class AccountRemovalTests
         Assert.Equal((true, 2), (await _world.OpensAsync(password), await _world.CountItemsAsync()));
     });
 
+    /// <summary>Each cluster runs <c>pim gc</c>, through an activation of its own.</summary>
+    [Fact]
+    public Task Return_is_refused_if_another_activation_has_removed_the_restored_items() => GrainScheduler.RunAsync(async () =>
+    {
+        var password = await FillAsync();
+        await _removal.DeleteAsync(Stop);
+
+        var failure = await InterruptAsync(() => _removal.ReturnAsync(Stop), other => other.DeleteAsync(Stop));
+
+        Assert.Equal((false, 0), await ReadAccountAsync());
+        Assert.IsType<UnavailableException>(failure);
+        await _removal.ReturnAsync(Stop);
+        Assert.Equal((true, 2), (await _world.OpensAsync(password), await _world.CountItemsAsync()));
+    });
+
+    [Fact]
+    public Task Deletion_removes_nothing_after_another_activation_has_returned_the_account() => GrainScheduler.RunAsync(async () =>
+    {
+        await FillAsync();
+
+        var failure = await InterruptAsync(() => _removal.DeleteAsync(Stop), other => other.ReturnAsync(Stop));
+
+        Assert.Equal((true, 2), await ReadAccountAsync());
+        Assert.IsType<UnknownOutcomeException>(failure);
+    });
+
     [Fact]
     public Task After_its_grace_nothing_is_left_in_any_region_but_the_name() => GrainScheduler.RunAsync(async () =>
     {
@@ -126,6 +152,28 @@ public sealed class AccountRemovalTests
         Assert.Equal(InvalidReason.HistoryLost, (await Assert.ThrowsAsync<InvalidException>(() => _removal.ReturnAsync(Stop))).Reason);
         Assert.Empty((await new SubscriberVerification(_world.Ledger.Settings).RunAsync(Ann, Stop)).Problems);
     });
+
+    // Pauses the first call after its first commit, until the second call has ended on another activation. Returns the first call's exception.
+    private async Task<Exception?> InterruptAsync(Func<Task> first, Func<AccountRemoval, Task> second)
+    {
+        var (other, committed) = (new SubscriberWorld(_world.Cluster, _world.Cluster.NewProcess()), new TaskCompletionSource());
+        _world.Changes.OnCommitted = (_, _, _, _, _) =>
+        {
+            _world.Changes.OnCommitted = null;
+            _world.Ledger.Loader.Current!.Pause(TimeSpan.FromSeconds(1));
+            committed.SetResult();
+        };
+        var paused = Record.ExceptionAsync(first).AsTask();
+        await committed.Task;
+        await second(new AccountRemoval(other.Ledger, other.Changes, other.HistoryRestore));
+        return await _world.Cluster.DriveAsync(paused);
+    }
+
+    private async Task<(bool IsOpen, int Items)> ReadAccountAsync()
+    {
+        var state = await new SubscriberWorld(_world.Cluster).Ledger.ReadAsync(ReadConsistency.Linearizable, Stop);
+        return (state.Stored.Deletion is null, state.ItemCount);
+    }
 
     private async Task<string> FillAsync()
     {
