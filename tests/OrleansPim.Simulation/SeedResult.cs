@@ -24,6 +24,7 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// <summary>Runs one seed: every fourth is a directed scenario, five of sixteen are of subscribers and one of a share, the others of registers.</summary>
     /// <remarks>
     /// From <see cref="BackgroundScenario.FirstSeed"/> on, seeds alternate between the scrub and the garbage collection. From
+    /// <see cref="SharedRebuildScenario.FirstSeed"/> on, several silos share a rebuild. From
     /// <see cref="BusyRebuildScenario.FirstSeed"/> on, they rebuild a region beside a busy subscriber, and from
     /// <see cref="BusyGarbageScenario.FirstSeed"/> on, they collect its garbage. From <see cref="CrowdedScenario.FirstSeed"/> on, they play crowded silos. From
     /// <see cref="BackupScenario.FirstSeed"/> on, they play backups and a full restore.
@@ -38,6 +39,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
             return Run(seed, new BusyGarbageScenario(seed, isTraced));
         if (seed >= BusyRebuildScenario.FirstSeed)
             return Run(seed, new BusyRebuildScenario(seed, isTraced));
+        if (seed >= SharedRebuildScenario.FirstSeed)
+            return Run(seed, new SharedRebuildScenario(seed, isTraced));
         if (seed >= BackgroundScenario.FirstSeed)
             return Run(seed, seed % 2 == 1 ? new ScrubScenario(seed, isTraced) : new GarbageScenario(seed, isTraced));
         var directed = DirectedCatalog.Of(seed);

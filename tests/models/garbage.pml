@@ -276,6 +276,14 @@ end:
     od
 }
 
+#ifdef COPIER
+/* The rebuild of the last store, which votes already: it reads the blob, and its write lands at any later time. */
+proctype copier() {
+    copy[0] != 0 || copy[1] != 0;
+    atomic { if :: copy[2] == 0 -> fresh(2) :: else fi }
+}
+#endif
+
 init {
     byte count;
     atomic {
@@ -285,7 +293,11 @@ init {
 #endif
         fresh(0);
         fresh(1);
+#ifdef COPIER
+        run copier();
+#else
         fresh(2);
+#endif
         run collector();
         run network();
         do

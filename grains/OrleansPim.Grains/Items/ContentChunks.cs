@@ -11,13 +11,14 @@ namespace OrleansPim.Grains.Items;
 /// deletes only condemned blobs, so the set saves a check only for a caller that has read the same count. The ledger refuses that caller's entry if the
 /// count has changed since (<see cref="EntryDraft.CondemnationsSeen"/>), and rewrites a chunk that was already condemned.
 /// </para>
+/// <para>A check also counts only for the stores that voted when it began, because a rebuilt store votes before it has its content again.</para>
 /// </remarks>
 internal sealed class ContentChunks(LedgerBlobs blobs)
 {
     /// <summary>The most chunks that are remembered as checked: twice those of the longest content.</summary>
     public const int MaximumRemembered = 2 * (int)(ContentReference.MaximumLength / ContentReference.ChunkLength);
 
-    private readonly HashSet<BlobHash> _stored = [];
+    private readonly HashSet<(BlobHash Chunk, int Voters)> _stored = [];
     private long _storedAt;
 
     /// <summary>Whether a request references content.</summary>
@@ -40,9 +41,9 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
     {
         if (chunk is not { Length: > 0 and <= ContentReference.ChunkLength })
             throw new InvalidException(InvalidReason.Content, $"A chunk must have 1 to {ContentReference.ChunkLength} bytes.");
-        var hash = BlobHash.Of(chunk);
+        var (hash, voters) = (BlobHash.Of(chunk), blobs.Blobs.VoteDigest);
         await blobs.Blobs.WriteAsync(blobs.Keys.Content(hash), chunk, cancellationToken);
-        Remember(hash, condemnationsSeen);
+        Remember(hash, voters, condemnationsSeen);
         return new ChunkId(hash.ToString());
     }
 
@@ -65,23 +66,24 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
     /// <inheritdoc cref="EnsureAsync(ChangeRequest, long, CancellationToken)"/>
     public async Task EnsureAsync(IEnumerable<BlobHash> chunks, long condemnationsSeen, CancellationToken cancellationToken)
     {
-        foreach (var group in chunks.Where(hash => _storedAt != condemnationsSeen || !_stored.Contains(hash)).Chunk(InlineBodies.Concurrency))
-            await Task.WhenAll(group.Select(hash => EnsureAsync(hash, condemnationsSeen, cancellationToken)));
+        var voters = blobs.Blobs.VoteDigest;
+        foreach (var group in chunks.Where(hash => _storedAt != condemnationsSeen || !_stored.Contains((hash, voters))).Chunk(InlineBodies.Concurrency))
+            await Task.WhenAll(group.Select(hash => EnsureAsync(hash, voters, condemnationsSeen, cancellationToken)));
     }
 
-    private async Task EnsureAsync(BlobHash hash, long condemnationsSeen, CancellationToken cancellationToken)
+    private async Task EnsureAsync(BlobHash hash, int voters, long condemnationsSeen, CancellationToken cancellationToken)
     {
         if (!await blobs.Blobs.EnsureAsync(blobs.Keys.Content(hash), hash, cancellationToken))
             throw new InvalidException(
                 InvalidReason.ContentMissing, $"Chunk {hash} was not uploaded, or was garbage-collected because no item referred to it. Upload it again.");
-        Remember(hash, condemnationsSeen);
+        Remember(hash, voters, condemnationsSeen);
     }
 
     private static BlobHash Parse(ChunkId chunk) => BlobHash.TryParse(chunk.Value, out var hash)
         ? hash
         : throw new InvalidException(InvalidReason.Content, "A chunk hash must be 64 lower-case hexadecimal digits.");
 
-    private void Remember(BlobHash hash, long condemnationsSeen)
+    private void Remember(BlobHash hash, int voters, long condemnationsSeen)
     {
         if (condemnationsSeen < _storedAt)
             return;
@@ -90,6 +92,6 @@ internal sealed class ContentChunks(LedgerBlobs blobs)
         if (condemnationsSeen > _storedAt || _stored.Count >= MaximumRemembered)
             _stored.Clear();
         _storedAt = condemnationsSeen;
-        _stored.Add(hash);
+        _stored.Add((hash, voters));
     }
 }

@@ -25,6 +25,9 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     /// <summary>Compresses framed blobs before they are hashed and written.</summary>
     public BlobCompressor Compressor { get; } = new(regions);
 
+    /// <inheritdoc cref="RegionSet.VoteDigest"/>
+    public int VoteDigest => regions.VoteDigest;
+
     /// <summary>Whether a read also repairs the regions in which it finds the blob missing or damaged.</summary>
     public bool FillsHoles { get; init; } = true;
 

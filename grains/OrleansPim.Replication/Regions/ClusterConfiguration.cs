@@ -60,6 +60,23 @@ public sealed record ClusterConfiguration(
     /// <inheritdoc cref="Recoveries.Displaced"/>
     internal ClusterRecovery? DisplacedRestore { get; init; }
 
+    /// <summary>The incarnations that vote, and whose rebuild has not copied all content yet.</summary>
+    internal IReadOnlyDictionary<RegionName, StoreIncarnation> LackingContent { get; init; } = FrozenDictionary<RegionName, StoreIncarnation>.Empty;
+
+    /// <summary>Whether the rebuild of the region's present incarnation has content left to copy.</summary>
+    internal bool LacksContent(RegionName region) =>
+        LackingContent.TryGetValue(region, out var incarnation) && Incarnations.TryGetValue(region, out var named) && incarnation == named;
+
+    /// <summary>The same with the region's present incarnation marked as lacking content.</summary>
+    internal ClusterConfiguration WithoutContent(RegionName region) =>
+        this with { LackingContent = new Dictionary<RegionName, StoreIncarnation>(LackingContent) { [region] = Incarnations[region] } };
+
+    /// <summary>The same without the mark of one incarnation; this instance if it has none.</summary>
+    internal ClusterConfiguration WithContent(RegionName region, StoreIncarnation incarnation) =>
+        LacksContent(region) && Incarnations[region] == incarnation
+            ? this with { LackingContent = LackingContent.Where(line => line.Key != region).ToDictionary() }
+            : this;
+
     /// <summary>The recovery and the full restore together.</summary>
     internal Recoveries Recoveries => new(Recovery, DisplacedRestore);
 
@@ -112,6 +129,7 @@ public sealed record ClusterConfiguration(
         };
         message.Regions.AddRange(ToMessages(Incarnations));
         message.Withheld.AddRange(ToMessages(Withheld.Where(line => Withholds(line.Key))));
+        message.LackingContent.AddRange(ToMessages(LackingContent.Where(line => LacksContent(line.Key))));
         message.Former.AddRange(Former.Select(region => region.Value));
         if (Change is { } change)
             message.Change = new ChangeMessage { Old = change.Old.Value, New = change.New.Value };
@@ -150,6 +168,7 @@ public sealed record ClusterConfiguration(
                 SealStage = (SealStage)Math.Min(message.SealStage, (uint)SealStage.Demanded),
                 IsUpgradeFinalized = message.IsUpgradeFinalized,
                 Withheld = ReadIncarnations(message.Withheld),
+                LackingContent = ReadIncarnations(message.LackingContent),
                 Former = [.. message.Former.Where(RegionName.IsValid).Select(name => new RegionName(name))],
             }
             : throw new CorruptReplicasException($"The configuration has the invalid id {message.ConfigurationId}; ids start at 1.");

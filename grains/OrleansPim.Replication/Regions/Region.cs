@@ -64,6 +64,9 @@ public sealed class Region
     /// <summary>Whether a write may be missing here that lies on a quorum of others, and the scrubber has yet to check it.</summary>
     internal bool HasMissedWrites => !Repairs.IsEmpty;
 
+    /// <summary>Whether the store votes after a rebuild that has not copied all content yet.</summary>
+    internal bool LacksContent { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The work that waits for the scrubber.</summary>
     internal RepairQueue Repairs { get; } = new();
 

@@ -82,6 +82,10 @@ public sealed class RegionSet
         }
     }
 
+    /// <summary>A digest of the incarnations that vote. A blob that was seen on a quorum under another digest may have lost copies since.</summary>
+    internal int VoteDigest =>
+        Regions.Select(region => region.Standing).Aggregate(0, (all, one) => all ^ (one.HasVote ? one.Incarnation.Value.GetHashCode() : 0));
+
     /// <summary>The newest version of the configuration that this process knows; 0 before the first.</summary>
     internal long Version => Volatile.Read(ref _version);
 

@@ -16,12 +16,15 @@ namespace OrleansPim.Replication.Repair;
 /// </remarks>
 internal static class BlobCatalog
 {
+    /// <summary>The prefix of the registers in which the silos share the rebuild of each region.</summary>
+    public const string RebuildPrefix = "rebuilds/";
+
     /// <summary>The longest part of a name that an application chooses, in characters.</summary>
     private const int MaximumPartLength = 120;
 
     /// <summary>Where registers lie that are no ledger's, and how many parts a name has behind it at most.</summary>
     private static readonly (string Prefix, int Parts)[] Documents =
-        [("states/", 4), ("moves/", 2), ("membership/", 1), ("heartbeats/", 2), ("reminders/", 2), ("trust/", 3), ("restore/", 1)];
+        [("states/", 4), ("moves/", 2), ("membership/", 1), ("heartbeats/", 2), ("reminders/", 2), ("trust/", 3), ("restore/", 1), (RebuildPrefix, 1)];
 
     private static readonly SearchValues<char> PartCharacters =
         SearchValues.Create("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.@+=~");

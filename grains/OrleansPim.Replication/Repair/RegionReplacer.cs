@@ -41,6 +41,8 @@ public sealed class RegionReplacer
         (_regions, _supervisor, Standby) = (regions, supervisor, standby);
         _order = new BackgroundOrder<RegionReplacement>(stopping);
         _context = new RepairContext(ids, time, options, new ReplicaClock(time, options.ReplicaTimeout), logger);
+        if (standby is not null)
+            supervisor.Host?.HelpStandbyAsync = HelpAsync;
     }
 
     /// <summary>Gets the standby region, or <see langword="null"/> if there is none.</summary>
@@ -82,7 +84,16 @@ public sealed class RegionReplacer
         return null;
     }
 
-    private RegionReplacement NewReplacement(RegionChange change) => new(change, Standby!.NewIncarnation(Standby.Store), _regions, _context);
+    private RegionReplacement NewReplacement(RegionChange change) => new(change, Standby!.NewIncarnation(Standby.Store), _regions, _context, _supervisor.Host);
+
+    // Every silo that knows the standby store helps to fill it, and copies its content even if the process that got the order is gone.
+    private Task HelpAsync(ClusterConfiguration known, CancellationToken cancellationToken)
+    {
+        var change = known.Change ?? (known.LacksContent(Standby!.Name) && known.Former is [.., var old] ? new RegionChange(old, Standby.Name) : null);
+        return change is { } ours && FindStranger(ours) is null && !_order.State.IsRunning
+            ? NewReplacement(ours).HelpAsync(known, cancellationToken)
+            : Task.CompletedTask;
+    }
 
     private bool IsUnderWay(RegionChange change) =>
         _supervisor.Configuration is { } known && (known.Change == change || known.Incarnations.ContainsKey(change.New));
@@ -124,7 +135,7 @@ public sealed class RegionReplacer
         {
             var standing = status.Region.Standing;
             if (status.Rebuild is not null)
-                return $"Region {status.Region.Name} is being rebuilt. Wait until it can vote again.";
+                return $"Region {status.Region.Name} is being rebuilt. Wait until that is complete.";
             if (!status.IsAvailable || !standing.HasVote)
                 return $"Region {status.Region.Name} is not healthy: {(status.Reason.Length > 0 ? status.Reason : standing.Reason)} "
                     + "A replacement counts as the loss of one region, so all other regions must be healthy.";

@@ -117,7 +117,8 @@ public sealed class RegionScrubber
     /// </summary>
     /// <remarks>This method is thread-safe. Each region is evaluated separately, so an unhealthy region does not make the others incomplete.</remarks>
     public bool IsComplete(Region region) =>
-        _knowsCrashes && _absences.Usable.Contains(region) && !region.HasMissedWrites && _comparison.IsCompared(region) && !_deep.HasBrokenOff(region);
+        _knowsCrashes && _absences.Usable.Contains(region) && region is { HasMissedWrites: false, LacksContent: false }
+        && _comparison.IsCompared(region) && !_deep.HasBrokenOff(region);
 
     /// <summary>Runs scrubs as they become due, until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

@@ -42,13 +42,21 @@ public sealed class RegionSupervisor
     /// <param name="logger">The logger.</param>
     public RegionSupervisor(
         RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions registerOptions, SupervisorOptions options, ILogger logger)
+        : this(regions, ids, time, registerOptions, options, logger, host: null)
+    {
+    }
+
+    /// <summary>Initializes a new instance that shares rebuilds with other silos, unless <c>host</c> is <see langword="null"/>.</summary>
+    internal RegionSupervisor(
+        RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions registerOptions, SupervisorOptions options, ILogger logger, RebuildHost? host)
     {
         _regions = regions;
         _options = options;
         _context = new RepairContext(ids, time, registerOptions, new ReplicaClock(time, registerOptions.ReplicaTimeout), logger);
+        Host = host;
         _configurationRegister = new ConfigurationRegister(regions, ids, time, registerOptions, logger);
         _judge = new RegionJudge(_configurationRegister, _orders, _context);
-        _rebuilds = new RebuildQueue(regions, _configurationRegister, _orders, _context);
+        _rebuilds = new RebuildQueue(regions, _configurationRegister, _orders, host, _context);
         _newcomers = new NewcomerPromotion(regions, _configurationRegister, _context);
         _quarantines = new QuarantineOrders(regions, _configurationRegister, _orders, _context);
         _settings = new SettingsCheck(regions, _configurationRegister);
@@ -61,6 +69,9 @@ public sealed class RegionSupervisor
 
     /// <summary>Gets the configuration as last read, or <see langword="null"/> before the first successful inspection.</summary>
     public ClusterConfiguration? Configuration => _configurationRegister.Known;
+
+    /// <inheritdoc cref="RegionRebuild.Host"/>
+    internal RebuildHost? Host { get; }
 
     /// <summary>How far the stores are known to have come.</summary>
     internal WitnessBook Book => _configurationRegister.Witness.Book;
@@ -247,6 +258,8 @@ public sealed class RegionSupervisor
             return;
         _regions.ConfigurationId = configuration.ConfigurationId;
         _regions.IsUpgradeFinalized = configuration.IsUpgradeFinalized;
+        foreach (var region in _regions.Regions)
+            region.LacksContent = configuration.LacksContent(region.Name);
         _regions.Learn(configuration.Version);
         _regions.Learn(configuration.Recovery, configuration.DisplacedRestore);
     }
@@ -283,7 +296,9 @@ public sealed class RegionSupervisor
                 RepairLog.Unavailable(_context.Logger, region.Name, findings[index].Reason);
             _wasAvailable[index] = isAvailable;
             var reason = isAvailable && Configuration is not null ? region.Standing.Reason : ReasonOf(findings[index], region);
-            if (region.Standing.IsQuarantined && _rebuilds.FailureOf(region) is { } brokeOff)
+            if (region is { LacksContent: true, Standing.HasVote: true } && reason.Length == 0)
+                reason = "It votes, but its photos and other content are still being copied.";
+            if ((region.Standing.IsQuarantined || region.LacksContent) && _rebuilds.FailureOf(region) is { } brokeOff)
                 reason += brokeOff;
             statuses[index] = new RegionStatus(region, isAvailable, reason, _rebuilds.ProgressOf(region)) { IsVerified = _orders.IsVerified(region.Name) };
         }

@@ -21,6 +21,16 @@ internal static partial class RepairLog
     [LoggerMessage(1102, LogLevel.Warning, "Region {Region} has been rebuilt and votes again: {Blobs} blobs in {Duration}.")]
     public static partial void RebuildEnds(ILogger logger, RegionName region, long blobs, TimeSpan duration);
 
+    [LoggerMessage(1130, LogLevel.Warning, "Region {Region} has all its photos and other content again: {Blobs} blobs in {Duration}.")]
+    public static partial void ContentCopied(ILogger logger, RegionName region, long blobs, TimeSpan duration);
+
+    [LoggerMessage(1131, LogLevel.Warning,
+        "The progress of region {Region}'s rebuild cannot be shared with other silos, so this silo continues on its own until it can: {Reason}")]
+    public static partial void RebuildNotShared(ILogger logger, RegionName region, string reason);
+
+    [LoggerMessage(1132, LogLevel.Warning, "Ledger {Ledger} cannot be opened, so its long items reach region {Region} together with the photos: {Reason}")]
+    public static partial void BodiesPostponed(ILogger logger, LedgerId ledger, RegionName region, string reason);
+
     [LoggerMessage(1103, LogLevel.Error, "The rebuild of region {Region} was interrupted and will resume: {Reason}")]
     public static partial void RebuildBrokeOff(ILogger logger, RegionName region, string reason);
 

@@ -20,4 +20,10 @@ public enum ReplacementStage
 
     /// <summary>The replacement is complete. The settings of every process may now list the new region.</summary>
     Done,
+
+    /// <summary>
+    /// Between <see cref="Admitting"/> and <see cref="Done"/>: photos are being copied. The settings may already list the new region, but the outgoing store
+    /// must be kept.
+    /// </summary>
+    Copying,
 }

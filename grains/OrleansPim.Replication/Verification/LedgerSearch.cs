@@ -33,6 +33,11 @@ internal sealed class LedgerSearch<TState>(LedgerSettings settings)
         return new LedgerLoss([.. absent.Where(after.Needed.Contains).Order()], [.. absent.Where(after.Past.Contains).Order()]);
     }
 
+    /// <summary>Reads the present state without taking the leadership; <see langword="null"/> if there is none, or it is damaged.</summary>
+    /// <exception cref="ReplicationException">The head cannot be read now.</exception>
+    public async Task<TState?> ReadStateAsync(LedgerId id, CancellationToken cancellationToken) =>
+        await settings.ReadHeadAsync(id, cancellationToken) is { } head ? await TryOpenAsync(settings.NewBlobs(id), head, cancellationToken) : null;
+
     private async Task<(HashSet<BlobKey> Needed, HashSet<BlobKey> Past)> ReadNamesAsync(LedgerId id, CancellationToken cancellationToken)
     {
         var keys = new LedgerKeys(id);

@@ -59,12 +59,19 @@ internal static class NextStep
             DiagnosisKind.Quarantined when region.IsVerified =>
                 $"Run `pim region admit {name}`: region {name}'s {place} is rebuilt and verified, and is waiting for its vote.",
             DiagnosisKind.WithoutVote => $"Leave region {name}'s {place} as it is and follow the instructions in the reason; if there are none, wait.",
+
+            // The other region cannot finish copying while this one is broken, so advice to wait for it would never end.
+            DiagnosisKind.Missing or DiagnosisKind.Malformed or DiagnosisKind.Quarantined when IsLastSource(region, regions, quorum) =>
+                $"Keep whatever remains of region {name}'s {place}: it may have the only copy of some photos. {Refill(kind, region)}",
             _ => CanRefill(region, regions, quorum) ? Refill(kind, region) : Spare(region, regions, quorum),
         };
     }
 
     private static bool CanRefill(RegionSigns region, IReadOnlyList<RegionSigns> regions, int quorum) =>
         regions.Count(other => other != region && other.IsWhole) >= quorum;
+
+    private static bool IsLastSource(RegionSigns region, IReadOnlyList<RegionSigns> regions, int quorum) => !CanRefill(region, regions, quorum)
+        && regions.Count(other => other != region && (other.IsWhole || other is { Answers: true, HasVote: true, Rebuild: not null })) >= quorum;
 
     private static string Refill(DiagnosisKind kind, RegionSigns region)
     {

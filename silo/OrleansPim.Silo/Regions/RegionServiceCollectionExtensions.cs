@@ -9,6 +9,7 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
+using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Verification;
 using OrleansPim.Silo.Regions.Start;
@@ -93,7 +94,15 @@ internal static class RegionServiceCollectionExtensions
         node.GetRequiredService<TimeProvider>(),
         node.GetRequiredService<JobPacing>().Apply(node.GetRequiredService<IOptions<PimGrainsOptions>>().Value.Register),
         node.GetRequiredService<SupervisorOptions>(),
-        node.GetRequiredService<ILogger<RegionSupervisor>>());
+        node.GetRequiredService<ILogger<RegionSupervisor>>(),
+        node.GetRequiredService<IOptions<NodeOptions>>().Value.Role.HoldsLedgers() ? NewRebuildHost(node) : null);
+
+    // The ledgers and the membership depend on the supervisor, so they are resolved at their first use.
+    private static RebuildHost NewRebuildHost(IServiceProvider node)
+    {
+        var bodies = new Lazy<BodySearch>(() => new BodySearch(node.GetRequiredService<LedgerSettings>()));
+        return new RebuildHost(ViewOf(node)) { FindBodiesAsync = (id, cancellationToken) => bodies.Value.FindAsync(id, cancellationToken) };
+    }
 
     private static RegionScrubber NewScrubber(IServiceProvider node)
     {
@@ -108,8 +117,11 @@ internal static class RegionServiceCollectionExtensions
         var ledgers = node.GetRequiredService<LedgerSettings>();
         regions.FindLiveBlobsAsync = new SubscriberGarbage(ledgers) { ReadsOneCopy = true }.TryFindLiveAsync;
         var losses = new LossSearch(regions, context, SubscriberVerification.NewSearch(ledgers), new QuickLossCheck(ledgers));
-        return new RegionScrubber(regions, supervisor, context, options, role == NodeRole.All ? AloneView(context.Ids) : MembershipView(node), losses);
+        return new RegionScrubber(regions, supervisor, context, options, ViewOf(node), losses);
     }
+
+    private static ClusterView ViewOf(IServiceProvider node) =>
+        node.GetRequiredService<IOptions<NodeOptions>>().Value.Role == NodeRole.All ? AloneView(node.GetRequiredService<IIdSource>()) : MembershipView(node);
 
     // A node that is a cluster of its own has no peers, so any other process that is still listed was its predecessor.
     private static ClusterView AloneView(IIdSource ids) => new(ids.NextId().ToString("N"), HasJoined: static () => true, IsDead: static _ => true);
@@ -117,11 +129,11 @@ internal static class RegionServiceCollectionExtensions
     private static ClusterView MembershipView(IServiceProvider node)
     {
         var self = node.GetRequiredService<ILocalSiloDetails>().SiloAddress;
-        var membership = node.GetRequiredService<IClusterMembershipService>();
+        var membership = new Lazy<IClusterMembershipService>(node.GetRequiredService<IClusterMembershipService>);
         return new ClusterView(
             self.ToParsableString(),
-            HasJoined: () => membership.CurrentSnapshot.GetSiloStatus(self) == SiloStatus.Active,
-            IsDead: name => membership.CurrentSnapshot.Members.Values.Any(
+            HasJoined: () => membership.Value.CurrentSnapshot.GetSiloStatus(self) == SiloStatus.Active,
+            IsDead: name => membership.Value.CurrentSnapshot.Members.Values.Any(
                 silo => silo.Status == SiloStatus.Dead && silo.SiloAddress.ToParsableString() == name));
     }
 

@@ -44,6 +44,7 @@ internal sealed class BusyRebuildScenario(ulong seed, bool isTraced) : Backgroun
     protected override void Play()
     {
         World.Profile.ReplicaTimeout = new RegisterOptions().ReplicaTimeout;
+        World.SharesRebuilds = _seed % 2 == 0;
         Fill(contacts: 0);
         var (leader, rebuilder) = (World.StartProcess(), World.StartProcess());
         var distance = Random.Duration(TimeSpan.FromMilliseconds(40), TimeSpan.FromMilliseconds(75));

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using OrleansPim.Grains.Verification;
+using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
@@ -42,7 +43,7 @@ internal sealed class ScrubScenario(ulong seed, bool isTraced) : BackgroundScena
     /// <summary>For each pass, the requests that its owners may send before one of them is ended.</summary>
     private readonly int[] _traps = new int[Passes.Length];
 
-    private ScrubState Progress => World.Record(0, ProgressRegister.Name) is { } record ? ScrubState.Parser.ParseFrom(record.Payload.Span) : new();
+    private ScrubState Progress => World.Record(0, new(MissedWrites.ScrubProgress)) is { } record ? ScrubState.Parser.ParseFrom(record.Payload.Span) : new();
 
     /// <inheritdoc/>
     protected override void Play()
@@ -87,7 +88,7 @@ internal sealed class ScrubScenario(ulong seed, bool isTraced) : BackgroundScena
     // Sees every request, and holds none.
     private bool Spring(NetworkRequest request)
     {
-        if (request.Key == ProgressRegister.Name.Key || !_silos.TryGetValue(request.Process, out var silo) || _traps.All(left => left == 0))
+        if (request.Key == MissedWrites.ScrubProgress || !_silos.TryGetValue(request.Process, out var silo) || _traps.All(left => left == 0))
             return false;
         var progress = Progress;
         var pass = Array.FindIndex(Passes, one => one.Ranges(progress).Any(range => range.Owner == request.Process));
@@ -145,7 +146,7 @@ internal sealed class ScrubScenario(ulong seed, bool isTraced) : BackgroundScena
         if (Random.Chance(0.5))
         {
             Note("progress lost");
-            LoseEverywhere(ProgressRegister.Name.Key);
+            LoseEverywhere(MissedWrites.ScrubProgress);
             return;
         }
 
@@ -157,7 +158,7 @@ internal sealed class ScrubScenario(ulong seed, bool isTraced) : BackgroundScena
             () => InsistAsync(forger, async () =>
             {
                 await forger.Supervisor.InspectAsync(CancellationToken.None);
-                await using var register = forger.NewRegister(ProgressRegister.Name);
+                await using var register = forger.NewRegister(new(MissedWrites.ScrubProgress));
                 await register.AcquireAsync(CancellationToken.None);
                 await register.WriteAsync(forged.ToByteArray(), World.Ids.NextId(), CancellationToken.None);
                 await register.FlushAsync(TimeSpan.FromSeconds(1));

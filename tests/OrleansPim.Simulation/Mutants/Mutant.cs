@@ -23,6 +23,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on rebuilds beside a busy subscriber.</summary>
     public bool IsOfBusyRebuilds { get; init; }
 
+    /// <summary>Whether it is tried on rebuilds that several silos share.</summary>
+    public bool IsOfSharedRebuilds { get; init; }
+
     /// <summary>Whether it is tried on garbage collections beside a busy subscriber.</summary>
     public bool IsOfBusyGarbage { get; init; }
 

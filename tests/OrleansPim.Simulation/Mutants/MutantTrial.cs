@@ -55,6 +55,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(CrowdedScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyGarbage)
             return SeedResult.Run(BusyGarbageScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfSharedRebuilds)
+            return SeedResult.Run(SharedRebuildScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyRebuilds)
             return SeedResult.Run(BusyRebuildScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBackground)

@@ -4,6 +4,8 @@ namespace OrleansPim.Simulation.Mutants;
 internal static class RepairMutants
 {
     private const string Rebuild = "Repair/Rebuild/RegionRebuild.cs";
+    private const string Fill = "Repair/Rebuild/RangeFill.cs";
+    private const string Shared = "Repair/Progress/SharedRebuild.cs";
     private const string Renewal = "Repair/Rebuild/StoreRenewal.cs";
     private const string Refill = "Repair/Rebuild/BlobRefill.cs";
     private const string Batch = "Repair/Rebuild/RefillBatch.cs";
@@ -27,8 +29,28 @@ internal static class RepairMutants
             "if (!IsDecidable(expected) ||",
             "if (MUTANT || !IsDecidable(expected) ||")) { Scenario = "a lagging store is unreachable during a rebuild beside a damaged record" },
         new("store admitted before it is refilled", new MutantEdit(Rebuild,
-            "pass <= MaximumPasses; pass++",
-            "pass <= MaximumPasses && !MUTANT; pass++")),
+            "await SharedFor(incarnation).RunAsync(fill, cancellationToken);\n        }",
+            "await (MUTANT ? Task.CompletedTask : SharedFor(incarnation).RunAsync(fill, cancellationToken));\n        }")),
+        new("shared rebuild: progress of another incarnation counts", new MutantEdit(Shared,
+            "stored.Incarnation != known.Incarnation ||",
+            "(stored.Incarnation != known.Incarnation && !MUTANT) ||")) { IsOfSharedRebuilds = true },
+        new("shared rebuild: claimed range counts as done", new MutantEdit(Shared,
+            "pass.Postponed.Count == 0 && !new PassPlan(pass).Unfinished.Any();",
+            "pass.Postponed.Count == 0 && !new PassPlan(pass).Unfinished.Any();\n"
+            + "            foreach (var other in pass.Ranges.Where(other => MUTANT && other.Owner.Length > 0 && !IsOwn(other)))\n"
+            + "                other.IsDone = true;")) { IsOfSharedRebuilds = true },
+        new("shared rebuild: claim of a paused silo never ends", new MutantEdit(Shared,
+            "&& Math.Abs((double)Now - range.ClaimedAt) < SharedProgress.Lease.TotalMilliseconds;",
+            "&& (MUTANT || Math.Abs((double)Now - range.ClaimedAt) < SharedProgress.Lease.TotalMilliseconds);")) { IsOfSharedRebuilds = true },
+        new("shared rebuild: missing content is not recorded", new MutantEdit(Renewal,
+            "is var after && lacksContent &&",
+            "is var after && lacksContent && !MUTANT &&")) { IsOfSharedRebuilds = true },
+        new("shared rebuild: content counts as complete beside a silent region", new MutantEdit(Fill,
+            "if (Pass == RebuildPass.CheckContent)",
+            "if (Pass == RebuildPass.CheckContent && !MUTANT)")) { IsOfSharedRebuilds = true },
+        new("shared rebuild: long contacts wait for photos", new MutantEdit("../OrleansPim.Grains/Verification/BodySearch.cs",
+            "collection.Id.Kind != CollectionKind.Photos",
+            "collection.Id.Kind != CollectionKind.Photos && !MUTANT")) { IsOfSharedRebuilds = true },
         new("busy rebuild: leader never pauses", new MutantEdit(Pauses,
             "if (pause > idle)",
             "if (pause > idle && !MUTANT)")) { IsOfBusyRebuilds = true },
@@ -38,9 +60,10 @@ internal static class RepairMutants
         new("busy rebuild: store admitted without a contested register", new MutantEdit("Repair/Rebuild/ContestedRegisters.cs",
             "while (!await tryFill(key))",
             "while (!MUTANT && !await tryFill(key))")) { IsOfBusyRebuilds = true },
-        new("busy rebuild: lost race restarts the rebuild", new MutantEdit(Rebuild,
-            "            _contested.Add(key);",
-            "            _contested.Add(MUTANT ? throw new QuorumUnavailableException(\"The race was lost.\") : key);")) { IsOfBusyRebuilds = true },
+        new("busy rebuild: lost race restarts the rebuild", new MutantEdit(Fill,
+            "cancellationToken))\n            _contested.Add(key);",
+            "cancellationToken))\n            _contested.Add(MUTANT ? throw new QuorumUnavailableException(\"The race was lost.\") : key);"))
+        { IsOfBusyRebuilds = true },
         new("rebuild copies a record without a fresh ballot", new MutantEdit(Refill,
             "await _patience.AskAsync(_ => register.RepairAsync(cancellationToken), context, cancellationToken);",
             "await (MUTANT ? Mutation.CopyAsync(name, regions, target, context) : _patience.AskAsync(_ => register.RepairAsync(cancellationToken), context, cancellationToken));"),

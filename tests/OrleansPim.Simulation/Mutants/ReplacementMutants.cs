@@ -28,11 +28,13 @@ internal static class ReplacementMutants
             "var relabelling = _relabelling.RunAsync(cancellationToken);\n            if (!MUTANT)\n                await relabelling;")) { Scenario = "a region is replaced, and its records are held" },
         new("newcomer admitted before it was filled",
             new MutantEdit("Repair/Rebuild/RegionRebuild.cs",
-                "var incarnation = await FillStoreAsync(known, cancellationToken);",
-                "var incarnation = MUTANT && _renewal.IsOfNewcomer ? (await _renewal.BeginAsync(target, known, cancellationToken)).Standing.Incarnation : await FillStoreAsync(known, cancellationToken);"),
+                "await FillStoreAsync(known, [RebuildPass.FillLedgers, RebuildPass.CheckLedgers], cancellationToken);",
+                "MUTANT && _renewal.IsOfNewcomer ? (await _renewal.BeginAsync(target, known, cancellationToken)).Standing.Incarnation "
+                + ": await FillStoreAsync(known, [RebuildPass.FillLedgers, RebuildPass.CheckLedgers], cancellationToken);"),
             new MutantEdit(Replacement,
-                "await _rebuild.CatchUpAsync(cancellationToken);",
-                "if (!MUTANT)\n                    await _rebuild.CatchUpAsync(cancellationToken);")) { Scenario = "a region is replaced, then one record is lost while another region is silent" },
+                "await _rebuild.CatchUpAsync(cancellationToken);\n                return;",
+                "if (!MUTANT)\n                    await _rebuild.CatchUpAsync(cancellationToken);\n                return;"))
+            { Scenario = "a region is replaced, then one record is lost while another region is silent" },
         new("region leaves although something is under-replicated",
             new MutantEdit(Replacement,
                 "await comparison.RunAsync(cancellationToken);",

@@ -31,6 +31,7 @@ internal sealed class RegisterWorld
         _seals = NewSeals();
         if (Profile.IsSealed)
             _seals.Raise(SealStage.Demanded);
+        SharesRebuilds = directed is null && seed % 3 == 0;
         Ids = new SeededIdSource(_random.Next(int.MaxValue));
         Network = new SimulatedNetwork(Scheduler, _random.Split(), Profile.Regions + Profile.Spares);
         if (isTraced)
@@ -73,6 +74,9 @@ internal sealed class RegisterWorld
 
     /// <summary>Whether there are immutable blobs, which faults may harm as well.</summary>
     public bool HasLedgers { get; set; }
+
+    /// <summary>Whether processes that start from now on share their rebuilds, as silos do.</summary>
+    public bool SharesRebuilds { get; set; }
 
     /// <summary>Ends the clients; processes and supervisors go on.</summary>
     public bool IsHealing { get; set; }

@@ -1,9 +1,12 @@
+using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Pacing;
 using OrleansPim.Replication.Recovery;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Progress;
+using OrleansPim.Replication.Repair.Rebuild;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Simulation;
 
@@ -30,7 +33,7 @@ internal sealed class SimulatedProcess
         IsNew = isNew;
         Regions = new RegionSet(named is not null ? [.. named.Select(index => stores[index])] : [isNew ? stores[^1] : stores[0], .. stores.Skip(1).Take(world.Profile.Regions - 1)]);
         var supervision = new SupervisorOptions { WitnessInterval = world.Profile.WitnessInterval, FormsFinalized = !world.Profile.StartsUnfinalized };
-        Supervisor = new RegionSupervisor(Regions, world.Ids, Clock, Options, supervision, Logger);
+        Supervisor = new RegionSupervisor(Regions, world.Ids, Clock, Options, supervision, Logger, world.SharesRebuilds ? NewRebuildHost() : null);
         Replacer = new RegionReplacer(
             Regions, Supervisor, isNew || world.Profile.Spares == 0 ? null : stores[^1], world.Ids, Clock, Options, Logger, CancellationToken.None);
         Recoverer = new RegionRecoverer(Regions, Supervisor, world.Ids, Clock, Options, Logger, CancellationToken.None);
@@ -65,6 +68,12 @@ internal sealed class SimulatedProcess
 
     /// <summary>What the ledgers of this process share.</summary>
     public LedgerSettings NewLedgerSettings(LedgerOptions options) => new(Regions, _world.Ids, Clock, Options, options, "simulation", Logger);
+
+    private RebuildHost NewRebuildHost() =>
+        new(new ClusterView(Gate.Name, static () => true, name => _world.Processes.Exists(process => process.Gate.Name == name && process.Gate.IsDead)))
+        {
+            FindBodiesAsync = (id, cancellationToken) => new BodySearch(NewLedgerSettings(new LedgerOptions())).FindAsync(id, cancellationToken),
+        };
 
     /// <summary>A proposer.</summary>
     public QuorumRegister NewRegister(RegisterName name) => new(name, Regions, _world.Ids, Clock, Options, Logger);

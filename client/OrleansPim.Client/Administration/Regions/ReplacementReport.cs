@@ -3,7 +3,9 @@ namespace OrleansPim.Client.Administration;
 /// <summary>The progress of a region replacement.</summary>
 /// <param name="Old">The region to replace.</param>
 /// <param name="New">The region that replaces it.</param>
-/// <param name="Stage"><c>comparing</c>, <c>retiring</c>, <c>relabelling</c>, <c>filling</c>, <c>admitting</c>, <c>done</c>; or <see cref="Elsewhere"/>.</param>
+/// <param name="Stage">
+/// <c>comparing</c>, <c>retiring</c>, <c>relabelling</c>, <c>filling</c>, <c>admitting</c>, <c>copying</c>, <c>done</c>; or <see cref="Elsewhere"/>.
+/// </param>
 /// <param name="Running">Whether this process is running the replacement.</param>
 public sealed record ReplacementReport(string Old, string New, string Stage, bool Running)
 {

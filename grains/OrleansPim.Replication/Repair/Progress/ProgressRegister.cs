@@ -1,23 +1,20 @@
 using Google.Protobuf;
 using OrleansPim.Replication.Errors;
-using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
-using OrleansPim.Replication.Repair.Wire;
 
 namespace OrleansPim.Replication.Repair.Progress;
 
-/// <summary>Reads and changes the register that stores the scrub's progress.</summary>
+/// <summary>Reads and changes a register that stores the progress of the scrub, or of a rebuild.</summary>
 /// <remarks>An absent or unparsable value is returned as <see langword="null"/>. One call at a time.</remarks>
-internal sealed class ProgressRegister(RegionSet regions, RepairContext context)
+internal sealed class ProgressRegister<TState>(
+    RegisterName name, MessageParser<TState> parser, Func<TState, byte[]> serialize, RegionSet regions, RepairContext context)
+    where TState : class, IMessage<TState>
 {
-    /// <summary>The name of the register.</summary>
-    public static readonly RegisterName Name = new(MissedWrites.ScrubProgress);
-
     /// <summary>How often a change is attempted while other silos overtake it.</summary>
     private const int MaximumRaces = 5;
 
-    /// <summary>Whether the last change did not reach every region. The repair queues ignore this register, so its writer has to write it again.</summary>
+    /// <summary>Whether the last change did not reach every region. The repair queues ignore the scrub's register, so its writer must repeat it.</summary>
     public bool IsLagging { get; private set; }
 
     /// <summary>Whether all regions respond and vote, so that a write should reach them all.</summary>
@@ -25,7 +22,7 @@ internal sealed class ProgressRegister(RegionSet regions, RepairContext context)
 
     /// <summary>Reads the value.</summary>
     /// <exception cref="ReplicationException">The value cannot be determined now.</exception>
-    public async Task<ScrubState?> ReadAsync(CancellationToken cancellationToken)
+    public async Task<TState?> ReadAsync(CancellationToken cancellationToken)
     {
         await using var register = NewRegister();
         return Parse(await register.ReadAsync(cancellationToken));
@@ -34,7 +31,7 @@ internal sealed class ProgressRegister(RegionSet regions, RepairContext context)
     /// <summary>Replaces the value. <paramref name="change"/> may be called more than once, also on its own earlier result.</summary>
     /// <returns>The stored value.</returns>
     /// <exception cref="ReplicationException">The change may or may not be stored.</exception>
-    public async Task<ScrubState> ChangeAsync(Func<ScrubState?, ScrubState> change, CancellationToken cancellationToken)
+    public async Task<TState> ChangeAsync(Func<TState?, TState> change, CancellationToken cancellationToken)
     {
         await using var register = NewRegister();
         for (var race = 1; ; race++)
@@ -43,7 +40,7 @@ internal sealed class ProgressRegister(RegionSet regions, RepairContext context)
             try
             {
                 IsLagging = true;
-                await register.WriteAsync(Serialize(state), context.Ids.NextId(), cancellationToken);
+                await register.WriteAsync(serialize(state), context.Ids.NextId(), cancellationToken);
                 IsLagging = !await register.FlushAsync(AreAllRegionsUsable ? context.Clock.ReplicaTimeout : context.Clock.Patience);
                 return state;
             }
@@ -70,9 +67,9 @@ internal sealed class ProgressRegister(RegionSet regions, RepairContext context)
     }
 
     private async Task<AcceptedAt> ReadAcceptedAsync(Region region, CancellationToken cancellationToken) =>
-        (await ReplicaReader.ReadAsync(region, Name, regions.ConfigurationId, context.Clock, cancellationToken)).Record?.Accepted ?? AcceptedAt.Nothing;
+        (await ReplicaReader.ReadAsync(region, name, regions.ConfigurationId, context.Clock, cancellationToken)).Record?.Accepted ?? AcceptedAt.Nothing;
 
-    private static async Task<ScrubState?> AcquireAsync(QuorumRegister register, CancellationToken cancellationToken)
+    private async Task<TState?> AcquireAsync(QuorumRegister register, CancellationToken cancellationToken)
     {
         try
         {
@@ -86,11 +83,11 @@ internal sealed class ProgressRegister(RegionSet regions, RepairContext context)
         }
     }
 
-    private static ScrubState? Parse(RegisterValue? value)
+    private TState? Parse(RegisterValue? value)
     {
         try
         {
-            return value is null ? null : ScrubState.Parser.ParseFrom(value.Payload.Span);
+            return value is null ? null : parser.ParseFrom(value.Payload.Span);
         }
         catch (InvalidProtocolBufferException)
         {
@@ -98,20 +95,5 @@ internal sealed class ProgressRegister(RegionSet regions, RepairContext context)
         }
     }
 
-    // Only the names of unknown blobs can fill the register, and their counts are enough to alert an operator.
-    private static byte[] Serialize(ScrubState state)
-    {
-        if (state.CalculateSize() > RegisterRecord.MaximumPayloadLength / 2)
-        {
-            foreach (var result in state.Comparison.SelectMany(range => range.Results.Values))
-            {
-                result.Strays?.Names.Clear();
-                result.Undecided?.Names.Clear();
-            }
-        }
-
-        return state.ToByteArray();
-    }
-
-    private QuorumRegister NewRegister() => new(Name, regions, context.Ids, context.Time, context.Options, context.Logger);
+    private QuorumRegister NewRegister() => new(name, regions, context.Ids, context.Time, context.Options, context.Logger);
 }

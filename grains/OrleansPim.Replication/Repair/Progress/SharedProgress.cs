@@ -1,5 +1,7 @@
+using Google.Protobuf;
 using Google.Protobuf.Collections;
 using OrleansPim.Replication.Errors;
+using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
@@ -35,7 +37,7 @@ internal sealed class SharedProgress
 
     private readonly RegionSet _regions;
     private readonly RepairContext _context;
-    private readonly ProgressRegister _register;
+    private readonly ProgressRegister<ScrubState> _register;
     private readonly ScrubMembers? _members;
     private readonly string _self;
     private volatile ScrubState _state;
@@ -48,7 +50,7 @@ internal sealed class SharedProgress
     public SharedProgress(RegionSet regions, RepairContext context, ClusterView? cluster)
     {
         (_regions, _context) = (regions, context);
-        _register = new ProgressRegister(regions, context);
+        _register = new ProgressRegister<ScrubState>(new RegisterName(MissedWrites.ScrubProgress), ScrubState.Parser, Serialize, regions, context);
         _members = cluster is null ? null : new ScrubMembers(cluster, context.Clock);
         _self = cluster?.Self ?? "local";
         _state = Sanitize(new ScrubState { CreatedAt = Now });
@@ -244,6 +246,21 @@ internal sealed class SharedProgress
         new RangeMap(state.Verification).Sanitize(latest);
         new RangeMap(state.LossSearch).Sanitize(latest);
         return state;
+    }
+
+    // Only the names of unknown blobs can fill the register, and their counts are enough to alert an operator.
+    private static byte[] Serialize(ScrubState state)
+    {
+        if (state.CalculateSize() > RegisterRecord.MaximumPayloadLength / 2)
+        {
+            foreach (var result in state.Comparison.SelectMany(range => range.Results.Values))
+            {
+                result.Strays?.Names.Clear();
+                result.Undecided?.Names.Clear();
+            }
+        }
+
+        return state.ToByteArray();
     }
 
     private bool IsTaken(ScrubState state, ScrubRange range) =>

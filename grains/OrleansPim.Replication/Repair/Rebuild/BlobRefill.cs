@@ -293,7 +293,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         var damaged = 0;
         string? failure = null;
         string? archived = null;
-        var holders = regions.Regions.Where(region => region.Standing.HasVote).OrderBy(_silent.ContainsKey);
+        var holders = regions.Regions.Where(region => region.Standing.HasVote).OrderBy(region => (_silent.ContainsKey(region), region == target));
         foreach (var region in Leaving is null ? holders : holders.Append(Leaving))
         {
             try

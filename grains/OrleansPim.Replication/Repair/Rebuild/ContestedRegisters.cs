@@ -8,8 +8,8 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 
 /// <summary>The registers that a rebuild has postponed, because their leaders wrote during every attempt to acquire them.</summary>
 /// <remarks>
-/// Invariant: the store is admitted only while this list is empty. Otherwise it could vote on a register for which it has lost a promise (rule V3). Each leader
-/// pauses regularly (<see cref="LeaderPauses"/>), so the retries end. Thread-safe, with one <see cref="RetryAllAsync"/> at a time.
+/// Invariant: the store is admitted only after all of them are filled. Otherwise it could vote on a register for which it has lost a promise (rule V3). Each
+/// leader pauses regularly (<see cref="LeaderPauses"/>), so the retries end. Thread-safe, with one <see cref="RetryAllAsync"/> at a time.
 /// </remarks>
 internal sealed class ContestedRegisters(RegionName target, RepairContext context)
 {
@@ -23,6 +23,17 @@ internal sealed class ContestedRegisters(RegionName target, RepairContext contex
 
     /// <summary>Whether the list must be retried before more registers are added.</summary>
     public bool IsFull => _keys.Count >= MaximumCount;
+
+    /// <summary>The number of postponed registers.</summary>
+    public int Count => _keys.Count;
+
+    /// <summary>Empties the list. The caller becomes responsible for the returned registers.</summary>
+    public IReadOnlyList<BlobKey> TakeAll()
+    {
+        var all = _keys.Keys.Order().ToList();
+        _keys.Clear();
+        return all;
+    }
 
     /// <summary>Postpones a register.</summary>
     public void Add(BlobKey key) => _keys[key] = true;

@@ -8,32 +8,58 @@ using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Rebuild;
 
-/// <summary>Rebuilds the quarantined regions of this process, one at a time and each in its turn.</summary>
-/// <remarks>Begun by one inspection at a time; thread-safe for readers of how far it is.</remarks>
-internal sealed class RebuildQueue(RegionSet regions, ConfigurationRegister configurationRegister, RegionOrders orders, RepairContext context)
+/// <summary>Starts this process's work on rebuilds.</summary>
+/// <remarks>
+/// Regions get their votes back one at a time and in turn. Copying content takes far longer, so it delays no other region. Started by one inspection at a
+/// time; the progress may be read from any thread.
+/// </remarks>
+internal sealed class RebuildQueue(
+    RegionSet regions, ConfigurationRegister configurationRegister, RegionOrders orders, RebuildHost? host, RepairContext context)
 {
-    private readonly ConcurrentDictionary<Region, string> _brokeOff = [];
-    private RegionRebuild? _rebuild;
-    private Region? _rebuilding;
+    /// <summary>The pause after a failure of work that no vote waits for. A second region may be away for days.</summary>
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<Region, Job> _jobs = [];
+    private readonly ConcurrentDictionary<Region, (string Reason, long At)> _brokeOff = [];
+    private Task _helping = Task.CompletedTask;
+    private long? _helpFailedAt;
     private int _lastRebuilt = -1;
 
-    /// <summary>The rebuild that runs, or the last one.</summary>
-    public Task Running { get; private set; } = Task.CompletedTask;
+    /// <summary>Completes when the work that has been started is over.</summary>
+    public Task Running => Task.WhenAll(regions.Regions.Select(region => _jobs.GetValueOrDefault(region)?.Task ?? Task.CompletedTask).Append(_helping));
 
-    /// <summary>How far the rebuild of a region is; <see langword="null"/> if none runs.</summary>
-    public RebuildProgress? ProgressOf(Region region) => ReferenceEquals(_rebuilding, region) && !Running.IsCompleted ? _rebuild!.Progress : null;
+    /// <summary>How far the rebuild of a region is; <see langword="null"/> if none runs here, and the region lacks no content.</summary>
+    public RebuildProgress? ProgressOf(Region region) =>
+        _jobs.TryGetValue(region, out var job) && (!job.Task.IsCompleted || IsCopyDue(region)) ? job.Rebuild.Progress : null;
 
     /// <summary>Why the last rebuild of a region broke off, to be put behind another sentence; <see langword="null"/> if it did not.</summary>
-    public string? FailureOf(Region region) => _brokeOff.GetValueOrDefault(region);
+    public string? FailureOf(Region region) =>
+        _brokeOff.TryGetValue(region, out var failure) ? $" Its rebuild was interrupted and will resume: {failure.Reason}" : null;
 
-    /// <summary>Begins the next rebuild that is due, unless one runs; only while a quorum votes.</summary>
+    /// <summary>Starts the work that is due and not running; only while a quorum votes.</summary>
     /// <param name="findings">From the last look.</param>
-    /// <param name="byItself">Whether that needs no order.</param>
-    /// <param name="cancellationToken">Stops the rebuild; a later one goes on from there.</param>
+    /// <param name="byItself">Whether a rebuild needs no order.</param>
+    /// <param name="cancellationToken">Stops the work; a later start continues it.</param>
     public void Start(IReadOnlyList<MarkerFinding> findings, bool byItself, CancellationToken cancellationToken)
     {
-        if (!Running.IsCompleted || configurationRegister.Known is not { } configuration)
+        if (configurationRegister.Known is not { } configuration)
             return;
+        foreach (var region in regions.Regions.Where(region => !IsRunning(region)))
+        {
+            if (IsCopyDue(region))
+                StartCopying(region, byItself, cancellationToken);
+            else if (!configuration.LacksContent(region.Name))
+                _jobs.TryRemove(region, out _);
+        }
+
+        if (!regions.Regions.Any(region => IsRunning(region) && !region.Standing.HasVote))
+            StartNext(findings, configuration, byItself, cancellationToken);
+        if (host is not null && _helping.IsCompleted && IsOver(_helpFailedAt))
+            _helping = HelpAsync(configuration, cancellationToken);
+    }
+
+    private void StartNext(IReadOnlyList<MarkerFinding> findings, ClusterConfiguration configuration, bool byItself, CancellationToken cancellationToken)
+    {
         for (var step = 1; step <= findings.Count; step++)
         {
             // From the one after the last: a store that cannot be made again now would otherwise keep the others from it for ever.
@@ -45,49 +71,94 @@ internal sealed class RebuildQueue(RegionSet regions, ConfigurationRegister conf
                 || !orders.MayRebuild(region.Name, byItself && !configuration.Withholds(region.Name)))
                 continue;
             _lastRebuilt = index;
-            _rebuilding = region;
 
             // From here on it is what the others make of it.
             if (region.Standing is { IsWithheld: true } withheld)
                 region.Judge(withheld with { IsWithheld = false });
-            _rebuild = NewRebuild(region);
-            Running = RebuildAsync(region, _rebuild, configuration, cancellationToken);
+            var rebuild = NewRebuild(region);
+            _jobs[region] = new Job(rebuild, RunAsync(region, () => RebuildAsync(region, rebuild, configuration, cancellationToken)), MayCopy: true);
             return;
         }
     }
 
-    /// <summary>Prepares a rebuild; no store is called yet.</summary>
-    public RegionRebuild NewRebuild(Region region) => new(region, regions, configurationRegister, context);
+    // The rebuild was permitted when it began, so every silo continues it. A process that may not repair only reports it.
+    private void StartCopying(Region region, bool byItself, CancellationToken cancellationToken)
+    {
+        var job = _jobs.GetOrAdd(region, _ => new Job(NewRebuild(region), Task.CompletedTask, MayCopy: byItself || host is not null));
+        if (job.MayCopy && IsOver(_brokeOff.TryGetValue(region, out var failure) ? failure.At : null))
+            _jobs[region] = job with { Task = RunAsync(region, () => job.Rebuild.CatchUpAsync(cancellationToken)) };
+    }
 
     private async Task RebuildAsync(Region region, RegionRebuild rebuild, ClusterConfiguration configuration, CancellationToken cancellationToken)
+    {
+        if (!orders.Admits(region.Name))
+        {
+            await rebuild.FillStoreAsync(configuration, cancellationToken);
+            orders.Verify(region.Name);
+            return;
+        }
+
+        var admitted = await rebuild.RunAsync(configuration, cancellationToken);
+        region.Judge(RegionStanding.Voting(admitted.Incarnations[region.Name]));
+        orders.Forget(region.Name);
+        _brokeOff.TryRemove(region, out _);
+        await rebuild.CatchUpAsync(cancellationToken);
+    }
+
+    private async Task RunAsync(Region region, Func<Task> work)
+    {
+        if (await TryAsync(work) is not { } reason)
+        {
+            _brokeOff.TryRemove(region, out _);
+            return;
+        }
+
+        _brokeOff[region] = (reason, context.Clock.Timestamp);
+        RepairLog.RebuildBrokeOff(context.Logger, region.Name, reason);
+    }
+
+    // An order is known only to the process that got it. The other silos learn of its passes from the shared progress. That process reports the failures.
+    private async Task HelpAsync(ClusterConfiguration configuration, CancellationToken cancellationToken)
+    {
+        var failure = await TryAsync(async () =>
+        {
+            foreach (var region in regions.Regions.Where(region => region.Standing.IsQuarantined && configuration.MayVote(region.Name) && !IsRunning(region)))
+                await NewRebuild(region).HelpAsync(configuration, cancellationToken);
+            if (host?.HelpStandbyAsync is { } help)
+                await help(configuration, cancellationToken);
+        });
+        _helpFailedAt = failure is null ? null : context.Clock.Timestamp;
+    }
+
+    // Returns the reason for a failure. A later inspection resumes the work.
+    private async Task<string?> TryAsync(Func<Task> work)
     {
         RegionTraffic.AttributeTo(TrafficCause.Repair);
         try
         {
-            if (!orders.Admits(region.Name))
-            {
-                await rebuild.FillStoreAsync(configuration, cancellationToken);
-                orders.Verify(region.Name);
-                _brokeOff.TryRemove(region, out _);
-                return;
-            }
-
-            var admitted = await rebuild.RunAsync(configuration, cancellationToken);
-            region.Judge(RegionStanding.Voting(admitted.Incarnations[region.Name]));
-            orders.Forget(region.Name);
-            _brokeOff.TryRemove(region, out _);
-            await rebuild.CatchUpAsync(cancellationToken);
+            await work();
+            return null;
         }
         catch (Exception exception) when (exception is ReplicationException or RegionUnavailableException or OperationCanceledException)
         {
-            // The next inspection resumes it.
-            _brokeOff[region] = $" Its rebuild was interrupted and will resume: {exception.Message}";
-            RepairLog.RebuildBrokeOff(context.Logger, region.Name, exception.Message);
+            return exception.Message;
         }
         catch (Exception exception)
         {
-            // Nobody awaits a rebuild, so a fault of ours in it is reported here; the next inspection tries again.
+            // No caller awaits the work, so a bug in it is reported here.
             RepairLog.InspectionBroke(context.Logger, exception);
+            return exception.Message;
         }
     }
+
+    private RegionRebuild NewRebuild(Region region) => new(region, regions, configurationRegister, context) { Host = host };
+
+    private bool IsRunning(Region region) => _jobs.TryGetValue(region, out var job) && !job.Task.IsCompleted;
+
+    private bool IsCopyDue(Region region) => region.Standing.HasVote && configurationRegister.Known?.LacksContent(region.Name) == true;
+
+    private bool IsOver(long? failedAt) => failedAt is not { } at || context.Clock.ElapsedSince(at) >= RetryDelay;
+
+    /// <summary>The latest work on one region.</summary>
+    private sealed record Job(RegionRebuild Rebuild, Task Task, bool MayCopy);
 }

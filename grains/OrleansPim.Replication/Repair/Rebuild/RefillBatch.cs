@@ -51,30 +51,27 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
     private readonly RebuildPace _blobPace = new();
     private readonly RebuildUrgency _urgency = new(time);
 
-    // Of key and version, not themselves: of millions of blobs that is little, and nothing that a collection of memory has to follow. To take one for
-    // another, two random hashes would have to agree by chance, and then only the next comparison would find what a rewind in the middle of a rebuild brought back.
-    private readonly HashSet<long> _verified = [];
+    private readonly HashSet<(BlobKey, BlobVersion)> _verified = [];
     private readonly ConcurrentDictionary<BlobKey, bool> _vouchedFor = [];
     private long _heldBytes;
 
     /// <summary>Fills them.</summary>
     /// <param name="keys">At most <see cref="Size"/>.</param>
-    /// <param name="done">Called for each blob that is there.</param>
     /// <returns>Those that have to be done one at a time.</returns>
     /// <exception cref="ReplicationException">The store begins another incarnation.</exception>
     /// <exception cref="RegionUnavailableException">The store does not answer.</exception>
-    public async Task<IReadOnlyList<BlobKey>> FillBatchAsync(IReadOnlyList<BlobKey> keys, Action done)
+    public async Task<IReadOnlyList<BlobKey>> FillBatchAsync(IReadOnlyList<BlobKey> keys)
     {
         var left = new ConcurrentBag<BlobKey>();
         var blanks = new ConcurrentDictionary<BlobKey, BlobVersion>();
         var immutable = keys.Where(key => BlobCatalog.MethodOf(key) == RepairMethod.Immutable).ToList();
-        await _blobPace.ForEachAsync(immutable, time, key => FillBlobAsync(key, done, left), cancellationToken);
+        await _blobPace.ForEachAsync(immutable, time, key => FillBlobAsync(key, left), cancellationToken);
         await InGroupsAsync(_targetPace, [.. keys.Except(immutable)], (key, _) => MakeBlankAsync(key, blanks, left));
         await refill.ConfirmIncarnationAsync(cancellationToken);
         var held = new ConcurrentDictionary<BlobKey, byte[]>();
         Interlocked.Exchange(ref _heldBytes, 0);
-        await InGroupsAsync(_othersPace, [.. blanks.Keys.Order()], (key, barrier) => FenceAsync(key, blanks[key], barrier, held, done, left));
-        await InGroupsAsync(_targetPace, [.. held.Keys.Order()], (key, _) => WriteAsync(key, held[key], blanks[key], done, left));
+        await InGroupsAsync(_othersPace, [.. blanks.Keys.Order()], (key, barrier) => FenceAsync(key, blanks[key], barrier, held, left));
+        await InGroupsAsync(_targetPace, [.. held.Keys.Order()], (key, _) => WriteAsync(key, held[key], blanks[key], left));
         await refill.ConfirmIncarnationAsync(cancellationToken);
         _urgency.Learn(keys.Count);
         return [.. left.Order()];
@@ -95,13 +92,21 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
             foreach (var blob in listing)
             {
                 if (_vouchedFor.TryRemove(blob.Key, out _))
-                    _verified.Add(MarkOf(blob.Key, blob.Version));
-                else if (!_verified.Contains(MarkOf(blob.Key, blob.Version)))
+                    _verified.Add((blob.Key, blob.Version));
+                else if (!_verified.Contains((blob.Key, blob.Version)))
                     unverified.Add(blob.Key);
             }
         }
 
         return unverified;
+    }
+
+    /// <summary>Forgets what was verified, so that the memory does not grow with the store.</summary>
+    public void Forget()
+    {
+        _vouchedFor.Clear();
+        lock (_verified)
+            _verified.Clear();
     }
 
     public void Dispose() => _blobPace.Dispose();
@@ -124,14 +129,14 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         }
     }
 
-    private async Task FillBlobAsync(BlobKey key, Action done, ConcurrentBag<BlobKey> left)
+    private async Task FillBlobAsync(BlobKey key, ConcurrentBag<BlobKey> left)
     {
         ReadOnlyMemory<byte>? intact;
         try
         {
             intact = await refill.ReadIntactAsync(key, cancellationToken);
         }
-        catch (ReplicationException exception) when (exception is CorruptReplicasException or ArchivedBlobException)
+        catch (ReplicationException)
         {
             // One at a time says so, and whether the store itself has had it all along.
             left.Add(key);
@@ -139,9 +144,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         }
 
         if (intact is { } content)
-            await WriteAsync(key, content, null, done, left);
-        else
-            done();
+            await WriteAsync(key, content, null, left);
     }
 
     private async Task MakeBlankAsync(BlobKey key, ConcurrentDictionary<BlobKey, BlobVersion> blanks, ConcurrentBag<BlobKey> left)
@@ -154,7 +157,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
     }
 
     private async Task FenceAsync(
-        BlobKey key, BlobVersion blank, AsyncBarrier barrier, ConcurrentDictionary<BlobKey, byte[]> held, Action done, ConcurrentBag<BlobKey> left)
+        BlobKey key, BlobVersion blank, AsyncBarrier barrier, ConcurrentDictionary<BlobKey, byte[]> held, ConcurrentBag<BlobKey> left)
     {
         RegisterRecord? chosen = null;
         var turn = barrier.Join();
@@ -181,10 +184,10 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         if (Interlocked.Add(ref _heldBytes, bytes.Length) <= MaximumHeldBytes)
             held[key] = bytes;
         else
-            await WriteAsync(key, bytes, blank, done, left);
+            await WriteAsync(key, bytes, blank, left);
     }
 
-    private async Task WriteAsync(BlobKey key, ReadOnlyMemory<byte> content, BlobVersion? expected, Action done, ConcurrentBag<BlobKey> left)
+    private async Task WriteAsync(BlobKey key, ReadOnlyMemory<byte> content, BlobVersion? expected, ConcurrentBag<BlobKey> left)
     {
         if (await refill.Store.TryWriteAsync(key, content, expected, cancellationToken) is not { } version)
         {
@@ -193,11 +196,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
         }
 
         lock (_verified)
-            _verified.Add(MarkOf(key, version));
+            _verified.Add((key, version));
         refill.CountRepair();
-        done();
     }
-
-    private static long MarkOf(BlobKey key, BlobVersion version) =>
-        ((long)key.Value.GetHashCode(StringComparison.Ordinal) << 32) | (uint)version.Token.GetHashCode(StringComparison.Ordinal);
 }

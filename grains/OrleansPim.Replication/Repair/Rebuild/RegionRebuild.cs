@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
-using System.Collections.Frozen;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
+using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Stores;
 
@@ -24,7 +24,14 @@ namespace OrleansPim.Replication.Repair.Rebuild;
 /// <para>4. The configuration is changed to list the new incarnation.</para>
 /// <para>A value that is committed between steps 2 and 4 is on a quorum of the others, so the store merely lags, as any replica may.</para>
 /// <para>Step 2 can lose the race against a busy leader. Such registers are postponed, and each pass ends by retrying them until none is left.</para>
-/// <para>A rebuild is resumable: it reuses the marker of an interrupted one, and skips blobs that are already stored intact.</para>
+/// <para>
+/// Content carries no vote, so it is copied after step 4. The admission marks the incarnation as lacking content, and only a pass that has seen every
+/// acknowledged blob removes the mark. <c>tests/models/rebuild.pml</c> shows that this loses nothing which a later vote would have kept.
+/// </para>
+/// <para>
+/// The silos share each pass (<see cref="SharedRebuild"/>). A rebuild is resumable: it reuses the marker of an interrupted one, and skips blobs that are
+/// already stored intact. One call at a time; <see cref="Progress"/> from any thread.
+/// </para>
 /// </remarks>
 internal sealed class RegionRebuild(
     Region target,
@@ -33,40 +40,32 @@ internal sealed class RegionRebuild(
     RepairContext context,
     RegionName? place = null)
 {
-    /// <summary>
-    /// The maximum number of passes over all keys. Later passes find blobs that were created meanwhile; after the last, the store is admitted anyway.
-    /// </summary>
-    private const int MaximumPasses = 5;
-
-    /// <summary>How often a pass checks one key range. The second check verifies what was written after the first.</summary>
-    private const int ChecksPerStretch = 2;
-
     private readonly StoreRenewal _renewal = new(target.Name, place ?? target.Name, configuration, context);
-    private readonly BlobInventory _inventory = new(context);
-    private readonly ListingPace _listingPace = new();
-    private readonly ConcurrentDictionary<BlobKey, bool> _withoutIntactCopy = [];
     private readonly ConcurrentDictionary<BlobKey, bool> _archived = [];
-    private readonly ContestedRegisters _contested = new(target.Name, context);
     private readonly DateTimeOffset _startedAt = context.Time.GetUtcNow();
     private readonly long _began = context.Time.GetTimestamp();
-    private long _total;
-    private long _done;
+    private volatile SharedRebuild? _shared;
+    private volatile Func<long>? _unrecorded;
 
     /// <inheritdoc cref="BlobRefill.Leaving"/>
     public Region? Leaving { get; init; }
 
-    /// <summary>The progress so far.</summary>
+    /// <summary>Lets this process share the work with other silos; <see langword="null"/> if it does not.</summary>
+    public RebuildHost? Host { get; init; }
+
+    /// <summary>The progress of the current stage, by all silos.</summary>
     public RebuildProgress Progress
     {
         get
         {
             // Blobs that were created after the count are copied too, so the number done may exceed the total.
-            var done = Interlocked.Read(ref _done);
-            return new RebuildProgress(Math.Max(done, Interlocked.Read(ref _total)), done, _startedAt);
+            var (total, done) = _shared?.Counts ?? default;
+            done += _unrecorded?.Invoke() ?? 0;
+            return new RebuildProgress(Math.Max(done, total), done, _startedAt);
         }
     }
 
-    /// <summary>Rebuilds and admits the store.</summary>
+    /// <summary>Fills the store with everything except content, and admits it. <see cref="CatchUpAsync"/> must follow, in any process.</summary>
     /// <param name="known">The configuration, which lists the store's previous incarnation.</param>
     /// <param name="cancellationToken">Stops the rebuild. A later call resumes it.</param>
     /// <returns>The configuration that lists the new incarnation.</returns>
@@ -74,9 +73,10 @@ internal sealed class RegionRebuild(
     /// <exception cref="RegionUnavailableException">The store does not respond.</exception>
     public async Task<ClusterConfiguration> RunAsync(ClusterConfiguration known, CancellationToken cancellationToken)
     {
-        var incarnation = await FillStoreAsync(known, cancellationToken);
-        var admitted = await _renewal.AdmitAsync(incarnation, known, cancellationToken);
-        RepairLog.RebuildEnds(context.Logger, target.Name, Interlocked.Read(ref _done), context.Time.GetUtcNow() - _startedAt);
+        var incarnation = await FillStoreAsync(known, [RebuildPass.FillLedgers, RebuildPass.CheckLedgers], cancellationToken);
+        var admitted = await _renewal.AdmitAsync(incarnation, await HasContentAsync(cancellationToken), known, cancellationToken);
+        target.LacksContent = admitted.LacksContent(target.Name);
+        RepairLog.RebuildEnds(context.Logger, target.Name, Progress.Done, context.Time.GetUtcNow() - _startedAt);
         return admitted;
     }
 
@@ -84,48 +84,43 @@ internal sealed class RegionRebuild(
     /// <inheritdoc cref="RunAsync"/>
     public Task BeginAsync(ClusterConfiguration known, CancellationToken cancellationToken) => _renewal.BeginAsync(target, known, cancellationToken);
 
-    /// <summary>Performs steps 1 to 3. The store still has no vote afterwards.</summary>
+    /// <summary>Performs steps 1 to 3, and copies all content too. The store still has no vote afterwards.</summary>
     /// <returns>The incarnation that may be admitted.</returns>
     /// <inheritdoc cref="RunAsync"/>
-    public async Task<StoreIncarnation> FillStoreAsync(ClusterConfiguration known, CancellationToken cancellationToken)
+    public Task<StoreIncarnation> FillStoreAsync(ClusterConfiguration known, CancellationToken cancellationToken) =>
+        FillStoreAsync(known, [RebuildPass.FillAll, RebuildPass.CheckAll], cancellationToken);
+
+    /// <summary>Takes part in a pass that another process has started, if there is one. It starts no pass, and admits no store.</summary>
+    /// <inheritdoc cref="RunAsync"/>
+    public async Task HelpAsync(ClusterConfiguration known, CancellationToken cancellationToken)
     {
-        var renewed = await _renewal.BeginAsync(target, known, cancellationToken);
-        var incarnation = renewed.Standing.Incarnation;
-        RepairLog.RebuildBegins(context.Logger, target.Name, incarnation);
-        var view = await NewViewAsync(renewed, known, cancellationToken);
-        var refill = new BlobRefill(renewed, view, context) { Leaving = Leaving };
-        await RemoveRemnantsAsync(refill, cancellationToken);
-        using var batch = new RefillBatch(renewed, view, refill, context.Time, cancellationToken);
-        for (var pass = 1; pass <= MaximumPasses; pass++)
-        {
-            // The first pass verifies every blob, because the store's old contents may be outdated. Later passes find blobs that were created meanwhile.
-            if (!await FillPassAsync(refill, batch, cancellationToken))
-                break;
-        }
-
-        // A replacement region has no vote on the configuration before its admission, but gets a copy. If another store is lost right after the admission, two
-        // stores still have the configuration.
-        if (_renewal.IsOfNewcomer)
-        {
-            await FillOneAsync(refill, batch, ConfigurationRegister.Name.Key, cancellationToken);
-            await FillContestedAsync(refill, batch, cancellationToken);
-        }
-
-        return incarnation;
+        if (await SharedRebuild.FindUnfinishedAsync(target.Name, regions, context, cancellationToken) is not var (incarnation, pass)
+            || await _renewal.TryJoinAsync(target, incarnation, known, cancellationToken) is not { } renewed)
+            return;
+        using var fill = NewFill(pass, renewed, await NewViewAsync(renewed, known, cancellationToken), cancellationToken);
+        await SharedFor(incarnation).RunAsync(fill, cancellationToken);
     }
 
-    /// <summary>Copies the blobs that were created between the last listing and the admission. The store already has its vote.</summary>
-    /// <exception cref="ReplicationException">The other stores have no quorum now. The scrub will copy the rest.</exception>
+    /// <summary>Copies what the store lacks after its admission: the blobs that were created since the last listing, and the content.</summary>
+    /// <exception cref="ReplicationException">The other stores do not suffice now. A later call resumes it.</exception>
+    /// <exception cref="RegionUnavailableException">The store does not respond.</exception>
     public async Task CatchUpAsync(CancellationToken cancellationToken)
     {
-        var refill = new BlobRefill(target, regions, context) { Leaving = Leaving };
-        var walk = new KeyWalk(regions, context);
-        using var pace = new RebuildPace();
-        while (await walk.NextAsync(cancellationToken) is { } stretch)
+        var shared = SharedFor(target.Standing.Incarnation);
+        var lacksContent = configuration.Known?.LacksContent(target.Name) == true;
+        RebuildPass[] passes = lacksContent
+            ? [RebuildPass.CatchUp, RebuildPass.CopyBodies, RebuildPass.FillContent, RebuildPass.CheckContent]
+            : [RebuildPass.CatchUp, RebuildPass.CheckContent];
+        foreach (var pass in passes)
         {
-            var missing = FindMissing(stretch, await ListTargetAsync(stretch, cancellationToken), FrozenSet<BlobKey>.Empty);
-            await pace.ForEachAsync(missing, context.Time, key => CatchUpOneAsync(refill, key, cancellationToken), cancellationToken);
-            await walk.RestAsync(cancellationToken);
+            using var fill = NewFill(pass, target, regions, cancellationToken);
+            await shared.RunAsync(fill, cancellationToken);
+        }
+
+        if (lacksContent)
+        {
+            await _renewal.CompleteAsync(shared.Incarnation, cancellationToken);
+            RepairLog.ContentCopied(context.Logger, target.Name, Progress.Done, context.Time.GetUtcNow() - _startedAt);
         }
 
         target.Figures.Missed.ForgetUntil(_began);
@@ -133,18 +128,49 @@ internal sealed class RegionRebuild(
             target.MissWrite(key, context.Time.GetTimestamp());
     }
 
-    // The store votes already, so a contested register merely lags there. Its leader delivers it, or else the repair of missed writes does.
-    private async Task CatchUpOneAsync(BlobRefill refill, BlobKey key, CancellationToken cancellationToken)
+    private async Task<StoreIncarnation> FillStoreAsync(ClusterConfiguration known, RebuildPass[] passes, CancellationToken cancellationToken)
     {
-        try
+        var renewed = await _renewal.BeginAsync(target, known, cancellationToken);
+        var incarnation = renewed.Standing.Incarnation;
+        RepairLog.RebuildBegins(context.Logger, target.Name, incarnation);
+        var view = await NewViewAsync(renewed, known, cancellationToken);
+        foreach (var pass in passes)
         {
-            await TryCopyAsync(key, refill.FillVotingAsync(key, cancellationToken));
+            using var fill = NewFill(pass, renewed, view, cancellationToken);
+            await SharedFor(incarnation).RunAsync(fill, cancellationToken);
         }
-        catch (QuorumUnavailableException exception) when (exception.IsLostRace)
+
+        // A replacement region has no vote on the configuration before its admission, but gets a copy. If another store is lost right after the admission, two
+        // stores still have the configuration.
+        if (_renewal.IsOfNewcomer)
         {
-            target.Repairs.Add(key);
+            using var fill = NewFill(passes[^1], renewed, view, cancellationToken);
+            await fill.FillOneToEndAsync(ConfigurationRegister.Name.Key, cancellationToken);
         }
+
+        return incarnation;
     }
+
+    private SharedRebuild SharedFor(StoreIncarnation incarnation) =>
+        _shared is { } shared && shared.Incarnation == incarnation ? shared : _shared = new SharedRebuild(target.Name, incarnation, Host, context);
+
+    private RangeFill NewFill(RebuildPass pass, Region store, RegionSet view, CancellationToken cancellationToken)
+    {
+        var fill = new RangeFill(pass, store, view, Leaving, context, cancellationToken) { Sources = regions, Host = Host, OnArchived = NoteArchived };
+        _unrecorded = () => fill.Unrecorded;
+        return fill;
+    }
+
+    private void NoteArchived(BlobKey key)
+    {
+        if (_archived.Count < MissedWrites.MaximumCount)
+            _archived[key] = true;
+        target.MissWrite(key, context.Time.GetTimestamp());
+    }
+
+    private async Task<bool> HasContentAsync(CancellationToken cancellationToken) =>
+        await new KeyWalk(regions, context) { Range = RebuildPasses.Content }.NextAsync(cancellationToken) is { } first
+        && (first.Keys.Count > 0 || first.Last != RebuildPasses.Content.Last);
 
     // Only in this view do stores under rebuild vote, under their new incarnations. Rule V2b needs responses from all N stores, so without them a register with
     // records on fewer than a quorum could never be finished. Other quarantined stores get new markers too, or two rebuilds would wait for each other.
@@ -182,130 +208,4 @@ internal sealed class RegionRebuild(
             return region;
         }
     }
-
-    // Deletes the registers that only this store has; they were never on a quorum. A leftover record of an ended incarnation would be foreign, so no proposer
-    // could overwrite it or ever create that register.
-    private async Task RemoveRemnantsAsync(BlobRefill refill, CancellationToken cancellationToken)
-    {
-        var walk = new KeyWalk(regions, context);
-        while (await walk.NextAsync(cancellationToken) is { } stretch)
-        {
-            Interlocked.Add(ref _total, stretch.Keys.Count(IsReplicated));
-            var all = stretch.Keys.ToHashSet();
-            foreach (var blob in await _inventory.ListBlobsAsync(target, stretch, _listingPace, cancellationToken))
-            {
-                if (!all.Contains(blob.Key) && !stretch.Strays.Contains(blob.Key) && BlobCatalog.MethodOf(blob.Key) == RepairMethod.Register)
-                    await refill.RemoveRemnantAsync(blob.Key, cancellationToken);
-            }
-
-            await walk.RestAsync(cancellationToken);
-        }
-    }
-
-    private async Task<Dictionary<BlobKey, BlobInfo>> ListTargetAsync(KeyStretch stretch, CancellationToken cancellationToken) =>
-        (await _inventory.ListBlobsAsync(target, stretch, _listingPace, cancellationToken)).ToDictionary(blob => blob.Key);
-
-    private List<BlobKey> FindMissing(KeyStretch stretch, Dictionary<BlobKey, BlobInfo> stored, IReadOnlySet<BlobKey> unverified) =>
-        [.. stretch.Keys.Where(key => IsReplicated(key) && (unverified.Contains(key) || !stored.ContainsKey(key)) && !IsSkipped(key))];
-
-    private bool IsSkipped(BlobKey key) => _withoutIntactCopy.ContainsKey(key) || _archived.ContainsKey(key) || _contested.Contains(key);
-
-    private static bool IsReplicated(BlobKey key) => BlobCatalog.MethodOf(key) != RepairMethod.OfTheStore;
-
-    private async Task<bool> FillPassAsync(BlobRefill refill, RefillBatch batch, CancellationToken cancellationToken)
-    {
-        var found = false;
-        var walk = new KeyWalk(regions, context);
-        while (await walk.NextAsync(cancellationToken) is { } stretch)
-        {
-            if (await FillStretchAsync(refill, batch, stretch, cancellationToken))
-                found = true;
-            else
-                await walk.RestAsync(cancellationToken);
-            if (_contested.IsFull)
-                await FillContestedAsync(refill, batch, cancellationToken);
-        }
-
-        await FillContestedAsync(refill, batch, cancellationToken);
-        return found;
-    }
-
-    private Task FillContestedAsync(BlobRefill refill, RefillBatch batch, CancellationToken cancellationToken) => _contested.RetryAllAsync(
-        async key => await batch.TryFillContestedAsync(key) && await TryFillOneAsync(refill, batch, key, cancellationToken), cancellationToken);
-
-    // A stored blob that is still unverified at the second check is copied singly and read back. The next pass checks it again.
-    private async Task<bool> FillStretchAsync(BlobRefill refill, RefillBatch batch, KeyStretch stretch, CancellationToken cancellationToken)
-    {
-        for (var check = 1; check <= ChecksPerStretch; check++)
-        {
-            var stored = await ListTargetAsync(stretch, cancellationToken);
-            var missing = FindMissing(stretch, stored, batch.FindUnverified(stored.Values));
-            if (missing.Count == 0)
-                return check > 1;
-            await FillMissingAsync(refill, batch, missing, stored, cancellationToken);
-        }
-
-        return true;
-    }
-
-    // Absent blobs are created in batches. An existing blob may have any content, so each is checked singly.
-    private async Task FillMissingAsync(
-        BlobRefill refill, RefillBatch batch, List<BlobKey> keys, Dictionary<BlobKey, BlobInfo> stored, CancellationToken cancellationToken)
-    {
-        var single = keys.Where(stored.ContainsKey).ToList();
-        foreach (var chunk in keys.Where(key => !stored.ContainsKey(key)).Chunk(RefillBatch.Size))
-            single.AddRange(await batch.FillBatchAsync(chunk, CountOne));
-        using var pace = new RebuildPace();
-        await pace.ForEachAsync(single, context.Time, key => FillOneAsync(refill, batch, key, cancellationToken), cancellationToken);
-    }
-
-    private async Task FillOneAsync(BlobRefill refill, RefillBatch batch, BlobKey key, CancellationToken cancellationToken)
-    {
-        if (!await TryFillOneAsync(refill, batch, key, cancellationToken))
-            _contested.Add(key);
-    }
-
-    // Returns false if another proposer won the race for the register.
-    private async Task<bool> TryFillOneAsync(BlobRefill refill, RefillBatch batch, BlobKey key, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (await TryCopyAsync(key, refill.FillBlobAsync(key, cancellationToken)))
-                batch.Vouch(key);
-            CountOne();
-            return true;
-        }
-        catch (QuorumUnavailableException exception) when (exception.IsLostRace)
-        {
-            return false;
-        }
-    }
-
-    // Skips a blob that has no intact copy. Otherwise that damage would keep the store out, and all other data one copy short, indefinitely. That is safe:
-    // 1. An immutable blob carries no vote. It is also probably unreferenced: a store restored from a backup brings back collected blobs, damage included.
-    // 2. A register was either marked undecided in the store (rule V2e), or created after the store's contents were verified.
-    private async Task<bool> TryCopyAsync(BlobKey key, Task copy)
-    {
-        try
-        {
-            await copy;
-            return true;
-        }
-        catch (CorruptReplicasException exception) when (BlobCatalog.MethodOf(key) != RepairMethod.OfTheStore)
-        {
-            if (_withoutIntactCopy.TryAdd(key, true))
-                RepairLog.RebuiltWithout(context.Logger, target.Name, key, exception.Message);
-            return false;
-        }
-        catch (ArchivedBlobException exception)
-        {
-            // An archived blob carries no vote either, and rehydration takes hours. Beyond the limit, blobs are not remembered and each pass retries them.
-            if (_archived.Count < MissedWrites.MaximumCount && _archived.TryAdd(key, true))
-                RepairLog.RebuiltWithoutArchived(context.Logger, target.Name, key, exception.Message);
-            target.MissWrite(key, context.Time.GetTimestamp());
-            return false;
-        }
-    }
-
-    private void CountOne() => Interlocked.Increment(ref _done);
 }

@@ -2,7 +2,6 @@ using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Standing;
-using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair.Rebuild;
 
@@ -23,21 +22,45 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
     public async Task<Region> BeginAsync(Region region, ClusterConfiguration known, CancellationToken cancellationToken)
     {
         // The registers' timeouts do not cover direct requests to the store.
-        var renewed = region.NewIncarnation(new TimedRegionStore(region.Store, context.Clock));
-        await renewed.Store.CreateAsync(cancellationToken);
-        var incarnation = await MarkAsync(region, renewed.Store, known, cancellationToken);
-        renewed.Judge(RegionStanding.Voting(incarnation) with { IsRenewed = true, IsForgetful = true });
-        return renewed;
+        var store = new TimedRegionStore(region.Store, context.Clock);
+        await store.CreateAsync(cancellationToken);
+        return NewView(region, store, await MarkAsync(region, store, known, cancellationToken));
     }
+
+    /// <summary>Like <see cref="BeginAsync"/>, but writes nothing.</summary>
+    /// <returns><see langword="null"/> unless the store has the marker of this incarnation, and waits for its admission.</returns>
+    public async Task<Region?> TryJoinAsync(Region region, StoreIncarnation incarnation, ClusterConfiguration known, CancellationToken cancellationToken) =>
+        await MarkerReader.ReadAsync(region, context.Clock, cancellationToken) is { State: MarkerState.Found, Marker: { } marker }
+        && marker.Incarnation == incarnation && marker.Replaces == IncarnationIn(known, place) && !region.Distrusts(incarnation)
+            ? NewView(region, new TimedRegionStore(region.Store, context.Clock), incarnation)
+            : null;
 
     /// <summary>Changes the configuration to list the target's new incarnation.</summary>
     /// <remarks>Transient failures are retried, because the whole rebuild depends on this step. Each attempt starts from the current configuration.</remarks>
     public async Task<ClusterConfiguration> AdmitAsync(
-        StoreIncarnation incarnation, ClusterConfiguration known, CancellationToken cancellationToken) =>
-        await new Patience().AskAsync(async _ => await AdmitOnceAsync(incarnation, known, cancellationToken), context, cancellationToken);
+        StoreIncarnation incarnation, bool lacksContent, ClusterConfiguration known, CancellationToken cancellationToken) =>
+        await new Patience().AskAsync(async _ => await AdmitOnceAsync(incarnation, lacksContent, known, cancellationToken), context, cancellationToken);
+
+    /// <summary>Records in the configuration that this incarnation of the target has all its content. A later incarnation keeps its mark.</summary>
+    public async Task CompleteAsync(StoreIncarnation incarnation, CancellationToken cancellationToken) => await new Patience().AskAsync(
+        async _ =>
+        {
+            await configuration.LookAsync(cancellationToken);
+            return await configuration.ChangeAsync(
+                before => before?.WithContent(target, incarnation) ?? throw new CorruptReplicasException("The configuration is missing."), cancellationToken);
+        },
+        context,
+        cancellationToken);
+
+    private static Region NewView(Region region, TimedRegionStore store, StoreIncarnation incarnation)
+    {
+        var renewed = region.NewIncarnation(store);
+        renewed.Judge(RegionStanding.Voting(incarnation) with { IsRenewed = true, IsForgetful = true });
+        return renewed;
+    }
 
     private async Task<StoreIncarnation> MarkAsync(
-        Region region, IRegionStore store, ClusterConfiguration known, CancellationToken cancellationToken)
+        Region region, TimedRegionStore store, ClusterConfiguration known, CancellationToken cancellationToken)
     {
         var blob = await store.ReadAsync(StoreMarker.Key, cancellationToken);
         if (blob is { } found && StoreMarker.TryRead(found.Content.Span, region.Seals) is { } marker)
@@ -83,7 +106,7 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         known is not null && known.Incarnations.TryGetValue(region, out var incarnation) ? incarnation : null;
 
     private async Task<ClusterConfiguration> AdmitOnceAsync(
-        StoreIncarnation incarnation, ClusterConfiguration known, CancellationToken cancellationToken)
+        StoreIncarnation incarnation, bool lacksContent, ClusterConfiguration known, CancellationToken cancellationToken)
     {
         await configuration.LookAsync(cancellationToken);
 
@@ -91,7 +114,8 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         if (!IsOfNewcomer)
             await configuration.RefillAsync(target, cancellationToken);
         return await configuration.ChangeAsync(
-            before => before is null ? throw new CorruptReplicasException("The configuration is missing.") : Admit(before, incarnation, known),
+            before => before is null ? throw new CorruptReplicasException("The configuration is missing.")
+                : Admit(before, incarnation, known) is var after && lacksContent && !ReferenceEquals(after, before) ? after.WithoutContent(target) : after,
             cancellationToken);
     }
 

@@ -46,13 +46,14 @@ internal sealed class RegionReplacement
     /// <param name="newcomer">The store that takes its place.</param>
     /// <param name="regions">The regions of this process, the one that leaves among them.</param>
     /// <param name="context">What the parts of repair share.</param>
-    public RegionReplacement(RegionChange change, Region newcomer, RegionSet regions, RepairContext context)
+    /// <param name="host">Lets other silos share the filling.</param>
+    public RegionReplacement(RegionChange change, Region newcomer, RegionSet regions, RepairContext context, RebuildHost? host = null)
     {
         (_change, _newcomer, _regions, _context) = (change, newcomer, regions, context);
         _old = regions.Regions.Single(region => region.Name == change.Old);
         _next = new RegionSet([.. regions.Regions.Select(region => region == _old ? newcomer : region)]) { ConfigurationId = regions.ConfigurationId };
         _configuration = new ConfigurationRegister(_next, context.Ids, context.Time, context.Options, context.Logger);
-        _rebuild = new RegionRebuild(newcomer, _next, _configuration, context, change.Old) { Leaving = _old };
+        _rebuild = new RegionRebuild(newcomer, _next, _configuration, context, change.Old) { Leaving = _old, Host = host };
     }
 
     /// <summary>How far it is.</summary>
@@ -95,6 +96,23 @@ internal sealed class RegionReplacement
         Enter(ReplacementStage.Done);
     }
 
+    /// <summary>Takes part in the filling that another process has started, or copies the content of a newcomer that is named already.</summary>
+    /// <inheritdoc cref="RunAsync"/>
+    public async Task HelpAsync(ClusterConfiguration known, CancellationToken cancellationToken)
+    {
+        if (known.Change is not null)
+        {
+            await _rebuild.HelpAsync(known, cancellationToken);
+            return;
+        }
+
+        await _configuration.LookAsync(cancellationToken);
+        if (await _configuration.ReadAsync(cancellationToken) is not { } now || !now.LacksContent(_change.New))
+            return;
+        _newcomer.Judge(RegionStanding.Voting(now.Incarnations[_change.New]));
+        await _rebuild.CatchUpAsync(cancellationToken);
+    }
+
     /// <summary>Gives it up: the region that was to leave votes again, or, if its marker is retired already, is rebuilt as any other.</summary>
     /// <exception cref="ReplicationException">It is done already, or too few regions answer now.</exception>
     public async Task GiveUpAsync(CancellationToken cancellationToken)
@@ -119,6 +137,8 @@ internal sealed class RegionReplacement
             try
             {
                 await promotion.PromoteAsync(_newcomer, cancellationToken);
+                if (_configuration.Known!.LacksContent(_change.New))
+                    Enter(ReplacementStage.Copying);
                 await _rebuild.CatchUpAsync(cancellationToken);
                 return;
             }
@@ -197,6 +217,8 @@ internal sealed class RegionReplacement
         if (before.Incarnations.ContainsKey(_change.New) || !before.Incarnations.ContainsKey(_change.Old))
             throw new QuorumUnavailableException(
                 $"Region {_change.New} cannot replace {_change.Old}: the regions are {string.Join(", ", before.Incarnations.Keys)}.");
+        if (before.Incarnations.Keys.Where(before.LacksContent).ToList() is [var incomplete, ..])
+            throw new QuorumUnavailableException($"Region {incomplete} is being rebuilt. Wait until that is complete.");
         return before with { Change = _change };
     }
 

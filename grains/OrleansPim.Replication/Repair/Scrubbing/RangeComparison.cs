@@ -148,6 +148,9 @@ internal sealed class RangeComparison(RegionSet regions, RepairContext context, 
     private static ulong StampOf(ScrubState state, Region region)
     {
         var regionSalt = state.RegionSalts.TryGetValue(region.Name.Value, out var salt) ? salt : 0;
+
+        // A comparison that left the content to a rebuild counts only while that rebuild lasts.
+        regionSalt = region.LacksContent ? ~regionSalt : regionSalt;
         return (state.Salt ^ regionSalt ^ SharedProgress.Fold(region.Standing.Incarnation.Value)) is not 0 and var stamp ? stamp : 1;
     }
 }

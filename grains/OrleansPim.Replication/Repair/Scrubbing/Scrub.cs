@@ -1,5 +1,6 @@
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Figures;
+using OrleansPim.Replication.Ledger;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Listing;
@@ -114,14 +115,18 @@ internal sealed class Scrub(RegionSet regions, IReadOnlyList<Region> voters, Rep
 
     private async Task<int> CompleteAsync(List<BlobKey> keys, Dictionary<Region, HashSet<BlobKey>> held, CancellationToken cancellationToken)
     {
-        var holes = await _leftovers.ExceptAsync(keys.Where(key => held.Values.Any(there => !there.Contains(key))), held.Values, cancellationToken);
+        var holes = await _leftovers.ExceptAsync(keys.Where(key => held.Keys.Any(region => Lacks(region, key))), held.Values, cancellationToken);
         foreach (var (region, there) in held)
             region.Figures.Scrubbed.Add(ScrubOutcome.Present, keys.Count(there.Contains));
         await _stores.ForEachAsync(holes, async key =>
         {
-            foreach (var region in _stores.Answering.Where(region => !held[region].Contains(key)))
+            foreach (var region in _stores.Answering.Where(region => Lacks(region, key)))
                 await _stores.CompleteAsync(regions, region, key, cancellationToken);
         }, cancellationToken);
         return holes.Count;
+
+        // The rebuild copies that content. Here it would keep the comparison from the registers for days.
+        bool Lacks(Region region, BlobKey key) =>
+            !held[region].Contains(key) && !(region.LacksContent && key.Value.StartsWith(LedgerKeys.ContentPrefix, StringComparison.Ordinal));
     }
 }

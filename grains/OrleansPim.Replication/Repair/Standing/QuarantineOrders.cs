@@ -70,6 +70,9 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
 
         // One that is silent keeps its vote, but nothing can be decided with it.
         var left = regions.Regions.Where((other, index) => other != region && other.Standing.HasVote && !before.Withholds(other.Name) && IsRight(findings[index], before, other));
+        if (left.Count(other => !before.LacksContent(other.Name)) is var complete && complete < regions.Quorum.Size && complete < left.Count())
+            return $"Region {left.First(other => before.LacksContent(other.Name)).Name} is still being rebuilt, and region {region.Name} may have "
+                + "the only copy of some photos. Wait until the rebuild is complete.";
         return left.Count() >= regions.Quorum.Size ? null
             : $"Without region {region.Name}, fewer than {regions.Quorum.Size} regions would respond and vote, so nothing could be stored.";
     }

@@ -52,6 +52,16 @@ public sealed class PhysicianTests
         Assert.Equal(("", ""), (diagnoses[0].Step, diagnoses[0].Reason));
     }
 
+    [Fact]
+    public void Broken_store_that_a_rebuild_still_copies_from_is_kept_and_does_not_wait_for_that_rebuild()
+    {
+        var alpha = Alpha with { IsCompared = false, Rebuild = new RebuildProgress(10, 1, Now) };
+
+        var step = Physician.Judge([alpha, Sick("malformed"), Gamma], quorum: 2, Now)[1].Step;
+
+        Assert.Contains("it may have the only copy of some photos. Move region beta's folder away", step, StringComparison.Ordinal);
+    }
+
     [Theory, InlineData("behind"), InlineData("full"), InlineData("unreachable"), InlineData("not compared")]
     public void Store_is_taken_away_only_where_the_others_are_a_quorum_that_lacks_nothing(string other)
     {

@@ -69,7 +69,7 @@ public sealed class RefillBatchTests : IDisposable
         }
 
         _cluster.Delete(0, key.Value);
-        Assert.Empty(await _cluster.DriveAsync(_batch.FillBatchAsync([key], () => { })));
+        Assert.Empty(await _cluster.DriveAsync(_batch.FillBatchAsync([key])));
     }
 
     private async Task<IReadOnlyList<BlobInfo>> ListAsync() =>
