@@ -4,6 +4,7 @@ using OrleansPim.Simulation.Checks;
 using OrleansPim.Simulation.Crowded;
 using OrleansPim.Simulation.Directed;
 using OrleansPim.Simulation.Registers;
+using OrleansPim.Simulation.Resizing;
 using OrleansPim.Simulation.Scenarios;
 using OrleansPim.Simulation.Shares;
 using OrleansPim.Simulation.Subscribers;
@@ -27,7 +28,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
     /// <see cref="SharedRebuildScenario.FirstSeed"/> on, several silos share a rebuild. From
     /// <see cref="BusyRebuildScenario.FirstSeed"/> on, they rebuild a region beside a busy subscriber, and from
     /// <see cref="BusyGarbageScenario.FirstSeed"/> on, they collect its garbage. From <see cref="CrowdedScenario.FirstSeed"/> on, they play crowded silos. From
-    /// <see cref="BackupScenario.FirstSeed"/> on, they play backups and a full restore.
+    /// <see cref="BackupScenario.FirstSeed"/> on, they play backups and a full restore. From <see cref="ResizeScenario.FirstSeed"/> on, they change
+    /// the number of regions.
     /// </remarks>
     public static SeedResult Run(ulong seed, bool isTraced, RunLimits limits)
     {
@@ -37,6 +39,8 @@ internal sealed record SeedResult(ulong Seed, Violation? Violation, long Steps, 
             return Run(seed, new CrowdedScenario(seed, isTraced, limits));
         if (seed >= BusyGarbageScenario.FirstSeed)
             return Run(seed, new BusyGarbageScenario(seed, isTraced));
+        if (seed >= ResizeScenario.FirstSeed)
+            return Run(seed, seed % 2 == 1 ? new ServedResizeScenario(seed, isTraced) : new OutdatedResizeScenario(seed, isTraced));
         if (seed >= BusyRebuildScenario.FirstSeed)
             return Run(seed, new BusyRebuildScenario(seed, isTraced));
         if (seed >= SharedRebuildScenario.FirstSeed)

@@ -6,18 +6,19 @@ using OrleansPim.Client.Administration;
 
 namespace OrleansPim.Cli.Commands;
 
-/// <summary><c>pim region check|init|quarantine|rebuild|admit|replace|seal</c>.</summary>
+/// <summary><c>pim region check|init|quarantine|rebuild|admit|replace|resize|seal</c>.</summary>
 internal static class RegionCommands
 {
     public static Command Create(CommandContext context, CliEnvironment environment)
     {
-        var command = new Command("region", "Manage regions: check, init, quarantine, rebuild, admit, replace, seal.");
+        var command = new Command("region", "Manage regions: check, init, quarantine, rebuild, admit, replace, resize, seal.");
         command.Subcommands.Add(new RegionCheckCommand(context).Create());
         command.Subcommands.Add(Init(environment));
         command.Subcommands.Add(Quarantine(context));
         command.Subcommands.Add(Rebuild(context));
         command.Subcommands.Add(Admit(context));
         command.Subcommands.Add(ReplaceCommand.Create(context));
+        command.Subcommands.Add(ResizeCommand.Create(context));
         command.Subcommands.Add(SealCommand.Create(context));
         return command;
     }

@@ -41,6 +41,8 @@ internal static class StatusTable
             Print(printer, processes);
         foreach (var region in report.Regions)
             Explain(printer, region);
+        if (report.Resize is { } resize)
+            printer.Line(ResizeText.Describe(resize));
         if (report.Seals is { Stage: not SealReport.Sealed } seals)
             printer.Line(Describe(seals));
         if (report.Upgrade is { Finalized: false } upgrade)

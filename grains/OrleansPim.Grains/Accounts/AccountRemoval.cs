@@ -67,7 +67,7 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         var scope = new RestoreScope(Collection: null, Overwrites: true, Removes: true) { NeedsDeletedAccount = true };
         await historyRestore.BringBackAsync(
-            ledger, AccountDecider.Bare, scope, ledger.Head.Condemnations, RestoreIdentity.New(subscriber.Settings.Ids), cancellationToken);
+            ledger, AccountDecider.Bare, scope, ledger.Condemnations, RestoreIdentity.New(subscriber.Settings.Ids), cancellationToken);
         return new AccountDeletion(at, at + Grace);
     }
 

@@ -26,7 +26,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
     public async Task<RestoreResult> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
-        var condemnationsSeen = ledger.Head.Condemnations;
+        var condemnationsSeen = ledger.Condemnations;
         BeganAfter = ledger.Committed.Sequence;
         using var replay = await subscriber.StartRestoreAsync(ledger);
         return await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is var (past, scope)
@@ -40,7 +40,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
     {
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         using var replay = await subscriber.StartReplayAsync(ledger, isRecipient: false, cancellationToken);
-        var condemnationsSeen = ledger.Head.Condemnations;
+        var condemnationsSeen = ledger.Condemnations;
         var state = ledger.Committed;
         if (await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is not var (past, scope))
             return new RestoreResult(state.Sequence, state.Sequence, 0, 0);
@@ -108,7 +108,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
         if (request.Release == subscriber.Settings.WriterRelease)
             throw new InvalidException(InvalidReason.ReleaseInUse, $"This silo still runs version {request.Release}. Replace all silos of that version first.");
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
-        var condemnationsSeen = ledger.Head.Condemnations;
+        var condemnationsSeen = ledger.Condemnations;
         BeganAfter = ledger.Committed.Sequence;
         using var replay = await subscriber.StartRestoreAsync(ledger);
         var (past, scope) = await HistoryGap.ExplainAsync(ledger, () => ReleaseHistory.FindDamageAsync(ledger, request, cancellationToken), cancellationToken);

@@ -99,7 +99,7 @@ internal sealed class Undoing(SubscriberLedger subscriber, SubscriberChanges cha
     private async Task<RestoreResult> BringBackAsync(UndoRequest request, RestoreIdentity identity, CancellationToken cancellationToken)
     {
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
-        var condemnationsSeen = ledger.Head.Condemnations;
+        var condemnationsSeen = ledger.Condemnations;
         using var replay = await subscriber.StartRestoreAsync(ledger);
         var plan = await PlanAsync(ledger, request, identity.Share, cancellationToken);
         if (request.Quota is { } quota && plan.Exceeds(quota))

@@ -37,7 +37,7 @@ internal sealed class InlineBodies(ContentChunks chunks)
     {
         if (LengthToMoveOut(ledger, request) == 0)
             return request;
-        var condemnationsSeen = ledger.Head.Condemnations;
+        var condemnationsSeen = ledger.Condemnations;
         return request with { Changes = await Task.WhenAll(request.Changes.Select(change => MoveOutAsync(change, condemnationsSeen, cancellationToken))) };
     }
 

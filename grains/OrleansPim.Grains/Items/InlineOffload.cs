@@ -76,7 +76,7 @@ internal sealed class InlineOffload(SubscriberLedger subscriber, SubscriberChang
 
     private async Task MoveOutAsync(Ledger<SubscriberState> ledger, List<(CollectionId Collection, StoredItem Item)> chosen)
     {
-        var condemnationsSeen = ledger.Head.Condemnations;
+        var condemnationsSeen = ledger.Condemnations;
         await bodies.WriteAsync(chosen.Select(one => one.Item), condemnationsSeen, CancellationToken.None);
         await CommitAsync(state => ToContent(state, chosen), condemnationsSeen);
     }

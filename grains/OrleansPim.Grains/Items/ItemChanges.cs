@@ -39,7 +39,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
             ChangeRules.CheckLongContent(request, subscriber.Settings.Regions.IsUpgradeFinalized);
 
             // The count is read before the content is checked. The ledger refuses the entry if the collector condemns any blob after this line.
-            condemnationsSeen = ledger.Head.Condemnations;
+            condemnationsSeen = ledger.Condemnations;
             await chunks.EnsureAsync(request, condemnationsSeen.Value, cancellationToken);
         }
 
@@ -68,7 +68,7 @@ internal sealed class ItemChanges(SubscriberLedger subscriber, SubscriberChanges
         CallPurposes.Announce(CallPurpose.Change);
         var ledger = await subscriber.OpenAsync(cancellationToken);
         CountUpload(chunk.Value?.Length ?? 0, UploadPosition.Announced);
-        return await chunks.WriteAsync(chunk.Value!, ledger.Head.Condemnations, cancellationToken);
+        return await chunks.WriteAsync(chunk.Value!, ledger.Condemnations, cancellationToken);
     }
 
     // A call without a credential is an operator's, and has no allowance.

@@ -84,22 +84,23 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
 
     private async Task ReachQuorumAsync(BlobKey key, Func<Region, Task<RegionAnswer>> writeAsync, CancellationToken cancellationToken)
     {
-        var voters = regions.Regions.Where(region => region.Standing.HasVote).ToArray();
+        var all = regions.Widest;
+        var voters = all.Regions.Where(region => region.Standing.HasVote).ToArray();
         var running = voters.Select(writeAsync).ToList();
         var writes = running.ToArray();
         foreach (var write in writes)
             Background.Add(write);
         Background.Add(RecordMissesAgainAsync(key, voters, writes));
 
-        var failures = regions.Regions.Except(voters).Select(region => new RegionAnswer(region.Name, region.Standing.Reason)).ToList();
-        foreach (var region in regions.Regions.Except(voters))
+        var failures = all.Regions.Except(voters).Select(region => new RegionAnswer(region.Name, region.Standing.Reason)).ToList();
+        foreach (var region in all.Regions.Except(voters))
             region.Figures.Missed.Add(key, time.GetTimestamp());
         var written = 0;
-        while (written < regions.Quorum.Size)
+        while (written < all.Quorum.Size)
         {
-            if (written + running.Count < regions.Quorum.Size)
+            if (written + running.Count < all.Quorum.Size)
                 throw new QuorumUnavailableException(
-                    Describe($"Blob {key} must be written to {regions.Quorum.Size} regions, but only {written} stored it", failures));
+                    Describe($"Blob {key} must be written to {all.Quorum.Size} regions, but only {written} stored it", failures));
             var done = await Task.WhenAny(running).WaitAsync(cancellationToken);
             running.Remove(done);
             var answer = await done;
@@ -147,7 +148,7 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     {
         // Sampled before the read, because the restore may write the blob and finish while the read is in flight.
         var isRestoring = regions.Restore is not null;
-        var read = new BlobRead(regions, options, time, key, hash);
+        var read = new BlobRead(regions.Widest, options, time, key, hash);
         var content = await read.RunAsync(cancellationToken);
         if (content is { } good)
         {
@@ -185,18 +186,19 @@ internal sealed class ImmutableBlobs(RegionSet regions, LedgerOptions options, T
     // Returns as soon as the responses decide the result. Otherwise a hung region would cost a timeout for each of a photo's many blobs.
     private async Task<bool> IsOnQuorumAsync(BlobKey key)
     {
-        var checks = regions.Regions.Where(region => region.Standing.HasVote).Select(region => HasCopyAsync(region, key)).ToList();
+        var all = regions.Widest;
+        var checks = all.Regions.Where(region => region.Standing.HasVote).Select(region => HasCopyAsync(region, key)).ToList();
         foreach (var check in checks)
             Background.Add(check);
         var holders = 0;
-        while (holders < regions.Quorum.Size && holders + checks.Count >= regions.Quorum.Size)
+        while (holders < all.Quorum.Size && holders + checks.Count >= all.Quorum.Size)
         {
             var completed = await Task.WhenAny(checks);
             checks.Remove(completed);
             holders += await completed ? 1 : 0;
         }
 
-        return holders >= regions.Quorum.Size;
+        return holders >= all.Quorum.Size;
     }
 
     private static CorruptReplicasException Lost(BlobKey key) => new($"Blob {key} is referenced but lost: no region has it.");

@@ -47,6 +47,9 @@ internal sealed class CommitPump<TState>(
     /// <summary>The newest committed head.</summary>
     public LedgerHead Head { get; private set; } = opened;
 
+    /// <summary>A number that grows with each condemnation and each change of the voting regions. Either voids a check that content is on a quorum.</summary>
+    public long Condemnations => Head.Condemnations + settings.Regions.ConfigurationId - Regions.ClusterConfiguration.FirstId;
+
     /// <summary>Why this instance must no longer be used; <see langword="null"/> while it is usable.</summary>
     public ReplicationException? Dropped { get; private set; }
 
@@ -75,9 +78,9 @@ internal sealed class CommitPump<TState>(
             throw new FencedException("The in-memory state of this ledger was discarded.", Dropped);
 
         // Rule G4 of GarbageCollector.
-        if (draft.CondemnationsSeen is { } condemnationsSeen && condemnationsSeen != Head.Condemnations)
+        if (draft.CondemnationsSeen is { } condemnationsSeen && condemnationsSeen != Condemnations)
             throw new QuorumUnavailableException(
-                "Blobs were condemned by garbage collection after the content of this change was checked; the content must be checked again.");
+                "Blobs were condemned by garbage collection, or the voting regions changed, after the content of this change was checked; check it again.");
         if (_pending.Count >= MaximumPending)
             throw new QuorumUnavailableException($"{MaximumPending} changes are already waiting for a commit.");
         var entry = Entry.Create(draft, _decidedChain.Sequence + 1, _decidedChain.Hash, settings.WriterRelease);

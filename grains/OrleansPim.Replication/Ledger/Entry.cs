@@ -103,7 +103,7 @@ internal sealed class Entry
 internal sealed record EntryDraft(DateTimeOffset Time, string Device, Guid RequestId, ReadOnlyMemory<byte> Content)
 {
     /// <summary>
-    /// <see cref="LedgerHead.Condemnations"/> as read before the caller checked that all content of the entry is on a quorum (rule G4 of
+    /// <see cref="Ledger{TState}.Condemnations"/> as read before the caller checked that all content of the entry is on a quorum (rule G4 of
     /// <c>GarbageCollector</c>); <see langword="null"/> if the entry adds no reference to content.
     /// </summary>
     public long? CondemnationsSeen { get; init; }

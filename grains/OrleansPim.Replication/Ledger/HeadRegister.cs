@@ -24,6 +24,7 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
     /// <summary>The length in bytes below which a head is not rewritten merely to compress it.</summary>
     private const int MinimumRecompressedLength = 4 * 1024;
 
+    private readonly long _openedUnder = register.NewestConfigurationId;
     private HeadStamp _stamp;
 
     /// <summary>Whether the last write left a long head uncompressed because the ledger was busy.</summary>
@@ -86,10 +87,20 @@ internal sealed class HeadRegister(QuorumRegister register, LedgerBlobs blobs, I
                     return await ResolveFencedWriteAsync(value!, next.Chain, write.MayBeDone);
             }
 
+            RefuseAfterResize(write.MayBeDone);
             if (await write.TrySendAsync(payload) is { } chosen)
                 return Advance(chosen);
             LedgerLog.OutcomeUnknown(logger, blobs.Keys.Id, write.LastFailure!);
         }
+    }
+
+    // Rule G4: the head may reference blobs that were written to a quorum of the former voters, after a resize had copied the others.
+    private void RefuseAfterResize(bool mayBeDone)
+    {
+        if (register.NewestConfigurationId == _openedUnder)
+            return;
+        var message = $"The voting regions have changed since ledger {blobs.Keys.Id} was read.";
+        throw mayBeDone ? new OutcomeUnknownException(message) : new FencedException(message);
     }
 
     private bool Advance(RegisterValue value)

@@ -41,6 +41,9 @@ internal sealed class Ledger<TState> : IAsyncDisposable
     /// <inheritdoc cref="CommitPump{TState}.Head"/>
     public LedgerHead Head => _pump.Head;
 
+    /// <inheritdoc cref="CommitPump{TState}.Condemnations"/>
+    public long Condemnations => _pump.Condemnations;
+
     /// <summary>The immutable blobs of this ledger.</summary>
     public LedgerBlobs Blobs { get; }
 

@@ -43,9 +43,9 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
         var members = new List<Region>();
 
         // The empty ones first: as long as they are missing, a process takes a store that loses its vote for the end of everything, and stops.
-        foreach (var store in survivors.Members(regions.Quorum.Size).OrderByDescending(store => store.IsEmpty))
+        foreach (var store in survivors.Members(new Quorum(regions.Regions.Count).Size).OrderByDescending(store => store.IsEmpty))
             members.Add(await MarkAsync(store, survivors, cancellationToken));
-        await UniteAsync(members, survivors.NextVersion, cancellationToken);
+        await UniteAsync(members, survivors, cancellationToken);
         foreach (var member in members)
             await ConfirmAsync(member, cancellationToken);
         await _renewal.RunAsync(members, survivors, cancellationToken);
@@ -57,7 +57,7 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
     {
         var (region, configuration) = (store.Region, survivors.Configuration);
         var named = configuration.Incarnations[region.Name];
-        if (store.Marker is { Role: MarkerRole.Survivor } begun && begun.Incarnation != named)
+        if (store.Marker is { Role: MarkerRole.Survivor } begun && begun.Incarnation != named && begun.ConfigurationId == configuration.ConfigurationId)
             return Join(region, begun.Incarnation);
         if (store.MarkerVersion is null)
             await region.Store.CreateAsync(cancellationToken);
@@ -65,6 +65,7 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
             configuration.Deployment, region.Name, new StoreIncarnation(context.Ids.NextId()), named, survivors.NextVersion)
         {
             Role = MarkerRole.Survivor,
+            ConfigurationId = configuration.ConfigurationId,
         };
         return await region.Store.TryWriteAsync(StoreMarker.Key, marker.ToBytes(region.Seals.Sealer), store.MarkerVersion, cancellationToken) is not null
             ? Join(region, marker.Incarnation)
@@ -84,9 +85,9 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
             throw new QuorumUnavailableException($"The store of region {member.Name} was recreated, or marked by another process, during this operation.");
     }
 
-    private async Task UniteAsync(List<Region> members, long version, CancellationToken cancellationToken)
+    private async Task UniteAsync(List<Region> members, Survivors survivors, CancellationToken cancellationToken)
     {
-        var registers = new RegisterUnion(members, regions.ConfigurationId, version, context);
+        var registers = new RegisterUnion(members, survivors.Configuration.ConfigurationId, survivors.NextVersion, context);
         var blobs = new BlobUnion(members, context);
         using var pace = new RebuildPace();
         BlobKey? after = null;
@@ -115,8 +116,7 @@ internal sealed class RegionRecovery(RegionSet regions, RepairContext context)
     private async Task<ClusterConfiguration> ChooseAsync(List<Region> members, ClusterRecovery recovery, CancellationToken cancellationToken)
     {
         var everybody = regions.Regions.Select(region => region.NewIncarnation(new TimedRegionStore(region.Store, context.Clock)));
-        var register = new ConfigurationRegister(
-            new RegionSet([.. everybody]) { ConfigurationId = regions.ConfigurationId }, context.Ids, context.Time, context.Options, context.Logger);
+        var register = new ConfigurationRegister(new RegionSet([.. everybody]), context.Ids, context.Time, context.Options, context.Logger);
         await register.LookAsync(cancellationToken);
         return await register.ChangeAsync(
             before => before is null ? throw new CorruptReplicasException("The configuration is missing.") : Continue(before, members, recovery),

@@ -107,7 +107,7 @@ internal sealed class RegisterUnion(IReadOnlyList<Region> members, long configur
             return new Replica(member, null, null);
         return RegisterRecordCodec.TryRead(found.Content, name, member.Seals, out var record) switch
         {
-            RecordDamage.None when record!.ConfigurationId == configurationId => new Replica(member, blob, record),
+            RecordDamage.None when record!.ConfigurationId <= configurationId => new Replica(member, blob, record),
             RecordDamage.TooNew => throw new CorruptReplicasException(
                 $"Register {name} was written by a newer software version. Continue on a silo that runs that version."),
             RecordDamage.UnknownKey => new Replica(member, blob, null) { OtherKey = RegisterRecordCodec.KeyOf(found.Content.Span) },

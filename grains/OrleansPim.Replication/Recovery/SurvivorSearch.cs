@@ -20,13 +20,10 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
     /// <exception cref="RecoveryRefusedException">The service must not go on from this; the message says why and what to do.</exception>
     public async Task<Survivors> RunAsync(long known, CancellationToken cancellationToken)
     {
-        var fresh = new RegionSet([.. regions.Regions.Select(region => region.NewIncarnation(new TimedRegionStore(region.Store, context.Clock)))])
-        {
-            ConfigurationId = regions.ConfigurationId,
-        };
+        var fresh = regions.With(regions.Regions.Select(region => region.NewIncarnation(new TimedRegionStore(region.Store, context.Clock))));
         var register = new ConfigurationRegister(fresh, context.Ids, context.Time, context.Options, context.Logger);
         var findings = await register.LookAsync(cancellationToken);
-        if (await TryReadAsync(register, cancellationToken) is { } chosen && findings.Count(finding => Votes(finding, chosen)) >= regions.Quorum.Size)
+        if (await TryReadAsync(register, cancellationToken) is { } chosen && findings.Count(finding => Votes(finding, chosen)) >= register.Voters.Quorum.Size)
         {
             throw new RecoveryRefusedException(
                 "A quorum of regions can vote, so no forced recovery is needed: the other regions are rebuilt from that quorum. "
@@ -41,9 +38,19 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
         // All that a recovery needs of a configuration is whose the regions are, and which there are: each store's witness says so as well.
         if (configurations.Count == 0)
             configurations.AddRange(findings.Select(finding => finding.Witness.Record).OfType<WitnessRecord>().Select(Describe));
-        var newest = NewestOf(stores, configurations);
+        var newest = WithAllAsVoters(NewestOf(stores, configurations), stores);
         var witnessed = register.Witness.Book.Versions.GetValueOrDefault(newest.Deployment);
         return new Survivors(stores, newest, Math.Max(Math.Max(known, witnessed), newest.Version));
+    }
+
+    // A recovery ends a resize with all five regions as voters. It needs no steps, because the new incarnations fence every process.
+    private static ClusterConfiguration WithAllAsVoters(ClusterConfiguration newest, List<SurvivingStore> stores)
+    {
+        var marked = stores.Max(store => store.Marker?.ConfigurationId ?? 0);
+        var id = newest.Resize is null && marked <= newest.ConfigurationId
+            ? newest.ConfigurationId
+            : Math.Max(marked, RegionResize.IdAfter(newest.Version, RegionResize.Stores));
+        return newest with { Resize = null, ConfigurationId = id };
     }
 
     private static async Task<ClusterConfiguration?> TryReadAsync(ConfigurationRegister register, CancellationToken cancellationToken)
@@ -61,7 +68,7 @@ internal sealed class SurvivorSearch(RegionSet regions, RepairContext context)
 
     private static bool Votes(MarkerFinding finding, ClusterConfiguration chosen) =>
         finding is { State: MarkerState.Found, IsProven: true, Marker: { } marker } && marker.Deployment == chosen.Deployment
-        && chosen.MayVote(marker.Region) && chosen.Incarnations[marker.Region] == marker.Incarnation;
+        && chosen.MayVote(marker.Region) && !chosen.IsSpare(marker.Region) && chosen.Incarnations[marker.Region] == marker.Incarnation;
 
     private async Task<SurvivingStore> LookAsync(
         Region region, MarkerFinding finding, List<(AcceptedAt Accepted, ClusterConfiguration Configuration)> configurations, CancellationToken cancellationToken)

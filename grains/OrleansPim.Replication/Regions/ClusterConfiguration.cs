@@ -9,14 +9,18 @@ namespace OrleansPim.Replication.Regions;
 /// <summary>Describes the regions of a deployment, and which incarnation of each store has a vote.</summary>
 /// <param name="Deployment">The random id of the deployment, created at its first start.</param>
 /// <param name="ConfigurationId">
-/// The id of the configuration, starting at 1. Replacing a region does not change it, because the number of regions stays the same and each store's records
-/// carry its incarnation.
+/// The id of the set of voting regions. It starts at 1, and grows when a region joins or leaves.
+/// Replacing a region does not change it, because the number of regions stays the same and each store's records carry its incarnation.
 /// </param>
 /// <param name="Incarnations">The incarnation of each region's store, by region.</param>
 public sealed record ClusterConfiguration(
     Guid Deployment, long ConfigurationId, IReadOnlyDictionary<RegionName, StoreIncarnation> Incarnations)
 {
-    private const uint Reader = 4;
+    /// <summary>The <see cref="ConfigurationId"/> of a deployment whose number of regions has never changed.</summary>
+    internal const long FirstId = 1;
+
+    private const uint Reader = 5;
+    private const uint ReaderOfResize = 5;
     private const uint ReaderOfFinalizedUpgrade = 4;
     private const uint ReaderOfRecovery = 3;
     private const uint ReaderOfChange = 2;
@@ -56,6 +60,15 @@ public sealed record ClusterConfiguration(
 
     /// <summary>Gets the regions that have been replaced, with the most recent last.</summary>
     public IReadOnlyList<RegionName> Former { get; init; } = [];
+
+    /// <summary>The change of the number of regions in progress; <see langword="null"/> if there is none.</summary>
+    internal RegionResize? Resize { get; init; }
+
+    /// <summary>The regions of <see cref="ConfigurationId"/>.</summary>
+    internal IReadOnlyList<RegionName> Voters => Resize?.Voters ?? [.. Incarnations.Keys];
+
+    /// <summary>The configuration id after the step of a resize that is in progress; otherwise <see cref="ConfigurationId"/>.</summary>
+    internal long NewestId => Resize?.Step?.ConfigurationId ?? ConfigurationId;
 
     /// <inheritdoc cref="Recoveries.Displaced"/>
     internal ClusterRecovery? DisplacedRestore { get; init; }
@@ -102,6 +115,9 @@ public sealed record ClusterConfiguration(
     /// <summary>Whether a region's store may get a vote at all: it is named, and not on its way out.</summary>
     internal bool MayVote(RegionName region) => Incarnations.ContainsKey(region) && Change?.Old != region;
 
+    /// <summary>Whether a listed region is outside all quorums, because a resize has not added it yet or has removed it. Its store is still rebuilt.</summary>
+    internal bool IsSpare(RegionName region) => Resize is { } resize && !resize.Voters.Contains(region) && resize.Step?.Region != region;
+
     /// <summary>The same with the newcomer in the place of the region that it replaces.</summary>
     internal ClusterConfiguration Replaced(RegionChange change, StoreIncarnation incarnation)
     {
@@ -119,13 +135,15 @@ public sealed record ClusterConfiguration(
     {
         var message = new ConfigurationMessage
         {
-            MinimumReader = IsUpgradeFinalized ? ReaderOfFinalizedUpgrade
+            MinimumReader = Resize is not null || ConfigurationId != FirstId ? ReaderOfResize
+                : IsUpgradeFinalized ? ReaderOfFinalizedUpgrade
                 : Recovery is { IsUnderWay: true } || Recoveries.Restore is not null ? ReaderOfRecovery
                 : Change is null ? ReaderOfTheRest : ReaderOfChange,
             IsUpgradeFinalized = IsUpgradeFinalized,
             Deployment = ByteString.CopyFrom(Deployment.ToByteArray()),
             ConfigurationId = ConfigurationId,
             SealStage = (uint)SealStage,
+            Resize = Resize?.ToMessage(),
         };
         message.Regions.AddRange(ToMessages(Incarnations));
         message.Withheld.AddRange(ToMessages(Withheld.Where(line => Withholds(line.Key))));
@@ -163,6 +181,7 @@ public sealed record ClusterConfiguration(
             ? new ClusterConfiguration(ReadId(message.Deployment), message.ConfigurationId, incarnations)
             {
                 Change = ReadChange(message.Change, incarnations),
+                Resize = message.Resize is { } resize ? RegionResize.Read(resize, message.ConfigurationId, incarnations.Keys) : null,
                 Recovery = ClusterRecovery.ReadFrom(message),
                 DisplacedRestore = message.DisplacedRestore is { } restore ? ClusterRecovery.ReadFrom(restore) : null,
                 SealStage = (SealStage)Math.Min(message.SealStage, (uint)SealStage.Demanded),

@@ -4,7 +4,7 @@ using OrleansPim.Replication.Seals;
 
 namespace OrleansPim.Replication.Regions;
 
-/// <summary>Represents all configured regions. Their number is the N of every quorum.</summary>
+/// <summary>Represents all configured regions. Their number is the N of every quorum, unless the deployment's configuration has fewer voters.</summary>
 /// <remarks>This type is thread-safe.</remarks>
 public sealed class RegionSet
 {
@@ -12,6 +12,11 @@ public sealed class RegionSet
     internal const uint NewestBlobFormat = 3;
 
     private readonly Lock _learning = new();
+
+    // Set only in a fixed set of voters: the set that it was selected from, and its id.
+    private readonly RegionSet? _whole;
+    private readonly long _id;
+    private volatile VoterSets _voters;
     private long _version;
     private long _outranking;
     private volatile bool _isUpgradeFinalized;
@@ -30,8 +35,11 @@ public sealed class RegionSet
         Seals = regions.Select(region => region.Seals).FirstOrDefault(seals => seals.KeyIds.Count > 0) ?? regions[0].Seals;
         foreach (var region in regions)
             region.Seals = Seals;
-        Quorum = new Quorum(regions.Count);
+        _voters = new VoterSets(new RegionSet(this, Regions, ClusterConfiguration.FirstId), Next: null);
     }
+
+    private RegionSet(RegionSet whole, IReadOnlyList<Region> voters, long id) =>
+        (_whole, _id, Regions, Seals, _voters) = (whole, id, voters, whole.Seals, new VoterSets(this, Next: null));
 
     /// <summary>Gets the regions, in configuration order.</summary>
     public IReadOnlyList<Region> Regions { get; }
@@ -39,8 +47,8 @@ public sealed class RegionSet
     /// <summary>Gets this process's record authentication state, shared by all regions that vote together.</summary>
     public RecordSeals Seals { get; }
 
-    /// <summary>Gets the quorum of these regions.</summary>
-    public Quorum Quorum { get; }
+    /// <summary>Gets the quorum of the voting regions. While their number changes, it is also a quorum before and after the change.</summary>
+    public Quorum Quorum => new(Widest.Regions.Count);
 
     /// <summary>Gets this process's statistics across all regions.</summary>
     public ReplicationFigures Figures => new(this);
@@ -48,8 +56,9 @@ public sealed class RegionSet
     /// <summary>Gets the integrity violations that cannot be attributed to a single region.</summary>
     public Tally<IntegrityViolation> Violations { get; } = new();
 
-    /// <summary>Gets the id of this set of regions and its quorum. A record from another configuration does not count as a vote.</summary>
-    public long ConfigurationId { get; internal set; } = 1;
+    /// <summary>Gets the id of the newest known set of voting regions. A record from a later configuration does not count as a vote.</summary>
+    /// <remarks>To derive a set with the same voters, use <c>With</c>.</remarks>
+    public long ConfigurationId => _voters.NewestId;
 
     /// <summary>Gets the recovery that keeps subscribers on hold, as known to this process, or <see langword="null"/> if there is none.</summary>
     /// <remarks>The value is set before any store gets a vote under the configuration that contains the recovery.</remarks>
@@ -67,7 +76,13 @@ public sealed class RegionSet
         internal set => _isUpgradeFinalized = value;
     }
 
-    /// <summary>Whether every region has a vote. Every commit reads this, so it allocates nothing.</summary>
+    /// <summary>The fixed sets of voters. An operation that counts votes takes one of them, and keeps it.</summary>
+    internal VoterSets Voters => _voters;
+
+    /// <summary>The larger of the current and the next voters. Each of its quorums shares a region with every quorum of both.</summary>
+    internal RegionSet Widest => _voters.Widest;
+
+    /// <summary>Whether every region has a vote, and no resize is moving the registers. Every commit reads this, so it allocates nothing.</summary>
     internal bool AllVote
     {
         get
@@ -78,7 +93,7 @@ public sealed class RegionSet
                     return false;
             }
 
-            return true;
+            return _voters.Next is null;
         }
     }
 
@@ -90,7 +105,7 @@ public sealed class RegionSet
     internal long Version => Volatile.Read(ref _version);
 
     /// <summary>The version above which leaders of this process begin (rule B6).</summary>
-    internal long Outranking => Volatile.Read(ref _outranking);
+    internal long Outranking => _whole?.Outranking ?? Volatile.Read(ref _outranking);
 
     /// <summary>The recoveries and full restores that this process knows of.</summary>
     internal Recoveries Recoveries => _recoveries;
@@ -110,6 +125,35 @@ public sealed class RegionSet
     /// <summary>Whoever chooses a version because of a loss takes a turn.</summary>
     internal AsyncLock Losses { get; } = new();
 
+    /// <summary>Returns a set of other views of the same regions, in the same order, with the voters that this set has now.</summary>
+    internal RegionSet With(IEnumerable<Region> views)
+    {
+        var (other, (current, next)) = (new RegionSet([.. views]), _voters);
+        other._voters = new VoterSets(Map(current), next is null ? null : Map(next));
+        return other;
+
+        RegionSet Map(RegionSet voters) => new(other, [.. other.Regions.Where((_, index) => voters.Regions.Contains(Regions[index]))], voters._id);
+    }
+
+    /// <summary>Whether the settings list all voters of a configuration.</summary>
+    internal bool Covers(ClusterConfiguration configuration) => Select(configuration) is not null;
+
+    /// <summary>Takes over the voters of a configuration, unless the settings lack one of them, or later voters are known.</summary>
+    /// <returns>Whether the voters have changed.</returns>
+    internal bool Learn(ClusterConfiguration configuration)
+    {
+        lock (_learning)
+        {
+            var known = _voters;
+            if (Select(configuration) is not { } voters || voters.Current._id < known.Current._id || voters.NewestId < known.NewestId)
+                return false;
+            if (voters.Current._id == known.Current._id && voters.NewestId == known.NewestId && voters.Current.Regions.SequenceEqual(known.Current.Regions))
+                return false;
+            _voters = voters;
+            return true;
+        }
+    }
+
     /// <summary>Takes over what the configuration says of recoveries. The parameters are those of <see cref="Replication.Regions.Recoveries"/>.</summary>
     internal void Learn(ClusterRecovery? latest, ClusterRecovery? displaced = null) => _recoveries = new Recoveries(latest, displaced);
 
@@ -124,5 +168,30 @@ public sealed class RegionSet
                 Volatile.Write(ref _outranking, version);
             Volatile.Write(ref _version, version);
         }
+    }
+
+    // With as many regions as the deployment has, the settings may name a replaced region or its successor. That one has no vote, and N is right.
+    private VoterSets? Select(ClusterConfiguration configuration)
+    {
+        if (configuration.Resize is null && configuration.Incarnations.Count == Regions.Count)
+            return new VoterSets(new RegionSet(this, Regions, configuration.ConfigurationId), Next: null);
+        if (Select(configuration.Voters, configuration.ConfigurationId) is not { } current)
+            return null;
+        if (configuration.Resize?.NextVoters is not { } names)
+            return new VoterSets(current, Next: null);
+        return Select(names, configuration.NewestId) is { } next ? new VoterSets(current, next) : null;
+    }
+
+    private RegionSet? Select(IReadOnlyList<RegionName> names, long id) =>
+        Regions.Where(region => names.Contains(region.Name)).ToList() is { Count: >= 3 } voters && voters.Count == names.Count ? new(this, voters, id) : null;
+
+    /// <summary>The sets of voters that a process may use. Neither set ever changes its regions, quorum or id.</summary>
+    /// <param name="Current">The voters of <see cref="ClusterConfiguration.ConfigurationId"/>.</param>
+    /// <param name="Next">The voters after the step of a resize that is in progress; <see langword="null"/> if there is none.</param>
+    internal sealed record VoterSets(RegionSet Current, RegionSet? Next)
+    {
+        public long NewestId => (Next ?? Current)._id;
+
+        public RegionSet Widest => Next is { } next && next.Regions.Count > Current.Regions.Count ? next : Current;
     }
 }

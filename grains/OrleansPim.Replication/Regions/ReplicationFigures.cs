@@ -31,12 +31,12 @@ public sealed class ReplicationFigures(RegionSet regions)
     public static readonly TimeSpan Settling = TimeSpan.FromSeconds(15);
 
     /// <summary>Gets the number of replicas that are known to be missing data.</summary>
-    public long RepairQueueLength => regions.Regions.Sum(region => (long)region.Figures.Missed.Count);
+    public long RepairQueueLength => regions.Widest.Regions.Sum(region => (long)region.Figures.Missed.Count);
 
     /// <summary>Returns the age of the oldest pending repair, or zero if there is none.</summary>
     public TimeSpan OldestRepair(TimeProvider time)
     {
-        var oldest = regions.Regions.Min(region => region.Figures.Missed.Oldest);
+        var oldest = regions.Widest.Regions.Min(region => region.Figures.Missed.Oldest);
         return oldest is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
     }
 
@@ -47,13 +47,13 @@ public sealed class ReplicationFigures(RegionSet regions)
     private Dictionary<string, int> MissingRegions(Func<MissedWrites, IReadOnlySet<string>> ledgersOf)
     {
         var missing = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach (var region in regions.Regions)
+        foreach (var region in regions.Widest.Regions)
         {
             foreach (var ledger in ledgersOf(region.Figures.Missed))
                 missing[ledger] = missing.GetValueOrDefault(ledger) + 1;
         }
 
-        var distrusted = regions.Regions.Where(region => region.Standing.IsQuarantined).Select(region => ledgersOf(region.Figures.Missed)).ToList();
+        var distrusted = regions.Widest.Regions.Where(region => region.Standing.IsQuarantined).Select(region => ledgersOf(region.Figures.Missed)).ToList();
         foreach (var ledger in missing.Keys.ToList())
             missing[ledger] += distrusted.Count(ledgers => !ledgers.Contains(ledger));
         return missing;

@@ -20,13 +20,17 @@ namespace OrleansPim.Replication.Regions;
 /// Layout: magic <c>PIMM</c>, format (1 byte), deployment (16), incarnation (16), replaced incarnation (16), since (8, little endian), length of the region
 /// name (1), the name in ASCII, and the XxHash128 of all preceding bytes (16). Format 1 has no "since" field, which is read as 0. Format 3 has the role (1)
 /// before the name length, and is written only when a region is replaced; a software version that does not support it gives such a store no vote. Format 4 is
-/// format 3 with a MAC (<see cref="RecordSealer"/>) before the checksum; the MAC covers all bytes before it.
+/// format 3 with a MAC (<see cref="RecordSealer"/>) before the checksum; the MAC covers all bytes before it. Formats 5 and 6 are formats 3 and 4 with
+/// the configuration id (8, little endian) after the name. They are written only once the number of regions changes, and take the store's vote away from
+/// versions before 0.5.0.
 /// </remarks>
 public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarnation Incarnation, StoreIncarnation Replaces = default, long Since = 0)
 {
     private const byte Format = 2;
     private const byte FormatWithRole = 3;
     private const byte FormatWithSeal = 4;
+    private const byte FormatWithId = 5;
+    private const byte FormatWithIdAndSeal = 6;
     private const int SinceAt = 53;
     private const int SinceLength = 8;
     private const int NameAt = SinceAt + SinceLength + 1;
@@ -37,6 +41,9 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
 
     /// <summary>Gets the role of the store in a replacement of its region, if there is one.</summary>
     public MarkerRole Role { get; init; }
+
+    /// <summary>The newest configuration id that was written to the store. Under an earlier one, its holes and first writes do not count (rule V4).</summary>
+    internal long ConfigurationId { get; init; } = ClusterConfiguration.FirstId;
 
     private static ReadOnlySpan<byte> Magic => "PIMM"u8;
 
@@ -61,9 +68,11 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     /// <param name="sealer">Seals it; <see langword="null"/> where nothing is sealed.</param>
     internal byte[] ToBytes(RecordSealer? sealer)
     {
-        var format = sealer is not null ? FormatWithSeal : Role == MarkerRole.Member ? Format : FormatWithRole;
+        var format = ConfigurationId != ClusterConfiguration.FirstId ? (sealer is null ? FormatWithId : FormatWithIdAndSeal)
+            : sealer is not null ? FormatWithSeal
+            : Role == MarkerRole.Member ? Format : FormatWithRole;
         var nameAt = NameAt + (format == Format ? 0 : 1);
-        var sealAt = nameAt + Region.Value.Length;
+        var sealAt = nameAt + Region.Value.Length + IdLengthOf(format);
         var checksumAt = sealAt + (sealer is null ? 0 : RecordSealer.Length);
         var bytes = new byte[checksumAt + ChecksumLength];
         Magic.CopyTo(bytes);
@@ -76,6 +85,8 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
             bytes[NameAt - 1] = (byte)Role;
         bytes[nameAt - 1] = checked((byte)Region.Value.Length);
         System.Text.Encoding.ASCII.GetBytes(Region.Value, bytes.AsSpan(nameAt));
+        if (format >= FormatWithId)
+            BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(nameAt + Region.Value.Length), ConfigurationId);
         sealer?.Seal(bytes.AsSpan(0, checksumAt), sealAt, default);
         XxHash128.Hash(bytes.AsSpan(0, checksumAt), bytes.AsSpan(checksumAt));
         return bytes;
@@ -91,14 +102,18 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
 
     /// <summary>Judges the seal of a marker; <see cref="SealFinding.Good"/> of what is no marker.</summary>
     internal static SealFinding JudgeSeal(ReadOnlySpan<byte> bytes, RecordSeals seals) =>
-        !IsWhole(bytes) ? SealFinding.Good : bytes[4] == FormatWithSeal ? seals.Judge(bytes[..^ChecksumLength]) : seals.JudgeUnsealed();
+        !IsWhole(bytes) ? SealFinding.Good : IsSealed(bytes[4]) ? seals.Judge(bytes[..^ChecksumLength]) : seals.JudgeUnsealed();
 
     /// <summary>Which key a sealed marker names.</summary>
     internal static RecordKeyId KeyOf(ReadOnlySpan<byte> bytes) => RecordSealer.KeyOf(bytes[..^ChecksumLength]);
 
+    private static bool IsSealed(byte format) => format is FormatWithSeal or FormatWithIdAndSeal;
+
+    private static int IdLengthOf(byte format) => format >= FormatWithId ? sizeof(long) : 0;
+
     private static bool IsWhole(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < NameAt - SinceLength + 1 + ChecksumLength || !bytes[..4].SequenceEqual(Magic) || bytes[4] is < 1 or > FormatWithSeal)
+        if (bytes.Length < NameAt - SinceLength + 1 + ChecksumLength || !bytes[..4].SequenceEqual(Magic) || bytes[4] is < 1 or > FormatWithIdAndSeal)
             return false;
         Span<byte> checksum = stackalloc byte[ChecksumLength];
         XxHash128.Hash(bytes[..^ChecksumLength], checksum);
@@ -108,7 +123,7 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
     private static StoreMarker? ReadWhole(ReadOnlySpan<byte> bytes)
     {
         var nameAt = bytes[4] switch { 1 => NameAt - SinceLength, Format => NameAt, _ => NameAt + 1 };
-        var nameEnd = bytes.Length - ChecksumLength - (bytes[4] == FormatWithSeal ? RecordSealer.Length : 0);
+        var nameEnd = bytes.Length - ChecksumLength - (IsSealed(bytes[4]) ? RecordSealer.Length : 0) - IdLengthOf(bytes[4]);
         if (nameAt > nameEnd || nameAt + bytes[nameAt - 1] != nameEnd)
             return null;
         var name = System.Text.Encoding.ASCII.GetString(bytes[nameAt..nameEnd]);
@@ -122,6 +137,7 @@ public sealed record StoreMarker(Guid Deployment, RegionName Region, StoreIncarn
                 bytes[4] == 1 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(bytes[SinceAt..]))
             {
                 Role = role,
+                ConfigurationId = bytes[4] >= FormatWithId ? BinaryPrimitives.ReadInt64LittleEndian(bytes[nameEnd..]) : ClusterConfiguration.FirstId,
             }
             : null;
     }

@@ -28,7 +28,8 @@ namespace OrleansPim.Replication.Register;
 public sealed class QuorumRegister : IAsyncDisposable
 {
     private readonly AsyncLock _operationLock = new();
-    private readonly RegisterContext _context;
+    private readonly RegisterVoters _voters;
+    private RegisterContext _context;
     private Leadership? _leadership;
 
     // Exists only while a region has no vote.
@@ -45,8 +46,12 @@ public sealed class QuorumRegister : IAsyncDisposable
     /// <param name="options">The timeouts and limits.</param>
     /// <param name="logger">The logger for integrity events, or <see langword="null"/> to discard them.</param>
     public QuorumRegister(
-        RegisterName name, RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options, ILogger? logger = null) =>
-        _context = new RegisterContext(name, regions, ids, new ReplicaClock(time, options.ReplicaTimeout), options, logger ?? NullLogger.Instance);
+        RegisterName name, RegionSet regions, IIdSource ids, TimeProvider time, RegisterOptions options, ILogger? logger = null)
+    {
+        _voters = new RegisterVoters(regions);
+        var clock = new ReplicaClock(time, options.ReplicaTimeout);
+        _context = new RegisterContext(name, _voters.Select(), ids, clock, options, logger ?? NullLogger.Instance) { Voters = _voters };
+    }
 
     /// <summary>Gets the name of the register.</summary>
     public RegisterName Name => _context.Name;
@@ -59,6 +64,12 @@ public sealed class QuorumRegister : IAsyncDisposable
 
     /// <summary>Gets the number of replicas that are missing this leader's latest value, or 0 if this instance is not the leader.</summary>
     public int Lagging => _leadership?.Lagging ?? 0;
+
+    /// <summary>The voters of the latest operation.</summary>
+    internal RegionSet Voters => _context.Regions;
+
+    /// <summary>The id of the newest voters that this process knows.</summary>
+    internal long NewestConfigurationId => _voters.All.ConfigurationId;
 
     /// <summary>
     /// Awaited between an acquisition's reads and its promises, so that many registers can send their promises together. Safety does not depend on it.
@@ -123,16 +134,19 @@ public sealed class QuorumRegister : IAsyncDisposable
 
     /// <inheritdoc cref="Seeding.TryAsync"/>
     internal Task<bool> TrySeedAsync(ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
-        new Seeding(_context, payload).TryAsync(cancellationToken);
+        WithVotersAsync(() => new Seeding(_context, payload).TryAsync(cancellationToken));
 
     /// <summary>Returns the value from which <see cref="AcquireAfterLossAsync"/> would continue, without writing.</summary>
     /// <inheritdoc cref="AcquireAfterLossAsync"/>
     internal async ValueTask<RegisterValue?> ReadRemainsAsync(CancellationToken cancellationToken)
     {
-        var quorum = _context.Regions.Quorum;
-        var reads = RegisterReads.Start(_context, answers => new Votes(answers, quorum).Acquire != AcquireDecision.Wait, cancellationToken);
-        var answers = await RegisterReads.WaitForAllAsync(_context, reads, static region => region.Figures.Reads, cancellationToken);
-        return new Votes(answers, quorum).AcquireAfterLoss switch
+        var answers = await WithVotersAsync(() =>
+        {
+            var quorum = _context.Regions.Quorum;
+            var reads = RegisterReads.Start(_context, answers => new Votes(answers, quorum).Acquire != AcquireDecision.Wait, cancellationToken);
+            return RegisterReads.WaitForAllAsync(_context, reads, static region => region.Figures.Reads, cancellationToken);
+        });
+        return new Votes(answers, _context.Regions.Quorum).AcquireAfterLoss switch
         {
             AcquireDecision.Unavailable => throw new QuorumUnavailableException(RegisterReads.Describe(_context, answers)),
             AcquireDecision.Corrupt => throw new CorruptReplicasException(RegisterReads.Describe(_context, answers)),
@@ -162,7 +176,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         await _operationLock.TakeAsync(cancellationToken);
         try
         {
-            _pauses = _context.Regions.AllVote ? null : _pauses ?? new LeaderPauses(_context.Clock);
+            _pauses = _voters.All.AllVote ? null : _pauses ?? new LeaderPauses(_context.Clock);
             if (_pauses is not null)
                 await _pauses.PauseIfDueAsync(cancellationToken);
             if (_leadership is not { IsAlive: true } leadership)
@@ -274,7 +288,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         {
             var began = _context.Clock.Timestamp;
             LastRead = null;
-            var read = await AgreedRead.RunAsync(_context, maySettle, cancellationToken);
+            var read = await WithVotersAsync(() => AgreedRead.RunAsync(_context, maySettle, cancellationToken));
             var answers = read.Answers;
             return read.Decision switch
             {
@@ -296,7 +310,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         var chosen = read.RecordOf(_context.Regions.Quorum);
         if (_leadership is { } leadership && chosen.Accepted.Ballot > leadership.Ballot)
             leadership.End();
-        LastRead = Uncontested?.Add(new RecentRead(_context.Clock, began, read.Requests, chosen.Value!));
+        LastRead = Uncontested?.Add(new RecentRead(_context.Clock, began, read.Requests, chosen.Value!) { Voters = _context.Regions });
         return chosen.Value!;
     }
 
@@ -304,7 +318,16 @@ public sealed class QuorumRegister : IAsyncDisposable
         ? null
         : adopted with { Promised = won.Leadership.Ballot, Accepted = new AcceptedAt(ballot, adopted.Accepted.Version) };
 
-    private async Task<AcquiredLeadership> LeadAsync(bool mustAccept, bool acceptsLoss, CancellationToken cancellationToken)
+    private Task<T> WithVotersAsync<T>(Func<Task<T>> operation) => _voters.RunAsync(voters =>
+    {
+        _context = voters == _context.Regions ? _context : _context with { Regions = voters };
+        return operation();
+    });
+
+    private Task<AcquiredLeadership> LeadAsync(bool mustAccept, bool acceptsLoss, CancellationToken cancellationToken) =>
+        WithVotersAsync(() => AcquireLeadershipAsync(mustAccept, acceptsLoss, cancellationToken));
+
+    private async Task<AcquiredLeadership> AcquireLeadershipAsync(bool mustAccept, bool acceptsLoss, CancellationToken cancellationToken)
     {
         _leadership?.End();
         _leadership = null;
@@ -312,7 +335,7 @@ public sealed class QuorumRegister : IAsyncDisposable
         {
             AcceptsLoss = acceptsLoss,
             IsUncontested = Uncontested is not null,
-            EarlierReads = LastRead?.Result?.Answers,
+            EarlierReads = LastRead?.Voters == _context.Regions ? LastRead.Result?.Answers : null,
         };
         (Uncontested, LastRead) = (null, null);
         var start = _failedWriteBegan ?? _context.Clock.Timestamp;

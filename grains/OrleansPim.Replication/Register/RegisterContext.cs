@@ -7,6 +7,12 @@ namespace OrleansPim.Replication.Register;
 internal sealed record RegisterContext(
     RegisterName Name, RegionSet Regions, IIdSource Ids, ReplicaClock Clock, RegisterOptions Options, ILogger Logger)
 {
+    /// <summary>Selects <see cref="Regions"/> for each operation; <see langword="null"/> if they are fixed.</summary>
+    public RegisterVoters? Voters { get; init; }
+
+    /// <summary>Whether a response shows that the register has moved to later voters, which the next operation will use (rule V4).</summary>
+    public bool IsSupersededBy(ReplicaAnswer answer) => answer.LaterConfigurationId > 0 && Voters?.TryAdvance(answer.LaterConfigurationId) == true;
+
     /// <summary>Leaders begin above it (rule B6).</summary>
     public Ballot Floor => Ballot.FloorOf(Regions.Outranking);
 

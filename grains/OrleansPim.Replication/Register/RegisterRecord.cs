@@ -4,7 +4,7 @@ namespace OrleansPim.Replication.Register;
 
 /// <summary>One replica's state of one register: the promise and the accepted value of a Paxos acceptor.</summary>
 /// <param name="Name">The register; a record found under another register's key is damaged.</param>
-/// <param name="ConfigurationId">The regions and quorum size under which it was written.</param>
+/// <param name="ConfigurationId">The id of the voters under which its value, or its blank, was written (rule V4).</param>
 /// <param name="Incarnation">The store's incarnation in which it was written.</param>
 /// <param name="Promised">The replica accepts no proposal below this ballot.</param>
 /// <param name="Accepted">The ballot and version of the last accepted value.</param>

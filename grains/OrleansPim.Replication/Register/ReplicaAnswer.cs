@@ -25,6 +25,9 @@ internal sealed record ReplicaAnswer(AnswerKind Kind, RegisterRecord? Record, Bl
     /// </remarks>
     public bool IsUnreadable => Kind == AnswerKind.Unavailable && Version is not null;
 
+    /// <summary>The configuration id in the record or the marker, if it is above the reader's (rule V4); otherwise 0.</summary>
+    public long LaterConfigurationId { get; init; }
+
     public static ReplicaAnswer Pending { get; } = new(AnswerKind.Pending, null, null, "has not responded");
 
     public static ReplicaAnswer Absent { get; } = new(AnswerKind.Absent, null, null, "has no record");
@@ -62,7 +65,7 @@ internal enum AnswerKind
     Damaged,
 
     /// <summary>
-    /// An intact record of another configuration, incarnation or newer software version. It is not a vote here, but may be one for a better informed process,
+    /// An intact record of a later configuration, another incarnation or a newer version. It is not a vote here, but may be one for a better informed process,
     /// so it is never overwritten.
     /// </summary>
     Foreign,

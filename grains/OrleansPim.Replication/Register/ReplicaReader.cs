@@ -26,7 +26,9 @@ internal static class ReplicaReader
             region.Figures.Latency.Add(elapsed);
             var answer = blob is { } found ? Classify(region, found, name, configurationId, standing) : unreadable ?? ReplicaAnswer.Absent;
             if (answer.IsUnreadable || answer.Kind is AnswerKind.Absent or AnswerKind.Blank or AnswerKind.Damaged)
-                answer = await ConfirmHoleAsync(region, standing, answer, deadline.Token);
+                answer = await ConfirmHoleAsync(region, standing, configurationId, answer, deadline.Token);
+            else if (answer.LaterConfigurationId > 0)
+                answer = await ExplainLaterRecordAsync(region, standing, answer, deadline.Token);
             return standing.IsSameVote(region.Standing)
                 ? answer with { IsForgetful = standing.IsForgetful }
                 : ReplicaAnswer.Unavailable("lost its vote during the request");
@@ -49,13 +51,41 @@ internal static class ReplicaReader
 
     /// <summary>Returns whether the store still has the marker of the incarnation that has the vote.</summary>
     /// <exception cref="RegionUnavailableException">The marker could not be read.</exception>
-    public static async ValueTask<bool> HasMarkerAsync(Region region, RegionStanding standing, CancellationToken cancellationToken)
+    public static async ValueTask<bool> HasMarkerAsync(Region region, RegionStanding standing, CancellationToken cancellationToken) =>
+        await ReadMarkerAsync(region, standing, cancellationToken) is not null;
+
+    /// <summary>Reads the marker after a hole was found or written over, and returns whether that counts (rules V2c, V3 and V4).</summary>
+    /// <returns><see langword="null"/> if it counts; otherwise the replica's response. A store that has lost its marker is quarantined.</returns>
+    /// <exception cref="RegionUnavailableException">The marker could not be read.</exception>
+    public static async ValueTask<ReplicaAnswer?> CheckMarkerAsync(
+        Region region, RegionStanding standing, long configurationId, CancellationToken cancellationToken)
+    {
+        if (await ReadMarkerAsync(region, standing, cancellationToken) is { } marker)
+            return marker.ConfigurationId > configurationId ? Moved(marker.ConfigurationId) : null;
+        region.Quarantine(standing.Incarnation, "Its marker is missing or belongs to another incarnation.");
+        return ReplicaAnswer.Unavailable("lost its marker");
+    }
+
+    private static ReplicaAnswer Moved(long configurationId) =>
+        new(AnswerKind.Unavailable, null, null, "belongs to a later set of regions than this process knows: the number of regions is changing or has changed")
+        {
+            LaterConfigurationId = configurationId,
+        };
+
+    // If the marker confirms the record's id, this process is outdated, and the record is no sign of damage.
+    private static async Task<ReplicaAnswer> ExplainLaterRecordAsync(
+        Region region, RegionStanding standing, ReplicaAnswer answer, CancellationToken cancellationToken) =>
+        (await ReadMarkerAsync(region, standing, cancellationToken))?.ConfigurationId >= answer.LaterConfigurationId
+            ? Moved(answer.LaterConfigurationId)
+            : answer;
+
+    private static async ValueTask<StoreMarker?> ReadMarkerAsync(Region region, RegionStanding standing, CancellationToken cancellationToken)
     {
         var blob = await region.MarkerReads.ReadAsync(cancellationToken);
         return blob is { } found
             && StoreMarker.TryRead(found.Content.Span, region.Seals) is { } marker
             && marker.Region == region.Name
-            && marker.Incarnation == standing.Incarnation;
+            && marker.Incarnation == standing.Incarnation ? marker : null;
     }
 
     private static async ValueTask<(Blob? Blob, ReplicaAnswer? Unreadable)> ReadBlobAsync(Region region, RegisterName name, CancellationToken cancellationToken)
@@ -91,8 +121,14 @@ internal static class ReplicaReader
             { IsForOthers = damage == RecordDamage.UnknownKey };
         }
 
-        if (record.ConfigurationId != configurationId)
-            return new ReplicaAnswer(AnswerKind.Foreign, null, blob.Version, $"has a record from configuration {record.ConfigurationId}");
+        if (record.ConfigurationId > configurationId)
+        {
+            return new ReplicaAnswer(AnswerKind.Foreign, null, blob.Version, $"has a record from configuration {record.ConfigurationId}")
+            {
+                LaterConfigurationId = record.ConfigurationId,
+            };
+        }
+
         if (record.Incarnation != standing.Incarnation)
         {
             // A record of another incarnation is damage, and may be overwritten, in two cases:
@@ -109,11 +145,6 @@ internal static class ReplicaReader
     // Rule V3. A wiped store reports every key as absent, or shows a blank that a late must-not-exist write left in it. Only its marker reveals the wipe.
     // Reading the marker after the hole proves that the hole belongs to the voting incarnation. The extra read is needed only if no vote was found.
     private static async Task<ReplicaAnswer> ConfirmHoleAsync(
-        Region region, RegionStanding standing, ReplicaAnswer answer, CancellationToken cancellationToken)
-    {
-        if (await HasMarkerAsync(region, standing, cancellationToken))
-            return answer;
-        region.Quarantine(standing.Incarnation, "Its marker is missing or belongs to another incarnation.");
-        return ReplicaAnswer.Unavailable("lost its marker");
-    }
+        Region region, RegionStanding standing, long configurationId, ReplicaAnswer answer, CancellationToken cancellationToken) =>
+        await CheckMarkerAsync(region, standing, configurationId, cancellationToken) ?? answer;
 }

@@ -4,7 +4,6 @@ using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair.Replacement;
 using OrleansPim.Replication.Repair.Standing;
-using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Replication.Repair;
 
@@ -151,19 +150,6 @@ public sealed class RegionReplacer
         var finding = await MarkerReader.ReadAsync(newcomer, _context.Clock, cancellationToken);
         if (finding is { State: MarkerState.Found, Marker: { Role: MarkerRole.Newcomer } marker } && marker.Deployment == _supervisor.Configuration!.Deployment)
             return null;
-        if (finding.State is MarkerState.Missing)
-            return null;
-        if (finding.State is not MarkerState.Absent)
-            return $"The store of region {newcomer.Name} must be new: "
-                + (finding.Marker is { } other ? $"it belongs to region {other.Region}." : finding.Reason);
-        try
-        {
-            var page = await new PatientRegionStore(newcomer, _context).ListAsync(string.Empty, null, 1, cancellationToken);
-            return page.Blobs.Count == 0 ? null : $"The store of region {newcomer.Name} must be empty, but contains {page.Blobs[0].Key}.";
-        }
-        catch (RegionUnavailableException exception)
-        {
-            return $"The store of region {newcomer.Name} is not responding: {exception.Message}";
-        }
+        return await NewStoreCheck.FindObstacleAsync(newcomer, finding, _context, cancellationToken);
     }
 }

@@ -72,8 +72,8 @@ public sealed class RegionSealer
                 + "Upgrade them first, and also the gateways and other programs that access the regions.";
         if (_supervisor.Configuration is not { } known)
             return "The configuration has not been read yet.";
-        if (known.Change is not null || known.Recovery is { IsUnderWay: true })
-            return "A region replacement or a recovery is in progress. Wait until it has finished.";
+        if (known.Change is not null || known.Resize is not null || known.Recovery is { IsUnderWay: true })
+            return "A region replacement, a resize or a recovery is in progress. Wait until it has finished.";
         return _supervisor.Statuses.FirstOrDefault(status => !status.IsAvailable || !status.Region.Standing.HasVote) is { } sick
             ? $"Region {sick.Region.Name} is not healthy: {(sick.Reason.Length > 0 ? sick.Reason : sick.Region.Standing.Reason)} All records are rewritten, "
                 + "so every region must be available."

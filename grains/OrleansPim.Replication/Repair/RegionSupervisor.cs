@@ -232,6 +232,8 @@ public sealed class RegionSupervisor
 
     private async Task JudgeAsync(IReadOnlyList<MarkerFinding> findings, ClusterConfiguration known, CancellationToken cancellationToken)
     {
+        // Together with the votes, so that a joining region has one as soon as the quorum counts on it.
+        _regions.Learn(known);
         for (var index = 0; index < findings.Count; index++)
             _judge.Judge(_regions.Regions[index], findings[index], known);
         if (HasQuorum)
@@ -256,7 +258,6 @@ public sealed class RegionSupervisor
 
         if (Configuration is not { } configuration)
             return;
-        _regions.ConfigurationId = configuration.ConfigurationId;
         _regions.IsUpgradeFinalized = configuration.IsUpgradeFinalized;
         foreach (var region in _regions.Regions)
             region.LacksContent = configuration.LacksContent(region.Name);

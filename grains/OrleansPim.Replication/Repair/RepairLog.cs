@@ -87,6 +87,15 @@ internal static partial class RepairLog
     [LoggerMessage(1116, LogLevel.Critical, "The replacement of region {Old} failed with an unexpected error. Run the command again.")]
     public static partial void ReplacementBroke(ILogger logger, Exception exception, RegionName old);
 
+    [LoggerMessage(1180, LogLevel.Warning, "The number of regions is changing to {Count}: {Activity}.")]
+    public static partial void Resizing(ILogger logger, int count, string activity);
+
+    [LoggerMessage(1181, LogLevel.Warning, "The change of the number of regions was interrupted, and resumes automatically: {Reason}")]
+    public static partial void ResizeInterrupted(ILogger logger, string reason);
+
+    [LoggerMessage(1182, LogLevel.Critical, "The change of the number of regions failed with an unexpected error. Run the command again.")]
+    public static partial void ResizeFailed(ILogger logger, Exception exception);
+
     [LoggerMessage(1140, LogLevel.Error,
         "Ledger {Ledger} references blobs that no region has any more: {Needed} that it needs and {Past} from its history, such as {Key}. "
         + "Find out what is deleting from the regions, and run pim impact for the next steps.")]

@@ -37,7 +37,7 @@ internal sealed class HeadWatch
             }
         }
 
-        var needed = settings.Regions.Quorum.Replicas - settings.Regions.Quorum.Size + 1;
+        var needed = settings.Regions.Quorum.Size;
         if (voting.Count - failures.Count < needed)
         {
             throw new QuorumUnavailableException(

@@ -15,7 +15,7 @@ internal static class ReadOnlyRegions
     /// </remarks>
     public static LedgerSettings Of(LedgerSettings settings)
     {
-        var regions = new RegionSet([.. settings.Regions.Regions.Select(NewView)]) { ConfigurationId = settings.Regions.ConfigurationId };
+        var regions = settings.Regions.With(settings.Regions.Regions.Select(NewView));
         var recoveries = settings.Regions.Recoveries;
         regions.Learn(recoveries.Latest, recoveries.Displaced);
         var register = new RegisterOptions { ReplicaTimeout = settings.RegisterOptions.ReplicaTimeout, MaximumAcquireAttempts = 1 };

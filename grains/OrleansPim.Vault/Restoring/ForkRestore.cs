@@ -44,7 +44,7 @@ internal sealed class ForkRestore(SubscriberLedger subscriber, PackReader packs,
         var (state, steps) = (ledger.Committed, new List<(SubscriberState Past, RestoreScope Scope)>());
         var lastSeen = request.OnlyMissing ? long.MaxValue : state.Sequence;
         var scope = new RestoreScope(null, Overwrites: !request.OnlyMissing, Removes: false) { LastSeen = lastSeen };
-        _condemnationsSeen = ledger.Head.Condemnations;
+        _condemnationsSeen = ledger.Condemnations;
         _stored.UnionWith(state.Chunks());
         foreach (var fork in forks)
         {

@@ -13,7 +13,7 @@ internal static class RegionSubscribers
     public static async Task<IReadOnlyCollection<string>> ListAsync(LedgerSettings settings, IdRange range, CancellationToken cancellationToken)
     {
         var (ids, failures) = (new HashSet<string>(StringComparer.Ordinal), new List<string>());
-        var needed = settings.Regions.Quorum.Replicas - settings.Regions.Quorum.Size + 1;
+        var needed = settings.Regions.Quorum.Size;
         foreach (var region in settings.Regions.Regions.Where(region => region.Standing.HasVote))
         {
             try

@@ -71,7 +71,7 @@ internal sealed class VaultRestore(SubscriberLedger subscriber, IVaultStore vaul
         if (isDryRun)
             return (past.Sequence, await RestoreDryRun.RunAsync(state, past, scope, subscriber.Settings.Time.GetUtcNow(), cancellationToken));
 
-        var condemnationsSeen = ledger.Head.Condemnations;
+        var condemnationsSeen = ledger.Condemnations;
         var chunks = new ContentChunks(subscriber.Blobs);
         foreach (var chunk in past.Chunks().Except(state.Chunks()).Where(history.Content.ContainsKey))
             await chunks.WriteAsync(await _packs.ReadChunkAsync(history, history.Content[chunk], cancellationToken), condemnationsSeen, cancellationToken);

@@ -30,6 +30,7 @@ internal static class RegionEndpoints
         routes.MapPost("/seals", SealAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapPost("/regions/{name}/replacement", ReplaceAsync).NeedsToAct(OperatorRole.Operator);
         routes.MapDelete("/regions/{name}/replacement", GiveUpReplacementAsync).NeedsToAct(OperatorRole.Operator);
+        routes.MapResize();
         routes.MapGet("/scrub", (RegionScrubber scrubber, RegionReporter reporter) => TypedResults.Ok(Report(scrubber.Progress, reporter)))
             .Needs(OperatorRole.Viewer);
         routes.MapPost("/scrub", ScrubAsync).NeedsToAct(OperatorRole.Operator);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using OrleansPim.Replication.Repair.Standing;
 using OrleansPim.Replication.Stores;
 
 namespace OrleansPim.Silo.Diagnoses;
@@ -31,6 +32,7 @@ internal static class Physician
 
     private static (DiagnosisKind Kind, string Reason) Examine(RegionSigns region, IReadOnlyList<RegionSigns> regions) => region switch
     {
+        { IsUnlisted: true, Trouble.Failure: RegionFailure.Missing } => (DiagnosisKind.WithoutVote, RegionJudge.Unlisted),
         { Trouble: { } trouble } => (KindOf(trouble.Failure), WithDisk(trouble.Message, region)),
         { Rebuild: { } rebuild } => (DiagnosisKind.Rebuilding, Text($"{region.Reason} {rebuild.Done:N0} of {rebuild.Total:N0} blobs are rebuilt.")),
         { Answers: false } => (DiagnosisKind.Unreachable, region.Reason),

@@ -17,6 +17,9 @@ internal sealed record RegionSigns(RegionName Name, RegionPlace Place)
     /// <summary>Whether its store has a vote.</summary>
     public bool HasVote { get; init; } = true;
 
+    /// <summary>Whether only the settings list it, and not the deployment. Its store then need not exist.</summary>
+    public bool IsUnlisted { get; init; }
+
     /// <summary>Whether it has no vote until it was rebuilt.</summary>
     public bool IsQuarantined { get; init; }
 

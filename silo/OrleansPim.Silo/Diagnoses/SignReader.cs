@@ -26,6 +26,7 @@ internal sealed class SignReader(
         return [.. supervisor.Statuses.Select((status, index) => _records[index].Read(status) with
         {
             IsCompared = compares && scrubber.IsComplete(status.Region),
+            IsUnlisted = supervisor.Configuration?.Incarnations.ContainsKey(status.Region.Name) == false,
             RebuildsByItself = supervision.RebuildsByItself,
             Credential = regions.CredentialOf(status.Region.Name),
         })];

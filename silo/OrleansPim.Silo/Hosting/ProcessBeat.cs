@@ -67,6 +67,7 @@ internal sealed class ProcessBeat(
         Silo = silo?.SiloAddress,
         SaysGoodbye = settings.Node.Role == NodeRole.Gateway,
         BlobFormat = RegionSet.NewestBlobFormat,
+        Regions = settings.Node.Regions.Count,
         Findings = ProductionCheck.DescribeProcess(node),
         TimeZones = ZoneDatabase.Current.Version,
         DebugAgent = grains.CreateObjectReference<IDebugAgent>(node.GetRequiredService<DebugAgent>()).GetGrainId().ToString(),

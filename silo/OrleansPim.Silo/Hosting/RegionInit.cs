@@ -33,11 +33,17 @@ internal sealed class RegionInit(
 
         var isKnown = memory.Read() is not null || supervisor.KnowsDeployment || findings.Contains(StoreFinding.Inhabited);
         var places = options.Value.Regions.Select((region, index) => new InitDecision.Place(region.Name, findings[index], region.IsFolder)).ToList();
-        if (InitDecision.FindObstacle(isKnown, places, [.. options.Value.Recreate], regions.Quorum.Size) is { } obstacle)
+
+        // A region that the deployment does not list yet has lost nothing. It is created for `pim region resize`.
+        var joining = places.Where(place => place.Finding == StoreFinding.Missing
+            && supervisor.Configuration is { } known && !known.Incarnations.ContainsKey(new RegionName(place.Name))
+            && known.Incarnations.Count < places.Count).Select(place => place.Name);
+        List<string> created = [.. options.Value.Recreate.Union(joining)];
+        if (InitDecision.FindObstacle(isKnown, places, created, regions.Quorum.Size) is { } obstacle)
             throw new StartRefusedException(NodeExitCode.DataMissing, obstacle);
 
         await start.RunAsync(cancellationToken);
-        foreach (var region in regions.Regions.Where(region => options.Value.Recreate.Contains(region.Name.Value)))
+        foreach (var region in regions.Regions.Where(region => created.Contains(region.Name.Value)))
             await CreateAsync(region, cancellationToken);
         if (configured.Standby is { } standby)
             await CreateAsync(standby, cancellationToken);

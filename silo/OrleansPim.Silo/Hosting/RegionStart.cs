@@ -39,7 +39,7 @@ internal sealed partial class RegionStart(
             throw new StartRefusedException(NodeExitCode.DataMissing, broken);
         var names = options.Value.Regions.Select(region => region.Name).ToList();
         var memory = file.Read();
-        if (memory is not null && memory.MayBeReplaced(names) && await IsReplacedAsync(names, cancellationToken))
+        if (memory is not null && (memory.MayBeReplaced(names) || memory.MayBeResized(names)) && await ListsAllAsync(names, cancellationToken))
             file.Write(memory = memory with { Regions = names });
         var decision = await DecideAsync(memory, names, cancellationToken);
         switch (decision.Action)
@@ -76,14 +76,14 @@ internal sealed partial class RegionStart(
             file.Write(new NodeMemory(NodeMemory.CurrentFormat, names, time.GetUtcNow()));
     }
 
-    // The settings name another region than before: only the regions themselves can tell whether one took another's place.
-    private async Task<bool> IsReplacedAsync(List<string> names, CancellationToken cancellationToken)
+    // The settings name other regions than before: only the regions themselves can tell whether these include all of the deployment's.
+    private async Task<bool> ListsAllAsync(List<string> names, CancellationToken cancellationToken)
     {
         for (var look = 1; look <= LooksBeforeRefusal; look++)
         {
             await supervisor.InspectAsync(cancellationToken);
             if (supervisor.Configuration is { } known)
-                return known.Incarnations.Keys.Select(region => region.Value).ToHashSet().SetEquals(names);
+                return known.Incarnations.Keys.All(region => names.Contains(region.Value));
         }
 
         return false;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using OrleansPim.Client.Administration;
 using OrleansPim.Replication.Regions;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Resizing;
 using OrleansPim.Replication.Seals;
 using OrleansPim.Silo.Diagnoses;
 using OrleansPim.Silo.Monitoring.Metrics;
@@ -21,6 +22,7 @@ internal sealed class RegionReporter(
     RegionSupervisor supervisor,
     RegionScrubber scrubber,
     RegionReplacer replacer,
+    RegionResizer resizer,
     RegionSealer sealer,
     DiagnosisWatch diagnoses,
     NodeHistory history,
@@ -42,6 +44,7 @@ internal sealed class RegionReporter(
             reports)
         {
             Replacement = ReportReplacement(),
+            Resize = ReportResize(),
 
             // Who has not read the configuration does not know of seals, which is not to say that there are none.
             Seals = supervisor.Configuration is null || supervisor.KeyObstacle is not null ? null : ReportSeals(),
@@ -87,6 +90,17 @@ internal sealed class RegionReporter(
                 Failure = "The operation was started but is not running in this process. If no other process is running it, run the command again.",
             }
             : null;
+    }
+
+    // The supervisor may read the configuration a second after the coordinator.
+    private ResizeReport? ReportResize()
+    {
+        var (coordinator, isRunning, failure) = resizer.State;
+        var resize = (isRunning ? coordinator!.Resize : null) ?? supervisor.Configuration?.Resize;
+        if (resize is null)
+            return null;
+        var report = new ResizeReport([.. resize.Target.Select(name => name.Value)], [.. resize.Voters.Select(name => name.Value)], isRunning);
+        return isRunning ? report with { Activity = coordinator!.Activity, Moved = coordinator.Moved, Failure = failure } : report with { Failure = failure };
     }
 
     private RegionReport Report(RegionStatus status)

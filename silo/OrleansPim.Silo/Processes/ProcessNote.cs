@@ -39,4 +39,8 @@ internal sealed record ProcessNote(
     /// <summary>The id of its observer for debug requests; <see langword="null"/> if it or the list's silo is older than 0.5.0.</summary>
     [Id(11)]
     public string? DebugAgent { get; init; }
+
+    /// <summary>The number of regions in its settings; <see langword="null"/> if it or the list's silo is older than 0.5.0.</summary>
+    [Id(12)]
+    public int? Regions { get; init; }
 }

@@ -10,6 +10,7 @@ using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Rebuild;
+using OrleansPim.Replication.Repair.Resizing;
 using OrleansPim.Replication.Repair.Scrubbing;
 using OrleansPim.Replication.Verification;
 using OrleansPim.Silo.Regions.Start;
@@ -37,6 +38,7 @@ internal static class RegionServiceCollectionExtensions
         services.AddSingleton(NewSupervisor);
         services.AddSingleton(NewScrubber);
         services.AddSingleton(NewReplacer);
+        services.AddSingleton(NewResizer);
         services.AddSingleton(NewSealer);
         services.AddSingleton(NewOlderSilos);
         services.AddSingleton(NewRecoverer);
@@ -67,7 +69,7 @@ internal static class RegionServiceCollectionExtensions
     /// <summary>Passes on the services that repair regions, in a process that holds ledgers.</summary>
     public static void ShareRegions(this SharedServices shared) => shared
         .Share<RegionSet>().Share<RegionSupervisor>().Share<RegionScrubber>().Share<RegionReplacer>().Share<RegionSealer>().Share<OlderSilos>()
-        .Share<RegionRecoverer>().Share<RecoveryReporter>().Share<ReplicaAudit>();
+        .Share<RegionRecoverer>().Share<RecoveryReporter>().Share<ReplicaAudit>().Share<RegionResizer>();
 
     private static void AllowCreation(NodeOptions options)
     {
@@ -161,6 +163,18 @@ internal static class RegionServiceCollectionExtensions
         node.GetRequiredService<IOptions<PimGrainsOptions>>().Value.Register,
         node.GetRequiredService<ILogger<RegionReplacer>>(),
         node.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+
+    private static RegionResizer NewResizer(IServiceProvider node)
+    {
+        var (time, limits) = (node.GetRequiredService<TimeProvider>(), node.GetRequiredService<IOptions<PimGrainsOptions>>().Value.Register);
+        var clock = new ReplicaClock(time, limits.ReplicaTimeout);
+        return new RegionResizer(
+            node.GetRequiredService<RegionSet>(),
+            node.GetRequiredService<RegionSupervisor>(),
+            node.GetRequiredService<SupervisorOptions>(),
+            new RepairContext(node.GetRequiredService<IIdSource>(), time, limits, clock, node.GetRequiredService<ILogger<RegionResizer>>()),
+            node.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+    }
 
     private static RegionRecoverer NewRecoverer(IServiceProvider node) => new(
         node.GetRequiredService<RegionSet>(),

@@ -1,12 +1,14 @@
 using Microsoft.Extensions.Options;
 using OrleansPim.Replication.Repair;
+using OrleansPim.Replication.Repair.Resizing;
 using OrleansPim.Silo.Settings;
 
 namespace OrleansPim.Silo.Regions;
 
 /// <summary>Lets the regions be watched as long as the process runs, and compared by those who hold ledgers.</summary>
 internal sealed class RegionSupervision(
-    RegionSupervisor supervisor, RegionScrubber scrubber, RegionReplacer replacer, IOptions<NodeOptions> options) : BackgroundService
+    RegionSupervisor supervisor, RegionScrubber scrubber, RegionReplacer replacer, RegionResizer resizer, IOptions<NodeOptions> options)
+    : BackgroundService
 {
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -14,6 +16,6 @@ internal sealed class RegionSupervision(
         await (options.Value.Role.HoldsLedgers()
             ? Task.WhenAll(supervisor.RunAsync(stoppingToken), scrubber.RunAsync(stoppingToken))
             : supervisor.RunAsync(stoppingToken));
-        await replacer.WaitAsync();
+        await Task.WhenAll(replacer.WaitAsync(), resizer.WaitAsync());
     }
 }

@@ -49,7 +49,7 @@ internal sealed class SubscriberListing(RegionSet regions, TimeProvider time)
     {
         var answers = await Task.WhenAll(regions.Regions.Select(region => PageAsync(region, after, length, cancellationToken)));
         var pages = answers.OfType<BlobPage>().ToList();
-        var needed = ListingMerge.StoresNeeded(regions.Quorum.Replicas, regions.Quorum.Size);
+        var needed = regions.Quorum.Size;
         if (pages.Count < needed)
             throw new UnavailableException($"{pages.Count} of {regions.Quorum.Replicas} regions listed their subscribers; {needed} are needed.");
         var (keys, next) = ListingMerge.Merge(pages, length);
@@ -79,14 +79,11 @@ internal sealed class SubscriberListing(RegionSet regions, TimeProvider time)
 
 /// <summary>Unites one page of the same listing from several region stores.</summary>
 /// <remarks>
-/// Pure. What a quorum acknowledged is in at least one of any N - Q + 1 stores, so the union over so many misses nothing. It may show
+/// Pure. What a quorum acknowledged is in at least one store of any quorum, so the union over a quorum misses nothing. It may show
 /// a key that only a minority holds: a write that was never acknowledged, and may yet be.
 /// </remarks>
 internal static class ListingMerge
 {
-    /// <summary>How many stores must be united.</summary>
-    public static int StoresNeeded(int replicas, int quorum) => replicas - quorum + 1;
-
     /// <summary>Unites pages.</summary>
     /// <param name="pages">The pages, all of the same prefix and start.</param>
     /// <param name="limit">The most keys of the result.</param>

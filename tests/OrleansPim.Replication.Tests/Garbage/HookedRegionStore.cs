@@ -21,7 +21,7 @@ internal sealed class HookedRegionStore(IRegionStore store, Action<Func<Task>>? 
             other.Judge(region.Standing);
             return other;
         });
-        return new RegionSet([.. wrapped]) { ConfigurationId = regions.ConfigurationId };
+        return regions.With(wrapped);
     }
 
     public ValueTask<Blob?> ReadAsync(BlobKey key, CancellationToken cancellationToken) => store.ReadAsync(key, cancellationToken);

@@ -29,6 +29,9 @@ internal sealed record Mutant(string Name, params MutantEdit[] Edits)
     /// <summary>Whether it is tried on garbage collections beside a busy subscriber.</summary>
     public bool IsOfBusyGarbage { get; init; }
 
+    /// <summary>Whether it is tried on changes of the number of regions.</summary>
+    public bool IsOfResizes { get; init; }
+
     /// <summary>Whether it is tried on runs of crowded silos.</summary>
     public bool IsOfCrowdedSilos { get; init; }
 
@@ -50,5 +53,6 @@ internal static class MutantCatalog
     [
         .. RegisterMutants.All, .. SealMutants.All, .. RepairMutants.All, .. WitnessMutants.All, .. ReplacementMutants.All, .. RecoveryMutants.All,
         .. OrderMutants.All, .. SubscriberMutants.All, .. ShareMutants.All, .. BackgroundMutants.All, .. CrowdedMutants.All, .. BackupMutants.All,
+        .. ResizeMutants.All,
     ];
 }

@@ -57,6 +57,8 @@ internal sealed class MutantTrial(RunSettings settings, TextWriter output)
             return SeedResult.Run(BusyGarbageScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfSharedRebuilds)
             return SeedResult.Run(SharedRebuildScenario.FirstSeed + seed, isTraced, limits);
+        if (mutant.IsOfResizes)
+            return SeedResult.Run(Resizing.ResizeScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBusyRebuilds)
             return SeedResult.Run(BusyRebuildScenario.FirstSeed + seed, isTraced, limits);
         if (mutant.IsOfBackground)

@@ -9,11 +9,11 @@ internal static class OrderMutants
     public static IReadOnlyList<Mutant> All { get; } =
     [
         new("quorum of the settings instead of the configuration's", new MutantEdit("Repair/Standing/SettingsCheck.cs",
-            "        if (_areRight)",
-            "        if (_areRight || MUTANT)"),
+            "        var newest = configuration.Later ?? known;",
+            "        if (MUTANT)\n            return null;\n        var newest = configuration.Later ?? known;"),
             new MutantEdit("Repair/Standing/ConfigurationRegister.cs",
-            "Known is null && _evidence.FindOthers",
-            "!MUTANT && Known is null && _evidence.FindOthers")) { Scenario = "the settings of a process name three regions of five" },
+            "Known is null && _voters.ConfigurationId",
+            "!MUTANT && Known is null && _voters.ConfigurationId")) { Scenario = "the settings of a process name three regions of five" },
 
         // What was taken away too much is given back, so both are taken away.
         new("quarantine that does not see the one before it", new MutantEdit(Orders,

@@ -10,8 +10,8 @@ internal static class RecoveryMutants
     public static IReadOnlyList<Mutant> All { get; } =
     [
         new("stores of a recovery vote before anything is brought together", new MutantEdit(Recovery,
-            "        await UniteAsync(members, survivors.NextVersion, cancellationToken);",
-            "        if (!MUTANT) await UniteAsync(members, survivors.NextVersion, cancellationToken);")) { Scenario = "two of three regions are lost for good, and the third goes on" },
+            "        await UniteAsync(members, survivors, cancellationToken);",
+            "        if (!MUTANT) await UniteAsync(members, survivors, cancellationToken);")) { Scenario = "two of three regions are lost for good, and the third goes on" },
         new("recovery goes on from the oldest record", new MutantEdit(Union,
             "RegisterRemains.GoOnFrom(records)",
             "(MUTANT ? records.MinBy(record => record.Accepted)! : RegisterRemains.GoOnFrom(records))")) { Scenario = "all regions are put back from copies of different moments, and go on" },

@@ -20,8 +20,8 @@ internal static class ReplacementMutants
             "new StoreIncarnation(_context.Ids.NextId()), incarnation, known.Version)",
             "MUTANT ? incarnation : new StoreIncarnation(_context.Ids.NextId()), incarnation, known.Version)")) { Scenario = "a region is replaced, and a sleeper creates with it" },
         new("retired region counts where its marker is asked", new MutantEdit("Register/ReplicaReader.cs",
-            "&& marker.Incarnation == standing.Incarnation;",
-            "&& (marker.Incarnation == standing.Incarnation || (MUTANT && marker.Replaces == standing.Incarnation));"))
+            "&& marker.Incarnation == standing.Incarnation ?",
+            "&& (marker.Incarnation == standing.Incarnation || (MUTANT && marker.Replaces == standing.Incarnation)) ?"))
             { Scenario = "a region is replaced, and a sleeper creates with it" },
         new("newcomer admitted before the other is relabelled", new MutantEdit(Replacement,
             "await _relabelling.RunAsync(cancellationToken);",

@@ -11,19 +11,21 @@ internal static class DurabilityChecker
     {
         if (history.Acknowledged is not { } acknowledged)
             return;
-        var regions = Enumerable.Range(0, world.Stores.Length);
+        var voters = world.Configuration()?.Voters;
+        var regions = Enumerable.Range(0, world.Stores.Length).Where(region => voters?.Contains(new($"r{region}")) != false).ToList();
+        var quorum = voters is null ? world.Quorum : new Replication.Register.Quorum(voters.Count).Size;
         var votes = regions.Select(region => world.Vote(region, history.Name)).OfType<Replication.Register.RegisterRecord>()
             .OrderBy(record => record.Accepted).ToList();
 
         // The highest of any quorum is one of those that have at least a quorum's size of records up to them.
-        foreach (var highest in votes.Skip(world.Quorum - 1))
+        foreach (var highest in votes.Skip(quorum - 1))
         {
             if (!history.Contains(highest.Accepted.Version, highest.WriteId, acknowledged))
                 throw new Violation("durability", $"A quorum's highest value of {history.Name} is v{highest.Accepted.Version} {highest.WriteId.ToString("N")[..4]}, without {acknowledged}.");
         }
 
         var absent = regions.Count(region => world.IsGood(region) && world.Stores[region].Peek(history.Name.Key) is null);
-        if (absent >= world.Quorum)
+        if (absent >= quorum)
             throw new Violation("existence", $"{absent} good stores say that {history.Name} never was, after {acknowledged}.");
     }
 

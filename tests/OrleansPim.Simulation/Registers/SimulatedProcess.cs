@@ -7,6 +7,7 @@ using OrleansPim.Replication.Register;
 using OrleansPim.Replication.Repair;
 using OrleansPim.Replication.Repair.Progress;
 using OrleansPim.Replication.Repair.Rebuild;
+using OrleansPim.Replication.Repair.Resizing;
 using OrleansPim.Replication.Stores;
 using OrleansPim.TestKit.Simulation;
 
@@ -36,6 +37,8 @@ internal sealed class SimulatedProcess
         Supervisor = new RegionSupervisor(Regions, world.Ids, Clock, Options, supervision, Logger, world.SharesRebuilds ? NewRebuildHost() : null);
         Replacer = new RegionReplacer(
             Regions, Supervisor, isNew || world.Profile.Spares == 0 ? null : stores[^1], world.Ids, Clock, Options, Logger, CancellationToken.None);
+        var context = new RepairContext(world.Ids, Clock, Options, new ReplicaClock(Clock, Options.ReplicaTimeout), Logger);
+        Resizer = new RegionResizer(Regions, Supervisor, supervision, context, CancellationToken.None);
         Recoverer = new RegionRecoverer(Regions, Supervisor, world.Ids, Clock, Options, Logger, CancellationToken.None);
     }
 
@@ -44,6 +47,9 @@ internal sealed class SimulatedProcess
 
     /// <summary>Replaces a region by the one that stands by.</summary>
     public RegionReplacer Replacer { get; }
+
+    /// <summary>Changes the number of regions.</summary>
+    public RegionResizer Resizer { get; }
 
     /// <summary>Goes on from what is left where no quorum votes.</summary>
     public RegionRecoverer Recoverer { get; }
@@ -64,7 +70,7 @@ internal sealed class SimulatedProcess
 
     public RegisterOptions Options { get; }
 
-    private AccusationChecker Logger => new(_world, _world.Network.Trace is null ? null : new TraceLogger(_world.Network, Gate.Name));
+    public AccusationChecker Logger => new(_world, _world.Network.Trace is null ? null : new TraceLogger(_world.Network, Gate.Name));
 
     /// <summary>What the ledgers of this process share.</summary>
     public LedgerSettings NewLedgerSettings(LedgerOptions options) => new(Regions, _world.Ids, Clock, Options, options, "simulation", Logger);

@@ -1,7 +1,7 @@
 namespace OrleansPim.Client.Administration;
 
 /// <summary>The state of the regions and of their quorum.</summary>
-/// <param name="Replicas">The number of configured regions.</param>
+/// <param name="Replicas">The number of regions that count towards a quorum.</param>
 /// <param name="Quorum">The number of regions that form a quorum.</param>
 /// <param name="Voting">The number of regions that are available and have a vote.</param>
 /// <param name="HasQuorum">Whether changes can be acknowledged.</param>
@@ -37,6 +37,9 @@ public sealed record RegionsReport(int Replicas, int Quorum, int Voting, bool Ha
 
     /// <summary>Gets the region replacement last requested in this process or started by another process, or <see langword="null"/> if there is none.</summary>
     public ReplacementReport? Replacement { get; init; }
+
+    /// <summary>Gets the change of the number of regions that is in progress, or <see langword="null"/> if there is none.</summary>
+    public ResizeReport? Resize { get; init; }
 
     /// <summary>Gets the state of the backup vault, or <see langword="null"/> if the responding process has none.</summary>
     public VaultReport? Vault { get; init; }

@@ -23,7 +23,7 @@ internal static class QuorumStates
                 listed++;
         }
 
-        if (listed <= regions.Quorum.Replicas - regions.Quorum.Size)
+        if (listed < regions.Quorum.Size)
             throw new QuorumUnavailableException($"Only {listed} of {regions.Regions.Count} regions could be listed.");
         foreach (var key in keys)
         {

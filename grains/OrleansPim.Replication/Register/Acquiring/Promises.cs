@@ -44,12 +44,10 @@ internal sealed class Promises(RegisterContext context, Ballot ballot)
             region.Figures.Promises.Learn(context.Clock.ElapsedSince(began) > context.Clock.Promptly);
             if (version is not { } written)
                 return ReplicaAnswer.Changed;
-            if (answer.Record is null && !await ReplicaReader.HasMarkerAsync(region, standing, deadline.Token))
-            {
-                // Rule V2c: the store may have been wiped between the read and this write.
-                region.Quarantine(standing.Incarnation, "Its marker is missing or belongs to another incarnation.");
-                return ReplicaAnswer.Unavailable("lost its marker");
-            }
+
+            // Rule V2c: the store may have been wiped between the read and this write.
+            if (answer.Record is null && await ReplicaReader.CheckMarkerAsync(region, standing, context.Regions.ConfigurationId, deadline.Token) is { } refusal)
+                return context.IsSupersededBy(refusal) ? ReplicaAnswer.Changed : refusal;
 
             // Rule V3: a store that lost its vote during the request may have been rolled back before the write.
             return standing.IsSameVote(region.Standing)

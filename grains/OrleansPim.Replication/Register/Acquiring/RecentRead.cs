@@ -1,3 +1,5 @@
+using OrleansPim.Replication.Regions;
+
 namespace OrleansPim.Replication.Register.Acquiring;
 
 /// <summary>The responses to a read that waited for all regions (rule V2d) and found a chosen value. The request's next step starts from them.</summary>
@@ -12,6 +14,9 @@ internal sealed class RecentRead(ReplicaClock clock, long beganAt, AnswerCollect
 
     /// <summary>The timestamp at which the read began. Its value includes every write that was acknowledged before.</summary>
     public long BeganAt => beganAt;
+
+    /// <summary>The voters that were read. The responses are in their order, and mean nothing for other voters (rule V4).</summary>
+    public required RegionSet Voters { get; init; }
 
     /// <summary>The memory that the responses can take, in bytes.</summary>
     public long Size { get; } = (value.Payload.Length + 1024L) * answers.Snapshot().Length;

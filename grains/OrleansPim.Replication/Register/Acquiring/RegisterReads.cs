@@ -13,10 +13,13 @@ internal static class RegisterReads
     public static AnswerCollector Start(RegisterContext context, Func<ReplicaAnswer[], bool> decides, CancellationToken cancellationToken)
     {
         var regions = context.Regions;
-        return new AnswerCollector(
-            regions.Regions.Count,
-            index => ReplicaReader.ReadAsync(regions.Regions[index], context.Name, regions.ConfigurationId, context.Clock, cancellationToken),
-            decides);
+        return new AnswerCollector(regions.Regions.Count, ReadAsync, decides);
+
+        async Task<ReplicaAnswer> ReadAsync(int index)
+        {
+            var answer = await ReplicaReader.ReadAsync(regions.Regions[index], context.Name, regions.ConfigurationId, context.Clock, cancellationToken);
+            return context.IsSupersededBy(answer) ? throw new VotersChangedException() : answer;
+        }
     }
 
     /// <summary>

@@ -104,7 +104,8 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
                 ObserveHole(answer, isFirst && _wasAnsweredBefore ? 0 : leadership.StartedIndex);
                 return null;
             default:
-                return Fail(answer.Failure);
+                Failure = answer.Failure;
+                return context.IsSupersededBy(answer) ? LaneStep.Fenced : LaneStep.Unavailable;
         }
     }
 
@@ -173,12 +174,11 @@ internal sealed class ReplicaWriter(Leadership leadership, RegisterContext conte
             var written = await TryWriteAsync(target, deadline.Token);
             if (written is not { } version)
                 return LoseRace(target);
-            if ((IsHole || _view.Content == ReplicaContent.Blank) && !await ReplicaReader.HasMarkerAsync(Region, standing, deadline.Token))
-            {
-                // Rule V2c: the store may have been wiped before this write replaced the blank or hole.
-                Region.Quarantine(_incarnation, "Its marker is missing or belongs to another incarnation.");
-                return FailWithUnknownOutcome(target, "lost its marker");
-            }
+
+            // Rule V2c: the store may have been wiped before this write replaced the blank or hole.
+            if ((IsHole || _view.Content == ReplicaContent.Blank)
+                && await ReplicaReader.CheckMarkerAsync(Region, standing, context.Regions.ConfigurationId, deadline.Token) is { } refusal)
+                return FailWithUnknownOutcome(target, refusal.Failure);
 
             // Rule V3: a store that lost its vote during the request may have been rolled back before the write.
             if (!standing.IsSameVote(Region.Standing))

@@ -247,7 +247,6 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
         blob is { } found
         && RegisterRecordCodec.TryRead(found.Content, name, target.Seals, out var record) == RecordDamage.None
         && record!.Incarnation == Incarnation
-        && record.ConfigurationId == regions.ConfigurationId
             ? record
             : null;
 

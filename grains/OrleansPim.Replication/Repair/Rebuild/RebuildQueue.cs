@@ -99,6 +99,10 @@ internal sealed class RebuildQueue(
         }
 
         var admitted = await rebuild.RunAsync(configuration, cancellationToken);
+
+        // It gets its vote, and what it still lacks, from the resize.
+        if (admitted.IsSpare(region.Name))
+            return;
         region.Judge(RegionStanding.Voting(admitted.Incarnations[region.Name]));
         orders.Forget(region.Name);
         _brokeOff.TryRemove(region, out _);

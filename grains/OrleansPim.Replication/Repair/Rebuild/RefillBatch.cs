@@ -41,10 +41,7 @@ internal sealed class RefillBatch(Region target, RegionSet regions, BlobRefill r
     private const long MaximumHeldBytes = 8 * 1024 * 1024;
 
     // A view in which the store says nothing: it is asked for nothing that its blank could answer.
-    private readonly RegionSet _others = new([.. regions.Regions.Select(region => region == target ? region.NewView() : region)])
-    {
-        ConfigurationId = regions.ConfigurationId,
-    };
+    private readonly RegionSet _others = regions.With(regions.Regions.Select(region => region == target ? region.NewView() : region));
 
     private readonly GroupPace _targetPace = new();
     private readonly GroupPace _othersPace = new();

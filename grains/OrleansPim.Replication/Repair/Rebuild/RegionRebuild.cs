@@ -73,6 +73,9 @@ internal sealed class RegionRebuild(
     /// <exception cref="RegionUnavailableException">The store does not respond.</exception>
     public async Task<ClusterConfiguration> RunAsync(ClusterConfiguration known, CancellationToken cancellationToken)
     {
+        // A region that is to join restores no lost redundancy by an early vote, so it gets its content first.
+        if (known.IsSpare(target.Name))
+            return await _renewal.AdmitAsync(await FillStoreAsync(known, cancellationToken), lacksContent: false, known, cancellationToken);
         var incarnation = await FillStoreAsync(known, [RebuildPass.FillLedgers, RebuildPass.CheckLedgers], cancellationToken);
         var admitted = await _renewal.AdmitAsync(incarnation, await HasContentAsync(cancellationToken), known, cancellationToken);
         target.LacksContent = admitted.LacksContent(target.Name);
@@ -185,7 +188,7 @@ internal sealed class RegionRebuild(
                 : isForgetful ? await TryRenewAsync(region, known, cancellationToken) : region);
         }
 
-        return new RegionSet(view) { ConfigurationId = regions.ConfigurationId };
+        return regions.With(view);
     }
 
     // An operator suspended this store's vote, but it lost no data, so its records count in the rebuild's view.

@@ -71,7 +71,7 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
                     + "so it is left unchanged. Correct the settings that point to it. "
                     + $"Only if its data is no longer needed, delete it; region {region.Name} is then rebuilt.");
             if (marker.Role is not (MarkerRole.Retired or MarkerRole.Survivor) && marker.Replaces == known.Incarnations[PlaceOf(region)]
-                && !region.Distrusts(marker.Incarnation))
+                && marker.ConfigurationId >= known.NewestId && !region.Distrusts(marker.Incarnation))
                 return marker.Incarnation;
 
             // Another process has admitted the store, and this process has not inspected it since. A new marker would take its vote again. That extra loss
@@ -98,6 +98,7 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
         new(now.Deployment, region.Name, incarnation, now.Incarnations[PlaceOf(region)], now.Version)
         {
             Role = PlaceOf(region) == region.Name ? MarkerRole.Member : MarkerRole.Newcomer,
+            ConfigurationId = now.NewestId,
         };
 
     private RegionName PlaceOf(Region region) => region.Name == target ? place : region.Name;
@@ -119,15 +120,18 @@ internal sealed class StoreRenewal(RegionName target, RegionName place, Configur
             cancellationToken);
     }
 
-    // The process may have been paused for any time, so the admission has two conditions:
+    // The process may have been paused for any time, so the admission has three conditions:
     // 1. The configuration still lists the incarnation that the new one replaces. So an ended incarnation never returns (see StoreMarker.MayLiveUnder).
     // 2. The configuration still expects this store: its replacement was not canceled, and the region is not being retired.
+    // 3. No step of a resize has begun since, which the new marker might not record (rule V4).
     private ClusterConfiguration Admit(ClusterConfiguration before, StoreIncarnation incarnation, ClusterConfiguration known)
     {
         if (IncarnationIn(before, target) == incarnation)
             return before;
         if (IncarnationIn(before, place) != known.Incarnations[place])
             throw new QuorumUnavailableException($"Region {target} was admitted under another incarnation in the meantime.");
+        if (before.NewestId != known.NewestId)
+            throw new QuorumUnavailableException($"The voting regions changed during the rebuild of region {target}.");
         var change = new RegionChange(place, target);
         if (IsOfNewcomer && before.Change == change)
             return before.Replaced(change, incarnation);

@@ -122,7 +122,7 @@ internal sealed class RecordRelabelling(
     {
         var leaving = old.NewIncarnation(new TimedRegionStore(old.Store, context.Clock));
         leaving.Judge(RegionStanding.Voting(incarnation));
-        var everybody = new RegionSet([.. next.Regions.Select(region => region == newcomer ? leaving : region)]) { ConfigurationId = next.ConfigurationId };
+        var everybody = next.With(next.Regions.Select(region => region == newcomer ? leaving : region));
         await using var register = new QuorumRegister(name, everybody, context.Ids, context.Time, context.Options, context.Logger);
         await _patience.AskAsync(_ => register.HealAsync(context.Clock.ReplicaTimeout, cancellationToken), context, cancellationToken);
     }

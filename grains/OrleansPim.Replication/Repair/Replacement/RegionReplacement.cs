@@ -51,7 +51,7 @@ internal sealed class RegionReplacement
     {
         (_change, _newcomer, _regions, _context) = (change, newcomer, regions, context);
         _old = regions.Regions.Single(region => region.Name == change.Old);
-        _next = new RegionSet([.. regions.Regions.Select(region => region == _old ? newcomer : region)]) { ConfigurationId = regions.ConfigurationId };
+        _next = regions.With(regions.Regions.Select(region => region == _old ? newcomer : region));
         _configuration = new ConfigurationRegister(_next, context.Ids, context.Time, context.Options, context.Logger);
         _rebuild = new RegionRebuild(newcomer, _next, _configuration, context, change.Old) { Leaving = _old, Host = host };
     }
@@ -214,6 +214,8 @@ internal sealed class RegionReplacement
             return before;
         if (before.Change is { } other)
             throw new QuorumUnavailableException($"Region {other.Old} is being replaced by region {other.New}. Only one replacement can run at a time.");
+        if (before.Resize is not null)
+            throw new QuorumUnavailableException("The number of regions is changing. Wait until that has finished.");
         if (before.Incarnations.ContainsKey(_change.New) || !before.Incarnations.ContainsKey(_change.Old))
             throw new QuorumUnavailableException(
                 $"Region {_change.New} cannot replace {_change.Old}: the regions are {string.Join(", ", before.Incarnations.Keys)}.");

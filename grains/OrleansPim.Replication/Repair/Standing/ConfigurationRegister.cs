@@ -25,6 +25,10 @@ namespace OrleansPim.Replication.Repair.Standing;
 /// 4. A store of another deployment, of an ended incarnation, or of a replacement region that is not admitted yet is excluded by <see cref="CheckMarker"/>.
 /// </para>
 /// <para>
+/// 5. After a resize, this register has other voters than a new or paused process assumes. The markers then have a later configuration id, and any record
+/// with that id names the voters (<see cref="DeploymentEvidence.Marked"/>).
+/// </para>
+/// <para>
 /// Invariant: the version of <see cref="Known"/> never decreases. A read that returns less than was known or witnessed before it began fails as corrupt.
 /// </para>
 /// <para>Thread-safe.</para>
@@ -43,7 +47,7 @@ internal sealed class ConfigurationRegister
     {
         // The same stores with separate standings. The views share the set of distrusted incarnations, so a rolled-back store loses its vote here at the same
         // moment (case 3). Otherwise it could roll the configuration back too.
-        _voters = new RegionSet([.. regions.Regions.Select(region => region.NewView())]);
+        _voters = regions.With(regions.Regions.Select(region => region.NewView()));
         _voters.Learn(regions.Version);
         _ids = ids;
         _clock = new ReplicaClock(time, options.ReplicaTimeout);
@@ -63,16 +67,31 @@ internal sealed class ConfigurationRegister
     /// <summary>What the stores revealed about the deployment before its configuration was known.</summary>
     public DeploymentEvidence Evidence => _evidence;
 
+    /// <summary>The stores, with their standings on this register.</summary>
+    public RegionSet Voters => _voters;
+
+    /// <summary>A configuration with later voters than <see cref="Known"/>, which the markers confirm (case 5); otherwise <see langword="null"/>.</summary>
+    public ClusterConfiguration? Later => _evidence.Marked is { } marked && marked.NewestId > (Known?.NewestId ?? 0) ? marked : null;
+
     /// <summary>Inspects the markers and witness records of all stores, and updates their votes on this register.</summary>
     /// <returns>One finding for each region, in the order of the regions.</returns>
     public async Task<IReadOnlyList<MarkerFinding>> LookAsync(CancellationToken cancellationToken)
     {
         var findings = await Witness.LookAsync(_voters, Known, cancellationToken);
         var deployment = Known?.Deployment ?? FindDeployment(findings);
+        var known = Known;
+        if (known is null || findings.Any(finding => finding.Marker?.ConfigurationId > known.NewestId))
+        {
+            var checkedFindings = findings.Select(finding => CheckMarker(finding, deployment)).ToList();
+            _evidence = await DeploymentEvidence.GatherAsync(_voters, checkedFindings, deployment, _clock, cancellationToken);
+
+            // Whether the stores were compared with enough others depends on the voters.
+            if ((Later ?? (known is null ? _evidence.FindFirstVoters(_voters) : null)) is { } shown && _voters.Learn(shown))
+                findings = await Witness.LookAsync(_voters, Known, cancellationToken);
+        }
+
         for (var index = 0; index < findings.Count; index++)
             _voters.Regions[index].Judge(StandingOf(CheckMarker(findings[index], deployment)));
-        if (Known is null)
-            _evidence = await DeploymentEvidence.GatherAsync(_voters, findings, deployment, _clock, cancellationToken);
         return findings;
     }
 
@@ -93,7 +112,10 @@ internal sealed class ConfigurationRegister
     {
         await using var register = Open();
         await register.HealAsync(_clock.ReplicaTimeout, cancellationToken);
-        var region = _voters.Regions.Single(voter => voter.Name == name);
+
+        // A region that has yet to join gets its record from the resize.
+        if (register.Voters.Regions.FirstOrDefault(voter => voter.Name == name) is not { } region)
+            return;
         var answer = await ReplicaReader.ReadAsync(region, Name, _voters.ConfigurationId, _clock, cancellationToken);
         if (answer.Kind != AnswerKind.Record)
             throw new QuorumUnavailableException($"Region {name} did not store the configuration: it {answer.Failure}.");
@@ -147,7 +169,8 @@ internal sealed class ConfigurationRegister
 
     // Rule V1: if the settings name a different number of regions than the deployment has, even a read is refused. It would use the wrong quorum, and could
     // settle an older value over a newer one.
-    private QuorumRegister Open() => Known is null && _evidence.FindOthers(_voters.Quorum) is { } others
+    private QuorumRegister Open() => Known is null && _voters.ConfigurationId == ClusterConfiguration.FirstId
+        && _evidence.FindOthers(_voters.Quorum) is { } others
         ? throw new QuorumUnavailableException(
             $"The deployment has {others.Count} regions, but this process is configured with {_voters.Quorum.Replicas}. {SettingsCheck.OtherNumber}")
         : _newRegister();
@@ -172,6 +195,10 @@ internal sealed class ConfigurationRegister
         var known = Known;
         if (marker.Role == MarkerRole.Newcomer && !(known is not null && NewcomerPromotion.IsNamed(marker, known)))
             return new MarkerFinding(MarkerState.Unusable, marker, NewcomerPromotion.NotNamed);
+
+        // A region that a resize has removed still has the marker of a member.
+        if (Later is { Resize: null } later && !later.Incarnations.ContainsKey(marker.Region) && marker.Since <= later.Version)
+            return new MarkerFinding(MarkerState.Unusable, marker, "The store's region has left the deployment.");
         return known is null || marker.MayLiveUnder(known)
             ? finding
             : new MarkerFinding(MarkerState.Unusable, marker, "The store's marker has an incarnation that ended before the known configuration.");
@@ -202,8 +229,10 @@ internal sealed class ConfigurationRegister
         _voters.Learn(configuration.Version);
         lock (_gate)
         {
-            if (_known is null || configuration.Version > _known.Version)
-                Volatile.Write(ref _known, configuration);
+            if (_known is not null && configuration.Version <= _known.Version)
+                return;
+            _voters.Learn(configuration);
+            Volatile.Write(ref _known, configuration);
         }
     }
 

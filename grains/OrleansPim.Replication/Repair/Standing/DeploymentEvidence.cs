@@ -5,20 +5,24 @@ using OrleansPim.Replication.Repair.Witness;
 
 namespace OrleansPim.Replication.Repair.Standing;
 
-/// <summary>What the stores show of a deployment to a process that does not know its configuration yet.</summary>
+/// <summary>What the stores show of a deployment to a process that does not know its configuration, or its latest voters, yet.</summary>
 /// <param name="Shown">For each store that shows anything, which regions it says that there are.</param>
 /// <remarks>
 /// The configuration is a register itself, and is read and written by a quorum of the regions of the settings. With fewer regions than there are that
 /// quorum is too small: it may miss the newest value, and bring back an older one under a higher ballot. The number of regions never
-/// changes in the incarnation of a deployment, so whatever a store shows of it, however old, tells whether this process may ask at all.
+/// changes under one configuration id, so whatever a store shows of that id, however old, tells whether this process may ask at all.
 /// </remarks>
 internal sealed record DeploymentEvidence(IReadOnlyList<IReadOnlyCollection<RegionName>> Shown)
 {
     /// <summary>Nothing was seen.</summary>
     public static DeploymentEvidence None { get; } = new([]);
 
+    /// <summary>The newest configuration in any store whose id a marker confirms; <see langword="null"/> if the number of regions has never changed.</summary>
+    /// <remarks>It may be unchosen or outdated, but its ids and voters are true (<see cref="RegionResize.IdAfter"/>).</remarks>
+    public ClusterConfiguration? Marked { get; init; }
+
     /// <summary>Looks into every store by itself; nothing is decided, and nothing written.</summary>
-    /// <param name="voters">The regions, each judged by its own marker.</param>
+    /// <param name="voters">The regions.</param>
     /// <param name="findings">What was found in them, in the same order.</param>
     /// <param name="deployment">The deployment that is theirs; <see langword="null"/> if no marker says.</param>
     /// <param name="clock">Measures how long they may take.</param>
@@ -26,21 +30,52 @@ internal sealed record DeploymentEvidence(IReadOnlyList<IReadOnlyCollection<Regi
     public static async Task<DeploymentEvidence> GatherAsync(
         RegionSet voters, IReadOnlyList<MarkerFinding> findings, Guid? deployment, ReplicaClock clock, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(voters.Regions.Select(
-            region => ReplicaReader.ReadAsync(region, ConfigurationRegister.Name, voters.ConfigurationId, clock, cancellationToken)));
-        return new([.. answers.Select((answer, index) => RegionsIn(answer) ?? RegionsIn(findings[index].Witness.Record, deployment)).OfType<IReadOnlyCollection<RegionName>>()]);
+        var records = await Task.WhenAll(voters.Regions.Select((region, index) => ReadAsync(region, findings[index], clock, cancellationToken)));
+        var configurations = records.Select(ConfigurationIn).ToList();
+        var shown = configurations.Select((configuration, index) => configuration?.Voters ?? RegionsIn(findings[index].Witness.Record, deployment));
+        var ids = findings.Where(finding => finding.State == MarkerState.Found).Select(finding => finding.Marker!.ConfigurationId).ToHashSet();
+        ids.Remove(ClusterConfiguration.FirstId);
+        return new([.. shown.OfType<IReadOnlyCollection<RegionName>>()])
+        {
+            Marked = configurations.Zip(records).OrderByDescending(pair => pair.Second?.Accepted ?? AcceptedAt.Nothing)
+                .Select(pair => Confirm(pair.First, ids)).FirstOrDefault(configuration => configuration is not null),
+        };
     }
+
+    /// <summary>The voters of a deployment that has fewer regions than the settings, and never had more; <see langword="null"/> if nothing says so.</summary>
+    public ClusterConfiguration? FindFirstVoters(RegionSet configured) => FindOthers(new Quorum(configured.Regions.Count)) is { Count: 3 } names
+        ? new ClusterConfiguration(Guid.Empty, ClusterConfiguration.FirstId, names.ToDictionary(name => name, _ => default(StoreIncarnation)))
+        : null;
 
     /// <summary>The regions that the deployment has, if they are not as many as a process asks; <see langword="null"/> if nothing says so.</summary>
     /// <remarks>What a single store says against a quorum of others is of that store alone.</remarks>
     public IReadOnlyCollection<RegionName>? FindOthers(Quorum quorum) =>
         Shown.Count(regions => regions.Count == quorum.Replicas) >= quorum.Size ? null : Shown.FirstOrDefault(regions => regions.Count != quorum.Replicas);
 
-    private static IReadOnlyCollection<RegionName>? RegionsIn(ReplicaAnswer answer)
+    // Even a store that could not be checked for a rollback is read: what it shows may be old, but it is true.
+    private static async Task<RegisterRecord?> ReadAsync(Region region, MarkerFinding finding, ReplicaClock clock, CancellationToken cancellationToken)
+    {
+        if (finding is not { State: MarkerState.Found, Marker: { } marker })
+            return null;
+        var view = region.NewIncarnation(region.Store);
+        view.Judge(RegionStanding.Voting(marker.Incarnation));
+        var answer = await ReplicaReader.ReadAsync(view, ConfigurationRegister.Name, long.MaxValue, clock, cancellationToken);
+        return answer.Kind == AnswerKind.Record ? answer.Record : null;
+    }
+
+    // A step counts only once a marker has its id, because the record may be a proposal that is never chosen.
+    private static ClusterConfiguration? Confirm(ClusterConfiguration? configuration, HashSet<long> ids) => configuration switch
+    {
+        not null when ids.Contains(configuration.NewestId) => configuration,
+        { Resize: { } resize } when ids.Contains(configuration.ConfigurationId) => configuration with { Resize = resize with { Step = null } },
+        _ => null,
+    };
+
+    private static ClusterConfiguration? ConfigurationIn(RegisterRecord? record)
     {
         try
         {
-            return answer is { Kind: AnswerKind.Record, Record: { } record } ? [.. ClusterConfiguration.Read(record.Payload).Incarnations.Keys] : null;
+            return record is null ? null : ClusterConfiguration.Read(record.Payload) with { Version = record.Accepted.Version };
         }
         catch (CorruptReplicasException)
         {

@@ -66,6 +66,10 @@ internal sealed record MarkerFinding(MarkerState State, StoreMarker? Marker, str
 
     /// <summary>The record key that it is sealed with, where this process does not have it.</summary>
     public RecordKeyId? OtherKey { get; init; }
+
+    /// <summary>Whether the store passed the rollback check, and has the incarnation that the configuration lists.</summary>
+    public bool IsListedIn(ClusterConfiguration known) => this is { State: MarkerState.Found, IsProven: true, Marker: { } marker }
+        && known.Incarnations.TryGetValue(marker.Region, out var listed) && marker.Incarnation == listed;
 }
 
 /// <summary>What was found in the place of a store's marker.</summary>

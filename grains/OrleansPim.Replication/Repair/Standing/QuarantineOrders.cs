@@ -46,11 +46,12 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
     public async Task YieldAsync(IReadOnlyList<MarkerFinding> findings, ClusterConfiguration known, bool byItself, CancellationToken cancellationToken)
     {
         // One that only does not answer comes back by itself.
-        var forgetful = regions.Regions.Count(region => region.Standing is { IsQuarantined: true, IsWithheld: false });
+        var voters = regions.Widest;
+        var forgetful = voters.Regions.Count(region => region.Standing is { IsQuarantined: true, IsWithheld: false });
         var held = regions.Regions
-            .Where((region, index) => region.Standing.IsWithheld && IsRight(findings[index], known, region) && orders.MayRebuild(region.Name, byItself))
+            .Where((region, index) => region.Standing.IsWithheld && findings[index].IsListedIn(known) && orders.MayRebuild(region.Name, byItself))
             .Select(region => region.Name).ToList();
-        if (held.Count == 0 || regions.Regions.Count - forgetful - known.Withheld.Keys.Count(known.Withholds) >= regions.Quorum.Size)
+        if (held.Count == 0 || voters.Regions.Count - forgetful - known.Withheld.Keys.Count(known.Withholds) >= voters.Quorum.Size)
             return;
         try
         {
@@ -69,17 +70,14 @@ internal sealed class QuarantineOrders(RegionSet regions, ConfigurationRegister 
             return $"Region {region.Name} has no vote to suspend.";
 
         // One that is silent keeps its vote, but nothing can be decided with it.
-        var left = regions.Regions.Where((other, index) => other != region && other.Standing.HasVote && !before.Withholds(other.Name) && IsRight(findings[index], before, other));
+        var left = regions.Regions.Where(
+            (other, index) => other != region && other.Standing.HasVote && !before.Withholds(other.Name) && findings[index].IsListedIn(before));
         if (left.Count(other => !before.LacksContent(other.Name)) is var complete && complete < regions.Quorum.Size && complete < left.Count())
             return $"Region {left.First(other => before.LacksContent(other.Name)).Name} is still being rebuilt, and region {region.Name} may have "
                 + "the only copy of some photos. Wait until the rebuild is complete.";
         return left.Count() >= regions.Quorum.Size ? null
             : $"Without region {region.Name}, fewer than {regions.Quorum.Size} regions would respond and vote, so nothing could be stored.";
     }
-
-    private static bool IsRight(MarkerFinding finding, ClusterConfiguration known, Region region) =>
-        finding is { State: MarkerState.Found, IsProven: true, Marker: { } marker }
-        && known.Incarnations.TryGetValue(region.Name, out var named) && marker.Incarnation == named;
 
     private void Withhold(Region region, ClusterConfiguration after)
     {

@@ -6,6 +6,12 @@ namespace OrleansPim.Replication.Repair.Standing;
 /// <summary>Gives and takes votes by what the markers and the configuration say together (rule V3).</summary>
 internal sealed class RegionJudge(ConfigurationRegister configurationRegister, RegionOrders orders, RepairContext context)
 {
+    /// <summary>Why a region that the configuration does not list has no vote.</summary>
+    public const string Unlisted = "It is no longer, or not yet, one of the deployment's regions. Configure the correct regions in the settings and restart, "
+        + "or add it with `pim region resize`.";
+
+    private const string Spare = "The number of regions is changing, and this region is waiting to join or has left.";
+
     /// <summary>Judges one region by a look that is younger than the configuration.</summary>
     public void Judge(Region region, MarkerFinding finding, ClusterConfiguration configuration)
     {
@@ -16,6 +22,9 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
         }
 
         var incarnation = configuration.Incarnations[region.Name];
+        var isSpare = configuration.IsSpare(region.Name);
+        if (isSpare && region.Standing is { HasVote: true } voting)
+            region.TryJudge(voting, new RegionStanding(false, false, voting.Incarnation, Spare));
         var seen = region.Standing;
         if (finding.State == MarkerState.Unavailable || !finding.IsProven)
         {
@@ -40,7 +49,9 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
             // An order that came after this configuration was read holds.
             if (seen.IsWithheld && !ReferenceEquals(configuration, configurationRegister.Known))
                 return;
-            if ((!seen.HasVote || seen.Incarnation != incarnation) && region.TryJudge(seen, RegionStanding.Voting(incarnation)))
+            if (isSpare)
+                region.TryJudge(seen, new RegionStanding(false, false, incarnation, Spare));
+            else if ((!seen.HasVote || seen.Incarnation != incarnation) && region.TryJudge(seen, RegionStanding.Voting(incarnation)))
             {
                 // Another process may have rebuilt it: what was ordered here must not keep it from being rebuilt after its next loss.
                 orders.Forget(region.Name);
@@ -50,7 +61,10 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
             return;
         }
 
-        Quarantine(region, seen, incarnation, finding);
+        if (!isSpare)
+            Quarantine(region, seen, incarnation, finding);
+        else if (!HasForgotten(seen, incarnation))
+            region.TryJudge(seen, new RegionStanding(false, true, incarnation, "It is being filled before it joins the deployment."));
     }
 
     private static bool HasForgotten(RegionStanding seen, StoreIncarnation incarnation) => seen is { IsQuarantined: true, IsWithheld: false } && seen.Incarnation == incarnation;
@@ -78,7 +92,7 @@ internal sealed class RegionJudge(ConfigurationRegister configurationRegister, R
         var seen = region.Standing;
         var reason = configuration.Change?.Old == region.Name
             ? $"It is being replaced by region {configuration.Change.New}."
-            : "It is no longer, or not yet, one of the deployment's regions. Configure the correct region in the settings, and restart.";
+            : Unlisted;
         if (seen.HasVote || seen.IsQuarantined || seen.Reason != reason)
             region.TryJudge(seen, new RegionStanding(false, false, seen.Incarnation, reason));
     }

@@ -4,14 +4,14 @@ namespace OrleansPim.Replication.Repair.Standing;
 
 /// <summary>Whether the settings of this process name the regions that the deployment has: with others it must serve nothing.</summary>
 /// <remarks>
-/// Settings do not change while a process lives, and a configuration changes by replacements alone, which processes with the former settings
-/// survive. So once they were right, they stay right. Not thread-safe.
+/// Settings do not change while a process lives, and processes with the former settings survive a replacement. So settings that were right once stay right,
+/// until a resize adds a region that they lack. They may list five regions of which only three vote. Not thread-safe.
 /// </remarks>
 internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister configuration)
 {
-    /// <summary>The way for whoever meant to name more regions than there are, or fewer.</summary>
+    /// <summary>The advice for settings that list too few regions.</summary>
     public const string OtherNumber =
-        "The number of regions cannot be changed by settings alone: move all subscribers to new regions through the backup vault "
+        "Only `pim region resize` changes the number of regions, and every process must list all five until it has finished "
         + "(docs/troubleshooting.md, \"Change the number of regions\").";
 
     private bool _areRight;
@@ -22,23 +22,29 @@ internal sealed class SettingsCheck(RegionSet regions, ConfigurationRegister con
     /// <param name="findings">From the last look.</param>
     public string? FindFault(ClusterConfiguration? known, IReadOnlyList<MarkerFinding> findings)
     {
+        var newest = configuration.Later ?? known;
+        if (newest is not null && !regions.Covers(newest))
+            return Describe([.. newest.Incarnations.Keys], isResizing: newest.Resize is not null);
         if (_areRight)
             return null;
         if ((_sameStore ??= FindSameStore(findings)) is { } sameStore)
             return sameStore;
-        if ((known?.Incarnations.Keys.ToList() ?? configuration.Evidence.FindOthers(regions.Quorum)) is not { } named)
+        if ((newest?.Voters ?? configuration.Evidence.FindOthers(regions.Quorum)) is not { } named)
             return null;
-        if (named.Count != regions.Regions.Count || AreOthers(named, findings, known))
-        {
-            return $"The deployment has the regions {Write(named)}, but the settings list {Write(regions.Regions.Select(region => region.Name))}. "
-                + "Using other regions would lose changes, so no requests are served. Configure the correct regions, and restart."
-                + (named.Count == regions.Regions.Count ? "" : $" {OtherNumber}");
-        }
+        var isCovered = named.All(name => regions.Regions.Any(region => region.Name == name));
+        if (named.Count == regions.Regions.Count ? AreOthers(named, findings, known) : !isCovered)
+            return Describe(named, isResizing: false);
 
         // A store that shows another region's marker may yet turn out to be that region's store.
         _areRight = known is not null && !findings.Any(finding => finding is { State: MarkerState.Unusable, Marker: not null });
         return null;
     }
+
+    private string Describe(IReadOnlyCollection<RegionName> named, bool isResizing) =>
+        $"The deployment has the regions {Write(named)}{(isResizing ? " while their number changes" : "")}, "
+        + $"but the settings list {Write(regions.Regions.Select(region => region.Name))}. "
+        + "Using other regions would lose changes, so no requests are served. Configure the correct regions, and restart."
+        + (named.Count > regions.Regions.Count ? $" {OtherNumber}" : "");
 
     // A single one whose store is nobody else's may be about to take another's place, or left long ago. It has no vote, and the others decide by as many as
     // the configuration asks for.

@@ -63,7 +63,8 @@ internal sealed class StoreWitness(ReplicaClock clock, TimeProvider time, IIdSou
         }
 
         // Point 4: stores that form a quorum have been compared with each other. Fewer stores could not decide anything anyway.
-        if (findings.Count(finding => IsComparable(finding, known)) >= regions.Quorum.Size)
+        var voters = regions.Widest;
+        if (findings.Where((_, index) => voters.Regions.Contains(regions.Regions[index])).Count(finding => IsComparable(finding, known)) >= voters.Quorum.Size)
             return findings;
         return [.. findings.Select(finding => finding.State == MarkerState.Found
             ? finding with { IsProven = false, Reason = "Too few other regions are responding to determine whether it was rolled back." }

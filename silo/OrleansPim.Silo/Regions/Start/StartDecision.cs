@@ -39,8 +39,8 @@ internal sealed record StartDecision(StartAction Action, string Reason)
         {
             return Refuse(
                 $"Pim:Regions names {string.Join(", ", regions)}, but this node was formed with {string.Join(", ", memory.Regions)}. "
-                + "Regions cannot be renamed, reordered, added or removed by editing the configuration. "
-                + "Use `pim region replace` to replace a region, and update the settings when it has finished.");
+                + "Regions cannot be renamed, reordered or removed by editing the configuration, and two may be added only while a quorum responds. "
+                + "Use `pim region replace` or `pim region resize`, and remove a region from the settings when that has finished.");
         }
 
         if (IsEverythingLost(findings))

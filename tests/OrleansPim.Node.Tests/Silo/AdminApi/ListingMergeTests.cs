@@ -6,12 +6,6 @@ namespace OrleansPim.Tests.Silo.AdminApi;
 /// <summary>Goal: pages of several stores, united, miss nothing and repeat nothing. Method: page through stores that differ.</summary>
 public sealed class ListingMergeTests
 {
-    [Theory]
-    [InlineData(3, 2, 2)]
-    [InlineData(5, 3, 3)]
-    public void So_many_stores_share_one_with_every_quorum(int replicas, int quorum, int needed) =>
-        Assert.Equal(needed, ListingMerge.StoresNeeded(replicas, quorum));
-
     [Fact]
     public void Key_beyond_a_page_that_is_not_the_last_waits_for_the_next()
     {

@@ -61,6 +61,7 @@ public sealed class AdminActionTests(RunningNode node) : IClassFixture<RunningNo
         new("POST /regions/{name}/admit", "give region X its vote"),
         new("POST /regions/{name}/replacement", "replace region X by Y", "?by=Y"),
         new("DELETE /regions/{name}/replacement", "give up the replacement of region X by Y", "?by=Y"),
+        new("POST /resize", "change the regions to Y", "?to=Y"),
         new("POST /seals", "seal all records"),
         new("POST /scrub", "compare all regions"),
         new("POST /mail/test", "send a test mail"),

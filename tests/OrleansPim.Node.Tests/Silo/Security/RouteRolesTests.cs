@@ -78,6 +78,7 @@ public sealed class RouteRolesTests(RunningNode node)
         "POST /admin/regions/{name}/rebuild: operator",
         "POST /admin/regions/{name}/replacement: operator",
         "POST /admin/reissue-links: operator",
+        "POST /admin/resize: operator",
         "POST /admin/restore: operator",
         "POST /admin/revert: operator",
         "POST /admin/rollout/abort: operator",

@@ -59,7 +59,7 @@ public sealed class SettingsCheckTests
     }
 
     [Fact]
-    public async Task Process_that_names_five_regions_of_a_deployment_of_three_serves_nothing_and_makes_none()
+    public async Task Process_that_names_five_regions_of_a_deployment_of_three_uses_the_three_and_makes_none()
     {
         var cluster = await FormAsync(3);
         var (fourth, fifth) = (new SimulatedRegionStore(), new SimulatedRegionStore());
@@ -69,8 +69,10 @@ public sealed class SettingsCheckTests
         await cluster.DriveAsync(later.FormAsync(Stop));
         await cluster.DriveAsync(later.InspectAsync(Stop));
 
-        Assert.False(later.HasQuorum);
-        Assert.Contains("has the regions r0, r1, r2, but", later.SettingsFault, StringComparison.Ordinal);
+        Assert.Equal((null, new Quorum(3)), (later.SettingsFault, five.Quorum));
+        Assert.Equal([true, true, true, false, false], five.Regions.Select(region => region.Standing.HasVote));
+        cluster.Lose(0);
+        Assert.Equal("v1", await ReadAsync(cluster, five));
         Assert.Null(fourth.TakeSnapshot());
         Assert.Null(fifth.TakeSnapshot());
     }

@@ -1,0 +1,49 @@
+using System.CommandLine;
+using OrleansPim.Cli.Output;
+using OrleansPim.Client.Administration;
+
+namespace OrleansPim.Cli.Commands;
+
+/// <summary><c>pim region resize NAME...</c>.</summary>
+internal static class ResizeCommand
+{
+    public static Command Create(CommandContext context)
+    {
+        var names = new Argument<string[]>("regions")
+        {
+            Description = "The three or five regions that are to vote. The settings of every process must list all five.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var command = new Command(
+            "resize", "Go from three regions to five, or back, without interrupting service. To cancel, run it with the former regions.") { names };
+        context.SetAction(
+            command,
+            ConnectionOptions.Timeout,
+            async (client, parsed, printer, cancellationToken) =>
+            {
+                var first = await client.ResizeRegionsAsync(parsed.GetRequiredValue(names), cancellationToken).ConfigureAwait(false);
+                return await Watch.UntilAsync(
+                    printer, first, client.GetRegionsAsync, report => report.Resize is not { Running: true }, Describe, cancellationToken)
+                    .ConfigureAwait(false);
+            },
+            Print,
+            report => report.Resize is null ? ExitCode.Ok : ExitCode.Failed);
+        return command;
+    }
+
+    // Each resize has two steps, in each of which one region joins or leaves.
+    private static (long Done, long Total, string Text) Describe(RegionsReport report) => report.Resize is { } resize
+        ? (Math.Max(0, 2 - Math.Abs(resize.Target.Count - resize.Voters.Count)), 2, ResizeText.Progress(resize))
+        : (2, 2, "finished");
+
+    private static void Print(Printer printer, RegionsReport report)
+    {
+        StatusTable.Print(printer, report);
+        if (report.Resize is null && report.Regions.Count > report.Replicas)
+        {
+            printer.Line($"The deployment has {report.Replicas} regions. Next steps:");
+            printer.Line("1. Remove the other two from Pim:Regions of every process, and restart the processes one at a time.");
+            printer.Line("2. When pim status reports healthy for each process, delete the stores of those two.");
+        }
+    }
+}

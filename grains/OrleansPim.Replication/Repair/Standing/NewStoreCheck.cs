@@ -1,0 +1,34 @@
+using OrleansPim.Replication.Regions;
+using OrleansPim.Replication.Register;
+using OrleansPim.Replication.Stores;
+
+namespace OrleansPim.Replication.Repair.Standing;
+
+/// <summary>Checks that the store of a region that is to join the deployment holds nothing, because filling it would overwrite and delete blobs.</summary>
+internal static class NewStoreCheck
+{
+    /// <summary>Returns why the store must not be filled; <see langword="null"/> if it is empty, or does not exist yet.</summary>
+    public static async Task<string?> FindObstacleAsync(Region region, MarkerFinding finding, RepairContext context, CancellationToken cancellationToken)
+    {
+        if (finding.State is MarkerState.Missing)
+            return null;
+        if (finding.State is MarkerState.Unavailable)
+            return $"The store of region {region.Name} is not responding: {finding.Reason}";
+        if (finding.State is not MarkerState.Absent)
+            return $"The store of region {region.Name} must be new: "
+                + (finding.Marker is { } other ? $"it belongs to region {other.Region}." : finding.Reason);
+        try
+        {
+            // A store may return empty pages before the first blob.
+            var (store, page) = (new PatientRegionStore(region, context), default(BlobPage));
+            do
+                page = await store.ListAsync(string.Empty, page?.After, 1, cancellationToken);
+            while (page is { Blobs.Count: 0, After: not null });
+            return page is { Blobs: [var first, ..] } ? $"The store of region {region.Name} must be empty, but contains {first.Key}." : null;
+        }
+        catch (RegionUnavailableException exception)
+        {
+            return $"The store of region {region.Name} is not responding: {exception.Message}";
+        }
+    }
+}
