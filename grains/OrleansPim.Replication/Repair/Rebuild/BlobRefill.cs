@@ -228,6 +228,9 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     private bool IsStray(BlobKey key, Blob blob) =>
         !BlobCatalog.IsKnown(key) && RegisterRecordCodec.TryRead(blob.Content, new RegisterName(key), target.Seals, out _) != RecordDamage.None;
 
+    // A store that votes has no timeout of its own, and a lost response would block the caller forever.
+    private Region Timed => field ??= target.NewIncarnation(new TimedRegionStore(target.Store, context.Clock));
+
     private StoreIncarnation Incarnation => target.Standing.Incarnation;
 
     /// <summary>Looks whether the store still has the incarnation that is rebuilt.</summary>
@@ -236,7 +239,8 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <exception cref="RegionUnavailableException">It does not answer.</exception>
     public async Task ConfirmIncarnationAsync(CancellationToken cancellationToken)
     {
-        if (!await new Patience(target.Silence).AskAsync(_ => ReplicaReader.HasMarkerAsync(target, target.Standing, cancellationToken), context, cancellationToken))
+        var patience = new Patience(target.Silence);
+        if (!await patience.AskAsync(_ => ReplicaReader.HasMarkerAsync(Timed, target.Standing, cancellationToken), context, cancellationToken))
             throw new QuorumUnavailableException($"Region {target.Name} has started an incarnation other than the one being rebuilt.");
     }
 
