@@ -15,8 +15,25 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
     /// <summary>How long it can be brought back: as long as every state can be restored.</summary>
     public static readonly TimeSpan Grace = SubscriberGarbage.DefaultRetention;
 
+    private const string CompletionKey = "pim.completes-deletion";
+
     private readonly ProfileChanges _profile = new(subscriber, changes);
     private int _deletions;
+
+    /// <summary>Runs a call of <see cref="DeleteAsync"/> that only completes an interrupted deletion. A silo before 0.5.0 deletes in any case.</summary>
+    /// <remarks>The caller saw the account as deleted, but an operator may have returned it since.</remarks>
+    public static async Task CompleteAsync(Func<Task> deleteAsync)
+    {
+        RequestContext.Set(CompletionKey, true);
+        try
+        {
+            await deleteAsync();
+        }
+        catch (InvalidException exception) when (exception.Reason == InvalidReason.NotDeleted)
+        {
+            // Nothing is left to complete.
+        }
+    }
 
     /// <summary>Lets no device in any more, and then removes what is there, as changes that can be undone.</summary>
     /// <remarks>One that broke off is completed by another.</remarks>
@@ -59,7 +76,10 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
     private async Task<AccountDeletion> RemoveAsync(CancellationToken cancellationToken)
     {
         CallPurposes.Announce(CallPurpose.Deletion);
-        var at = await changes.RunAsync(NewRequest(), DeviceId.Administration, AccountDecider.DecideDeletion, cancellationToken);
+        Func<SubscriberState, DateTimeOffset, Decision<DateTimeOffset>> decide = RequestContext.Get(CompletionKey) is true
+            ? DecideCompletion
+            : AccountDecider.DecideDeletion;
+        var at = await changes.RunAsync(NewRequest(), DeviceId.Administration, decide, cancellationToken);
 
         // That entry has revoked the caller's own credential, and the service completes the deletion.
         CallerCredential.Withdraw();
@@ -88,6 +108,10 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => DecideCompleteReturn(state, past), cancellationToken);
         await _profile.FollowAsync(cancellationToken);
     }
+
+    private static Decision<DateTimeOffset> DecideCompletion(SubscriberState state, DateTimeOffset time) => state.Stored.Deletion is null
+        ? new(null, _ => throw new InvalidException(InvalidReason.NotDeleted, "The account is not deleted."))
+        : AccountDecider.DecideDeletion(state, time);
 
     private static Decision<bool> DecideCompleteReturn(SubscriberState state, SubscriberState past) =>
         state.Stored.Deletion is null || past.Collections.Values.All(then => state.FindCollection(then.Id)?.Items.Items.Count >= then.Items.Items.Count)

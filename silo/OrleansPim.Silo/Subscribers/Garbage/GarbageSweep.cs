@@ -2,6 +2,7 @@ using OrleansPim.Client;
 using OrleansPim.Client.Administration;
 using OrleansPim.Contracts.Errors;
 using OrleansPim.Contracts.Identity;
+using OrleansPim.Grains.Accounts;
 using OrleansPim.Grains.Verification;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Garbage;
@@ -81,7 +82,7 @@ internal sealed partial class GarbageSweep(
         }
 
         if (standing.IsLeaving)
-            await client.Subscriber(id).DeleteAccountAsync(cancellationToken);
+            await AccountRemoval.CompleteAsync(() => client.Subscriber(id).DeleteAccountAsync(cancellationToken));
         RegionTraffic.AttributeTo(TrafficCause.Gc);
         return work == GarbageWork.Collect
             ? await garbage.CollectFoundAsync(id, standing.Sequence ?? 0, grace, cancellationToken)

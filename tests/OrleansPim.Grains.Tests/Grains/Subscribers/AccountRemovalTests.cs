@@ -136,6 +136,21 @@ public sealed class AccountRemovalTests
     });
 
     [Fact]
+    public Task Completion_of_a_deletion_leaves_an_account_alone_that_was_returned_meanwhile() => GrainScheduler.RunAsync(async () =>
+    {
+        await FillAsync();
+        await _removal.DeleteAsync(Stop);
+        await _removal.ReturnAsync(Stop);
+
+        await AccountRemoval.CompleteAsync(() => _removal.DeleteAsync(Stop));
+
+        Assert.Equal((true, 2), await ReadAccountAsync());
+        await _removal.DeleteAsync(Stop);
+        await AccountRemoval.CompleteAsync(() => _removal.DeleteAsync(Stop));
+        Assert.Equal((false, 0), await ReadAccountAsync());
+    });
+
+    [Fact]
     public Task After_its_grace_nothing_is_left_in_any_region_but_the_name() => GrainScheduler.RunAsync(async () =>
     {
         await FillAsync();
