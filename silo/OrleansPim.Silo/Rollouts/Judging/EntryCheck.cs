@@ -23,7 +23,7 @@ internal static class EntryCheck
         var id = new LedgerId(receipts[0].Subscriber);
         try
         {
-            var head = await ledgers.ObserveHeadAsync(id, cancellationToken);
+            var head = await ReadHeadAsync(ledgers, id, receipts.Max(receipt => receipt.Sequence), cancellationToken);
             if (head is null || receipts.Any(receipt => receipt.Sequence < 1 || receipt.Sequence > head.Sequence))
                 return [new EntryFault("An acknowledged change is not in the regions.", null)];
             var bySequence = receipts.ToLookup(receipt => receipt.Sequence);
@@ -44,6 +44,22 @@ internal static class EntryCheck
         {
             return [new EntryFault("The new version writes a format that the old version cannot read.", null)];
         }
+    }
+
+    // A linearizable read may fence the writer, so it only decides the doubtful cases: the replicas keep disagreeing, or an acknowledged entry seems missing.
+    private static async Task<LedgerHead?> ReadHeadAsync(LedgerSettings ledgers, LedgerId id, long acknowledged, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await ledgers.ObserveHeadAsync(id, cancellationToken) is { } head && head.Sequence >= acknowledged)
+                return head;
+        }
+        catch (QuorumUnavailableException)
+        {
+            // The read below fails too if the cause is an outage.
+        }
+
+        return await ledgers.ReadHeadAsync(id, cancellationToken);
     }
 
     private static string? FindDamage(Rollout rollout, Entry entry, ChangeReceipt? receipt)

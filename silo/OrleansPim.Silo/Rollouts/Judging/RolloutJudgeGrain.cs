@@ -68,10 +68,18 @@ internal sealed partial class RolloutJudgeGrain(
 
         // The first fault stops the rollout at once, because another ledger may take the whole timeout. The record gets all damage afterwards.
         var judged = plan.Rollout;
-        await foreach (var check in Task.WhenEach(checks))
+        try
         {
-            if (judged.State == RolloutState.Running && (await check).Faults is [var first, ..])
-                judged = await StopAsync(judged, first.Reason, DamageOf([first]), cancellationToken);
+            await foreach (var check in Task.WhenEach(checks))
+            {
+                if (judged.State == RolloutState.Running && (await check).Faults is [var first, ..])
+                    judged = await StopAsync(judged, first.Reason, DamageOf([first]), cancellationToken);
+            }
+        }
+        finally
+        {
+            // The checks need their timeout until they end.
+            await Task.WhenAll(checks);
         }
 
         var results = await Task.WhenAll(checks);

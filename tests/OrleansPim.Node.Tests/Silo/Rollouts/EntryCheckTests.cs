@@ -3,7 +3,6 @@ using OrleansPim.Contracts.Identity;
 using OrleansPim.Grains.Items;
 using OrleansPim.Replication.Errors;
 using OrleansPim.Replication.Ledger;
-using OrleansPim.Replication.Register;
 using OrleansPim.Silo.Rollouts.Judging;
 using OrleansPim.TestKit;
 using OrleansPim.TestKit.Regions;
@@ -68,29 +67,26 @@ public sealed class EntryCheckTests
     });
 
     [Fact]
-    public Task Check_does_not_fence_a_writer_whose_commit_is_in_flight() => GrainScheduler.RunAsync(async () =>
+    public Task Check_fences_a_writer_only_if_its_commit_stays_in_flight() => GrainScheduler.RunAsync(async () =>
     {
         var (world, receipt) = await CommitAsync(New, [Put], [Put]);
         var head = world.Ledger.Blobs.Keys.Head.Key.Value;
         var promised = _cluster.RecordAt(0, head)!.Promised;
         _cluster.Lose(2);
-        _cluster.Faults[1].HoldsWrites = true;
         _cluster.Faults[1].Latency = TimeSpan.FromSeconds(1);
         var commit = world.ChangeAsync(StateWorld.NewContact("b"));
         await Eventually.HoldsAsync(
             "one region has the commit", () => Task.FromResult(_cluster.RecordAt(0, head)!.Accepted != _cluster.RecordAt(1, head)!.Accepted));
         _cluster.Faults[1].Latency = TimeSpan.Zero;
-        LedgerSettings oldSilo = world.Ledger.Settings with
-        {
-            Regions = _cluster.NewProcess(),
-            RegisterOptions = new RegisterOptions { MaximumAcquireAttempts = 1 },
-        };
+        var oldSilo = world.Ledger.Settings with { Regions = _cluster.NewProcess() };
 
-        await Assert.ThrowsAsync<QuorumUnavailableException>(() => EntryCheck.RunAsync(oldSilo, Running, [receipt], TestContext.Current.CancellationToken));
-
+        // While the clock stands still, the check can only make its first attempt.
+        var check = EntryCheck.RunAsync(oldSilo, Running, [receipt], TestContext.Current.CancellationToken);
+        for (var turn = 0; turn < 100; turn++)
+            await Task.Yield();
         Assert.Equal(promised, _cluster.RecordAt(0, head)!.Promised);
-        _cluster.Faults[1].HoldsWrites = false;
-        _cluster.Heal(2);
+
+        Assert.Empty(await _cluster.DriveAsync(check));
         Assert.True((await _cluster.DriveAsync(commit)).IsCommitted);
     });
 
