@@ -79,7 +79,7 @@ namespace OrleansPim.Replication.Garbage;
 /// <item>
 /// Case 5: a collector took b off the list, between C and W. By G1, each delete of b has its region in the scope of its condemnation. By G2, that
 /// region stays in the scope until a listing or an overwrite after that condemnation showed that the version named is gone, and by A2 it does not
-/// return. The removal was itself a condemnation, so by G4 the writer of W found b on a quorum afterwards. No delete names those copies.
+/// return. The removal was itself a condemnation, so by G4 the writer of W found b on a quorum afterwards. No delete names those copies. (See the first limit.)
 /// </item>
 /// </list>
 /// <para>
@@ -104,6 +104,10 @@ namespace OrleansPim.Replication.Garbage;
 /// </list>
 /// <para><b>Limits.</b></para>
 /// <list type="bullet">
+/// <item>
+/// The scope forgets the deletes of a blob that a writer took off the list. If that blob is later collected beside a weak region and then referenced again,
+/// a delete that was in flight all that time may remove that region's copy, which the writer counted for its quorum.
+/// </item>
 /// <item>A region that fails while it is in the scope keeps those blobs on the list, and so blocks this ledger, until it responds again.</item>
 /// <item>A store that was rolled back, or an undeleted Azure blob, violates A2: an old version returns, and a late delete may remove that one copy.</item>
 /// <item>A ledger that resumes from an older head after data loss violates A1: that head may lack a condemnation, and reference deleted blobs.</item>
@@ -170,7 +174,7 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
             return step.NeedsNewListing;
         _result.Condemned += step.Added;
         _result.Waiting += step.Added;
-        return step.Deletable is not { } deletable || await regions.DeleteAsync(round.Copies, deletable, cancellationToken) > 0;
+        return step.Deletable is not { } deletable || await regions.DeleteAsync(round.Copies, deletable, cancellationToken);
     }
 
     // Decides the condemnation that follows the given head, which is H.

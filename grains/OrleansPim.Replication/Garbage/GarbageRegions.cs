@@ -48,8 +48,9 @@ internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, Colle
         return new GarbageCopies(listing, deleting, scope);
     }
 
-    /// <summary>Deletes the listed versions of the blobs in the regions that delete, and returns the number of copies that were removed.</summary>
-    public async Task<long> DeleteAsync(GarbageCopies copies, HashSet<BlobKey> deletable, CancellationToken cancellationToken)
+    /// <summary>Deletes the listed versions of the blobs in the regions that delete.</summary>
+    /// <returns>Whether another round can take blobs off the list: a copy was removed, or a region that passed the probe turned out to be weak.</returns>
+    public async Task<bool> DeleteAsync(GarbageCopies copies, HashSet<BlobKey> deletable, CancellationToken cancellationToken)
     {
         var deleted = 0L;
         foreach (var region in copies.Deleting)
@@ -66,7 +67,7 @@ internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, Colle
             }
         }
 
-        return deleted;
+        return deleted > 0 || copies.Deleting.Any(region => !_deletes.GetValueOrDefault(region, true));
     }
 
     // No content has the hash zero, so this delete removes nothing, however late it arrives. A store that may not delete refuses it all the same.

@@ -236,6 +236,16 @@ public sealed class GarbageCollectorTests
     });
 
     [Fact]
+    public Task Region_whose_deletes_time_out_keeps_no_blob_on_the_list() => RunAsync(async world =>
+    {
+        await UploadAsync(world);
+        for (var run = 0; run < 2; run++)
+            Assert.Contains("r2", (await CollectAsync(world, TimeSpan.Zero, [null, null, new(world.Cluster.Faults[2], _ => { })]))!.Failures.Keys);
+        await using var ledger = await world.OpenAsync();
+        Assert.Empty(ledger.Head.Condemned);
+    });
+
+    [Fact]
     public Task Copy_that_a_repair_brings_back_is_garbage_for_the_next_time() => RunAsync(async world =>
     {
         await UploadAsync(world);
