@@ -98,7 +98,8 @@ internal sealed record GarbageCursor
     /// <param name="nearLimit">The page's subscribers for <see cref="NearLimit"/>.</param>
     public GarbageCursor Advance(string? end, IEnumerable<string> unfinished, IEnumerable<string> nearLimit)
     {
-        List<string> again = [.. Unfinished.Where(IsOutsidePage), .. unfinished];
+        // A subscriber that is already listed keeps its place: its work may be older than Since, so covering this run's time again would not find it.
+        List<string> again = [.. Unfinished.Where(IsOutsidePage), .. unfinished.OrderByDescending(Unfinished.Contains)];
         var hasOverflowed = HasOverflowed || again.Count > MaximumListed;
         return this with
         {

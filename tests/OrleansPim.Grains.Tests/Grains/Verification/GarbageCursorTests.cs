@@ -88,6 +88,17 @@ public sealed class GarbageCursorTests
         Assert.Equal((Monday, GarbageCursor.MaximumListed), (cursor.Since, cursor.Unfinished.Count));
     }
 
+    [Fact]
+    public void New_failures_do_not_displace_a_subscriber_whose_work_is_older_than_the_last_complete_run()
+    {
+        var failed = Enumerable.Range(0, GarbageCursor.MaximumListed).Select(number => $"a{number}").Append("zoe");
+        var earlier = Begin(Done, Tuesday).Advance(end: null, ["zoe"], []);
+
+        var cursor = Begin(earlier, Tuesday.AddDays(1)).Advance(end: null, failed, []);
+
+        Assert.Null(cursor.Ask("zoe").Since);
+    }
+
     [Theory]
     [InlineData("rubbish")]
     [InlineData("null")]
