@@ -7,4 +7,7 @@ public sealed class CorruptReplicasException(string message, Exception? innerExc
 {
     /// <summary>Gets a value indicating whether the data was written by a newer software version, in which case nothing is lost.</summary>
     public bool IsTooNew { get; init; }
+
+    /// <summary>Whether a region has a copy that it cannot return now, and that may be intact.</summary>
+    internal bool MayBeIntact { get; init; }
 }

@@ -82,6 +82,21 @@ public sealed class UnreadableBlobTests : ILogger
         Assert.Equal(0, _regions.Regions[2].Figures.Strays.Count);
     }
 
+    /// <summary>A replacement begins only after a complete comparison, and its old store is deleted afterwards.</summary>
+    [Fact]
+    public async Task A_comparison_is_incomplete_while_the_only_copy_of_a_blob_is_unreadable()
+    {
+        var key = (await StoreAsync(1))[0];
+        _cluster.Delete(0, key.Value);
+        _cluster.Delete(1, key.Value);
+        _cluster.Stores[2].MakeUnreadable(key);
+        var comparison = new Scrub(_regions, _regions.Regions, Settings.NewContext());
+
+        await _cluster.DriveAsync(comparison.RunAsync(Stop));
+
+        Assert.Equal([false, false, true], _regions.Regions.Select(comparison.HasCompleted));
+    }
+
     [Fact]
     public async Task An_unreadable_record_beside_a_hole_is_unavailable_and_the_older_third_record_never_wins()
     {

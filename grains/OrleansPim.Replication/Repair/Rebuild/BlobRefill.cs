@@ -67,8 +67,9 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <exception cref="QuorumUnavailableException">The store begins another incarnation.</exception>
     public async Task RemoveRemnantAsync(BlobKey key, CancellationToken cancellationToken)
     {
+        // An unreadable record is returned as empty. It may be of this incarnation.
         var found = await Store.ReadAsync(key, cancellationToken);
-        if (found is not { } remnant || ReadOfThisIncarnation(found, new RegisterName(key)) is not null || IsStray(key, remnant))
+        if (found is not { Content.IsEmpty: false } remnant || ReadOfThisIncarnation(found, new RegisterName(key)) is not null || IsStray(key, remnant))
             return;
         await ConfirmIncarnationAsync(cancellationToken);
         await Store.TryDeleteAsync(key, remnant.Version, cancellationToken);
@@ -293,7 +294,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
     /// <exception cref="ArchivedBlobException">No copy can be read, and a region that stays has an archived one.</exception>
     public async Task<ReadOnlyMemory<byte>?> ReadIntactAsync(BlobKey key, CancellationToken cancellationToken)
     {
-        var damaged = 0;
+        var (damaged, hasUnreadable) = (0, false);
         string? failure = null;
         string? archived = null;
         var holders = regions.Regions.Where(region => region.Standing.HasVote).OrderBy(region => (_silent.ContainsKey(region), region == target));
@@ -311,7 +312,7 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Unreadable && region != Leaving)
             {
                 RepairLog.Unreadable(context.Logger, key, region.Name, exception.Message);
-                damaged++;
+                (damaged, hasUnreadable) = (damaged + 1, true);
             }
             catch (RegionUnavailableException exception) when (exception.Reason == RegionFailure.Archived && region != Leaving)
             {
@@ -331,7 +332,9 @@ internal sealed class BlobRefill(Region target, RegionSet regions, RepairContext
             throw new QuorumUnavailableException($"No region that responded has an intact copy of blob {key}. {failure}");
 
         // Listed a moment ago and gone from all of them: it was collected. Damaged everywhere is not the same as gone.
-        return damaged == 0 ? null : throw new CorruptReplicasException($"Blob {key} is damaged in every region that has it (copies: {damaged}).");
+        return damaged == 0
+            ? null
+            : throw new CorruptReplicasException($"Blob {key} is damaged in every region that has it (copies: {damaged}).") { MayBeIntact = hasUnreadable };
     }
 
     /// <summary>One blob was brought to the store.</summary>

@@ -67,7 +67,7 @@ internal sealed class ComparedStores(IReadOnlyList<Region> voters, RepairContext
             else
                 LeaveOut(region, exception.Message);
         }
-        catch (CorruptReplicasException exception)
+        catch (CorruptReplicasException exception) when (!exception.MayBeIntact)
         {
             // Nobody can complete it, so it makes no comparison due. Whoever names it is told that it is lost.
             RepairLog.NotCompleted(context.Logger, key, exception.Message);
