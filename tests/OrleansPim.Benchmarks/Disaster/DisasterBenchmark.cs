@@ -107,7 +107,7 @@ internal sealed class DisasterBenchmark(int subscribers, string kept, string wor
         using var scratch = ScratchSpace.In(work);
         await using var regions = new VaultedRegions(Path.Combine(work, "regions"));
         await regions.FormAsync(deployment, stop);
-        regions.Settings.Regions.Learn(null);
+        regions.Settings.Regions.Learn(latest: null);
         var ageing = new VaultAgeing(vault, regions, history, subscribers);
         await using var writer = await ageing.OpenAsync(deployment, scratch, stop);
         if (!isAged)

@@ -65,7 +65,7 @@ internal sealed class VaultedRegions : IAsyncDisposable
         var attempt = await FormAsync(reader.View.Identity.Deployment, cancellationToken);
         var writeBack = new DeploymentWriteBack(Settings, reader, attempt, new RestoreListener(lack => throw new InvalidOperationException(lack)));
         await new ShardRestore(reader, writeBack, new MemoryRestoreBoard(), IdRange.All, Settings).RunAsync(static _ => Task.CompletedTask, cancellationToken);
-        Settings.Regions.Learn(null);
+        Settings.Regions.Learn(latest: null);
     }
 
     /// <summary>Opens a subscriber's ledger.</summary>

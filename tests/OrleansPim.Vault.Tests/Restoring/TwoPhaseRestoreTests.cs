@@ -229,7 +229,7 @@ public sealed class TwoPhaseRestoreTests : IDisposable
 
         Assert.Equal((true, 3), (regions.Board.State.IsComplete(), regions.Board.State.CountAll()));
         await _aged.AssertRestoredAsync(regions);
-        stranger.Ledger.Settings.Regions.Learn(null);
+        stranger.Ledger.Settings.Regions.Learn(latest: null);
         regions.Cluster.Time.Advance(2 * Hold.RecheckInterval);
         Assert.True((await stranger.ProvisionAsync()).Created);
         Assert.Null(stranger.Ledger.Hold);
