@@ -11,8 +11,7 @@
  * With UPKEEP the blob is a chunk that two snapshots share. The writer may upload it while the head still names it, then commit a head of
  * its own that gives up the older snapshot, and only then name the blob again by a commit without an entry.
  *
- * With WEAK the collector may leave out the last store, at any step. The head records whether deletions were permitted there. If so, the collector may
- * overwrite that store's copy instead of waiting for it to disappear.
+ * With WEAK the collector may leave out the last store's deletions. Before it lifts, it may overwrite that store's copy instead of waiting for it to disappear.
  *
  * Asserted: whenever the head names the blob, a quorum of the stores holds it.
  */
@@ -26,7 +25,6 @@ byte version;           /* of the head */
 bool named;             /* what the head says */
 bool condemned;
 byte condemnations;
-bool in_scope;          /* whether deletions were permitted in the last store since the blob came on the list */
 byte doomed[SLOTS];     /* tokens of deletions on their way; slot i is for store i % STORES */
 bool landed;
 hidden byte slot_of;
@@ -190,11 +188,7 @@ proctype collector() {
             if
             :: !named ->
 #ifdef WEAK
-                in_scope = in_scope && condemned;
-                if
-                :: listed[STORES - 1] = 0
-                :: in_scope = true
-                fi;
+                if :: listed[STORES - 1] = 0 :: true fi;
 #endif
                 version++; condemnations++; seen = condemnations; condemned = true
             :: else -> goto next
@@ -228,8 +222,8 @@ proctype collector() {
         :: atomic { copy[STORES - 1] != 0 -> fresh(STORES - 1); is_weak = true; is_renewed = true }
         :: true
         fi;
-#ifndef WRONG_SCOPE_IGNORED
-        is_gone = !is_weak || is_renewed || !in_scope;
+#ifndef WRONG_SKIPPED
+        is_gone = !is_weak || is_renewed;
 #endif
 #endif
 #ifndef WRONG_FORGET

@@ -20,8 +20,7 @@ namespace OrleansPim.Replication.Garbage;
 /// A head also has a list of <i>condemned</i> blobs (<see cref="LedgerHead.Condemned"/>). A <i>condemnation</i> is a head that a collector commits; it
 /// sets the list, increments <see cref="LedgerHead.Condemnations"/>, and changes no reference. Every head of a collector is one, even if it only takes
 /// blobs off the list. A blob usually gets two: the first starts a grace period, and the second permits the delete. A <i>copy</i> is one version of a blob
-/// in one region, and a <i>listing</i> is a region's report of its copies. A condemnation also records its <i>scope</i>
-/// (<see cref="LedgerHead.DeletionScope"/>): outside these regions, no delete that was permitted so far can hit a copy of a blob on the list.
+/// in one region, and a <i>listing</i> is a region's report of its copies.
 /// </para>
 /// <para><b>Invariant.</b> While the newest head references a blob, that blob has a quorum of copies that no delete, however late, can remove.</para>
 /// <para><b>Assumptions.</b></para>
@@ -36,13 +35,12 @@ namespace OrleansPim.Replication.Garbage;
 /// <list type="bullet">
 /// <item>
 /// G1. List, condemn, delete, in this order. The collector lists the regions with versions, and then commits a condemnation directly after a head H.
-/// Only then does it delete, only within that condemnation's scope, and only the listed versions of blobs that the condemnation contains and that H does
-/// not reference. Writers may commit between the listing and H.
+/// Only then does it delete, and only the listed versions of blobs that the condemnation contains and that H does not reference. Writers may commit
+/// between the listing and H.
 /// </item>
 /// <item>
-/// G2. A region is <i>clear</i> of a blob if it is outside the latest condemnation's scope, or if after that condemnation the collector listed no copy
-/// there, or overwrote the copy. The collector takes a blob off the list only if all N regions are clear of it. It drops a region from the scope only if
-/// that region is clear of all blobs that stay on the list.
+/// G2. The collector takes a blob off the list only if, after the latest condemnation, it has listed all N regions, and has itself overwritten every copy
+/// that the listing shows.
 /// </item>
 /// <item>
 /// G3. A writer that adds a reference to a condemned blob <i>renews</i> the blob after it read the latest condemnation: it overwrites a remaining copy's
@@ -77,9 +75,9 @@ namespace OrleansPim.Replication.Garbage;
 /// still stored.
 /// </item>
 /// <item>
-/// Case 5: a collector took b off the list, between C and W. By G1, each delete of b has its region in the scope of its condemnation. By G2, that
-/// region stays in the scope until a listing or an overwrite after that condemnation showed that the version named is gone, and by A2 it does not
-/// return. The removal was itself a condemnation, so by G4 the writer of W found b on a quorum afterwards. No delete names those copies. (See the first limit.)
+/// Case 5: a collector took b off the list, between C and W. By G2 its listing began after C, when all old versions had been written, and it
+/// overwrote those that it found. By A2 none returns. That removal was itself a condemnation, so by G4 the writer of W found b on a quorum afterwards. Those
+/// copies are not old.
 /// </item>
 /// </list>
 /// <para>
@@ -104,11 +102,7 @@ namespace OrleansPim.Replication.Garbage;
 /// </list>
 /// <para><b>Limits.</b></para>
 /// <list type="bullet">
-/// <item>
-/// The scope forgets the deletes of a blob that a writer took off the list. If that blob is later collected beside a weak region and then referenced again,
-/// a delete that was in flight all that time may remove that region's copy, which the writer counted for its quorum.
-/// </item>
-/// <item>A region that fails while it is in the scope keeps those blobs on the list, and so blocks this ledger, until it responds again.</item>
+/// <item>G2 needs all N regions. While one is unreachable or has no vote, the others delete only as many blobs as fit on the list.</item>
 /// <item>A store that was rolled back, or an undeleted Azure blob, violates A2: an old version returns, and a late delete may remove that one copy.</item>
 /// <item>A ledger that resumes from an older head after data loss violates A1: that head may lack a condemnation, and reference deleted blobs.</item>
 /// <item>An upload that is deleted before an entry references it must be repeated. The grace period makes that rare; the proof does not need it.</item>
@@ -184,34 +178,33 @@ internal sealed class GarbageCollector<TState>(LedgerSettings settings, LedgerId
         if (head.Condemnations != round.ListedAfter)
             return new Step(Next: null, NeedsNewListing: true);
 
-        // G2: a blob stays on the list until all regions are clear of it. That includes a condemned blob that is referenced again because a clock went back
-        // and moved the retention window. Such a blob is not deletable.
-        var copies = round.Copies;
-        var stillStored = head.Condemned.Where(copies.Keeps).ToHashSet();
+        // G2: a blob stays on the list while a delete could hit a copy. That includes a condemned blob that is referenced again because a clock went
+        // back and moved the retention window. Such a blob is not deletable.
+        var stillStored = head.Condemned.Where(round.Copies.Keeps).ToHashSet();
         var deletable = stillStored.Where(round.IsDeletable).ToHashSet();
         _result.Waiting = stillStored.Count(key => !round.Referenced.Contains(key));
         if (deletable.Count == 0)
-            return Condemn(head, stillStored, round.Candidates.Where(round.IsDeletable), copies.ScopeOf(stillStored, deletes: false));
+            return Condemn(head, stillStored, round.Candidates.Where(key => round.IsDeletable(key) && !stillStored.Contains(key)));
 
         // A clock that was ahead must not postpone the deletion, and with it truncation and erasure, until its date. So the grace starts again.
         var now = settings.Time.GetUtcNow();
         if (head.CondemnedAt > now)
-            return new Step(head.Condemning(stillStored.Order(), now, copies.ScopeOf(stillStored, deletes: false)));
+            return new Step(head.Condemning(head.Condemned.Order(), now));
         if (now - head.CondemnedAt < round.Grace)
             return new Step(Next: null);
 
         // G1: the condemnation that began the grace period preceded this listing, so it authorizes no delete of the listed versions. Condemn again, without the
         // blobs that have no copy left (G2).
-        return new Step(head.Condemning(stillStored.Order(), head.CondemnedAt, copies.ScopeOf(stillStored, deletes: true)), Deletable: deletable);
+        return new Step(head.Condemning(stillStored.Order(), head.CondemnedAt), Deletable: deletable);
     }
 
     // Adds new garbage to the list, and starts the grace period. Deletes nothing.
-    private Step Condemn(LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> garbage, IEnumerable<string> scope)
+    private Step Condemn(LedgerHead head, HashSet<BlobKey> stillStored, IEnumerable<BlobKey> garbage)
     {
         var condemned = stillStored.Concat(garbage.Take(CondemnedBlobs.Maximum - stillStored.Count)).ToHashSet();
         if (condemned.SetEquals(head.Condemned))
             return new Step(Next: null);
-        var next = head.Condemning(condemned.Order(), settings.Time.GetUtcNow(), scope);
+        var next = head.Condemning(condemned.Order(), settings.Time.GetUtcNow());
         if (next.CalculateLength() > LedgerHead.MaximumLength)
             throw new QuorumUnavailableException($"The head of ledger {id} has no space to list condemned blobs until its tail is folded into a segment.");
         return new Step(next, Added: condemned.Count - stillStored.Count);

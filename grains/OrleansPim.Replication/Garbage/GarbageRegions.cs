@@ -32,20 +32,21 @@ internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, Colle
         // The scrub copies a blob that is on a quorum back to the other regions. So deletes start only if the weak regions are a minority.
         var deleting = listing.Regions.Keys.Where(region => _deletes.GetValueOrDefault(region, true)).ToList();
         if (deleting.Count < settings.Regions.Quorum.Size)
-            return new GarbageCopies(listing, [], settings.Regions.Regions);
-
-        // A name that this process does not know belongs to another set of regions, so it says nothing about these.
-        var all = settings.Regions.Regions;
-        var scope = head.DeletionScope is { } names && names.All(name => all.Any(region => region.Name.Value == name))
-            ? all.Where(region => names.Contains(region.Name.Value)).ToList()
-            : [.. all];
-        foreach (var region in listing.Regions.Keys.Except(deleting).Intersect(scope).ToList())
+            return new GarbageCopies(listing, []);
+        var copies = new GarbageCopies(listing, deleting);
+        if (listing.Unlisted.Count > 0)
+            return copies;
+        foreach (var region in listing.Regions.Keys.Except(deleting))
         {
-            if (await TryRenewAsync(region, head.Condemned.Where(listing.Regions[region].ContainsKey).Order(), cancellationToken))
-                scope.Remove(region);
+            foreach (var key in head.Condemned.Where(key => listing.Regions[region].ContainsKey(key) && !copies.IsDeletable(key)).Order())
+            {
+                if (!await TryRenewAsync(region, key, cancellationToken))
+                    break;
+                copies.Renewed.Add((region, key));
+            }
         }
 
-        return new GarbageCopies(listing, deleting, scope);
+        return copies;
     }
 
     /// <summary>Deletes the listed versions of the blobs in the regions that delete.</summary>
@@ -103,26 +104,20 @@ internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, Colle
         }
     }
 
-    // Rule G2: gives each copy a new version, which no delete that was permitted so far can name. It creates no copy.
-    private async Task<bool> TryRenewAsync(Region region, IEnumerable<BlobKey> keys, CancellationToken cancellationToken)
+    // Rule G2: gives the copy a new version, which no delete that was permitted so far can name. It creates no copy.
+    // One attempt only: a retry would take a conflict with the same bytes for its own success.
+    private async Task<bool> TryRenewAsync(Region region, BlobKey key, CancellationToken cancellationToken)
     {
         try
         {
-            foreach (var key in keys)
-            {
-                // One attempt each: a retry would take a conflict with the same bytes for its own success.
-                using var timeout = new ReplicaDeadline(settings.Time, settings.Options.BlobTimeout, cancellationToken);
-                if (await region.Store.ReadAsync(key, timeout.Token) is { } copy
-                    && await region.Store.TryWriteAsync(key, copy.Content, copy.Version, timeout.Token) is null)
-                    return false;
-            }
-
-            return true;
+            using var timeout = new ReplicaDeadline(settings.Time, settings.Options.BlobTimeout, cancellationToken);
+            return await region.Store.ReadAsync(key, timeout.Token) is not { } copy
+                || await region.Store.TryWriteAsync(key, copy.Content, copy.Version, timeout.Token) is not null;
         }
         catch (Exception exception) when (exception is RegionUnavailableException
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            // The region is already among the failures, and stays in the scope.
+            // The region is already among the failures, and the blob stays on the list.
             return false;
         }
     }
@@ -131,18 +126,15 @@ internal sealed class GarbageRegions(LedgerSettings settings, LedgerId id, Colle
 /// <summary>What one round of a collection knows about the copies of a ledger's blobs. Valid until the next condemnation.</summary>
 /// <param name="Listing">The copies.</param>
 /// <param name="Deleting">The regions in which this round may delete: a quorum, or none.</param>
-/// <param name="Scope">The regions in which an earlier delete may still hit a copy of a condemned blob.</param>
-internal sealed record GarbageCopies(LedgerListing Listing, IReadOnlyList<Region> Deleting, IReadOnlyList<Region> Scope)
+internal sealed record GarbageCopies(LedgerListing Listing, IReadOnlyList<Region> Deleting)
 {
+    /// <summary>The copies in weak regions that the collector overwrote after the listing.</summary>
+    public HashSet<(Region, BlobKey)> Renewed { get; } = [];
+
     /// <summary>Whether a region that deletes has a copy.</summary>
-    public bool IsDeletable(BlobKey key) => Deleting.Any(region => MayHave(region, key));
+    public bool IsDeletable(BlobKey key) => Deleting.Any(region => Listing.Regions[region].ContainsKey(key));
 
-    /// <summary>Whether a condemned blob stays on the list: it can be deleted, or rule G2 keeps it there.</summary>
-    public bool Keeps(BlobKey key) => IsDeletable(key) || Scope.Any(region => MayHave(region, key));
-
-    /// <summary>The scope of a condemnation that keeps these blobs on the list, and permits deletes or not.</summary>
-    public IEnumerable<string> ScopeOf(IReadOnlySet<BlobKey> kept, bool deletes) => Scope.Where(region => kept.Any(key => MayHave(region, key)))
-        .Union(deletes ? Deleting : []).Select(region => region.Name.Value).Order(StringComparer.Ordinal);
-
-    private bool MayHave(Region region, BlobKey key) => !Listing.Regions.TryGetValue(region, out var blobs) || blobs.ContainsKey(key);
+    /// <summary>Whether rule G2 keeps a condemned blob on the list: some region may have a copy that a late delete can hit.</summary>
+    public bool Keeps(BlobKey key) =>
+        Listing.Unlisted.Count > 0 || Listing.Regions.Any(region => region.Value.ContainsKey(key) && !Renewed.Contains((region.Key, key)));
 }

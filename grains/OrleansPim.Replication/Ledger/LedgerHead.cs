@@ -90,9 +90,6 @@ internal sealed class LedgerHead
     /// <summary>The number of condemnations so far. A blob that was seen before the latest one may have been deleted (rule G4).</summary>
     public long Condemnations => _record.Condemnations;
 
-    /// <summary>The names of the regions in which a late delete can still hit a condemned blob; <see langword="null"/> means all regions.</summary>
-    public IReadOnlyList<string>? DeletionScope => _record.DeletionScope is { } scope && scope.Condemnations == Condemnations ? scope.Regions : null;
-
     /// <summary>The start of the grace period of <see cref="Condemned"/>. Safety does not depend on it.</summary>
     public DateTimeOffset CondemnedAt => DateTimeOffset.FromUnixTimeMilliseconds(_record.CondemnedUnixMs);
 
@@ -252,15 +249,13 @@ internal sealed class LedgerHead
     /// <summary>The condemnation that follows this head: it replaces <see cref="Condemned"/> and increments <see cref="Condemnations"/>.</summary>
     /// <param name="blobs">The new list, of at most <see cref="CondemnedBlobs.Maximum"/> blobs.</param>
     /// <param name="since">The start of the grace period.</param>
-    /// <param name="scope">The new <see cref="DeletionScope"/>.</param>
-    public LedgerHead Condemning(IEnumerable<BlobKey> blobs, DateTimeOffset since, IEnumerable<string>? scope = null)
+    public LedgerHead Condemning(IEnumerable<BlobKey> blobs, DateTimeOffset since)
     {
         var next = _record.Share();
         next.Condemned.Clear();
         next.Condemned.AddRange(blobs.Select(CondemnedBlobs.ToStored));
         next.Condemnations++;
         next.CondemnedUnixMs = since.ToUnixTimeMilliseconds();
-        next.DeletionScope = scope is null || next.Condemned.Count == 0 ? null : new() { Condemnations = next.Condemnations, Regions = { scope } };
         return new LedgerHead(next);
     }
 

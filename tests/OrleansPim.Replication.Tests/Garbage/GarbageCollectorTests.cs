@@ -204,16 +204,16 @@ public sealed class GarbageCollectorTests
         await world.AppendAsync(ledger, "goes on");
     });
 
-    [Fact]
-    public Task Late_delete_in_a_region_that_stopped_answering_keeps_the_blob_condemned() => RunAsync(async world =>
+    [Theory, InlineData(false), InlineData(true)]
+    public Task Late_delete_in_a_region_that_stopped_answering_keeps_the_blob_condemned(bool wasReferencedMeanwhile) => RunAsync(async world =>
     {
         await UploadAsync(world);
         var hooks = HoldDeletions(world, out var held);
         await CollectAsync(world, TimeSpan.Zero, hooks);
         world.Cluster.Lose(1);
-
-        var collected = await CollectAsync(world, TimeSpan.Zero);
-
+        await using (var ledger = await world.OpenAsync())
+            await (wasReferencedMeanwhile ? NamePhotoAsync(world, ledger) : Task.CompletedTask);
+        var collected = await CollectAsync(world, TimeSpan.Zero, keepsContent: false);
         Assert.Equal(("r1", 1), (Assert.Single(collected!.Failures).Key, CopiesOf(world, PhotoKey)));
         world.Cluster.Heal(1);
         await AssertSafeToNameAsync(world, held);
@@ -372,7 +372,8 @@ public sealed class GarbageCollectorTests
     }
 
     private static async Task<CollectedGarbage?> CollectAsync(
-        LedgerWorld world, TimeSpan grace, List<HookedRegionStore?>? hooks = null, Func<Task>? whileItLooks = null, Func<Task>? beforeItLooks = null)
+        LedgerWorld world, TimeSpan grace, List<HookedRegionStore?>? hooks = null, Func<Task>? whileItLooks = null, Func<Task>? beforeItLooks = null,
+        bool keepsContent = true)
     {
         var settings = world.Settings;
         if (hooks is not null)
@@ -387,7 +388,7 @@ public sealed class GarbageCollectorTests
                 var state = await ledger.RunAsync(token);
                 Assert.False(replicas.HasLost);
                 var named = replicas.Named.ToHashSet();
-                named.UnionWith(state!.Contents.Where(content => BlobHash.TryParse(content, out _)).Select(content =>
+                named.UnionWith(state!.Contents.Where(content => keepsContent && BlobHash.TryParse(content, out _)).Select(content =>
                     new BlobKey($"{LedgerKeys.ContentPrefix}{LedgerWorld.Id.Value}/{content}")));
                 if (whileItLooks is not null)
                     await whileItLooks();

@@ -24,7 +24,6 @@ public sealed class HeadRecordTests
             Condemned = { new CondemnedBlob { Kind = CondemnedKind.Content, Sha256 = hash } },
             Condemnations = 3,
             CondemnedUnixMs = 11,
-            DeletionScope = new DeletionScope { Condemnations = 3, Regions = { "r0" } },
             Summary = new HeadSummary { Sequence = 7, LastHash = hash, Content = hash },
             BeginsWithSnapshot = true,
             Moments = { new SnapshotReference { Sha256 = hash, Sequence = 1, LastHash = hash, Length = 90, TimeUnixMs = 4 } },

@@ -87,14 +87,14 @@ public sealed class UnreadableBlobTests : ILogger
     public async Task A_comparison_is_incomplete_while_the_only_copy_of_a_blob_is_unreadable()
     {
         var key = (await StoreAsync(1))[0];
-        _cluster.Delete(0, key.Value);
+        _cluster.Stores[0].Damage(key, bytes => bytes[1..]);
         _cluster.Delete(1, key.Value);
         _cluster.Stores[2].MakeUnreadable(key);
         var comparison = new Scrub(_regions, _regions.Regions, Settings.NewContext());
 
         await _cluster.DriveAsync(comparison.RunAsync(Stop));
 
-        Assert.Equal([false, false, true], _regions.Regions.Select(comparison.HasCompleted));
+        Assert.Equal([true, false, true], _regions.Regions.Select(comparison.HasCompleted));
     }
 
     [Fact]

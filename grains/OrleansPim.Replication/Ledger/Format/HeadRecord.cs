@@ -19,7 +19,6 @@ internal sealed partial class HeadRecord
             Summary = Summary,
             Condemnations = Condemnations,
             CondemnedUnixMs = CondemnedUnixMs,
-            DeletionScope = DeletionScope,
             BeginsWithSnapshot = BeginsWithSnapshot,
             _unknownFields = UnknownFieldSet.Clone(_unknownFields),
         };

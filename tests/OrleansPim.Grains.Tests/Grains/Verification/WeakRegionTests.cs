@@ -18,7 +18,7 @@ using OrleansPim.Tests.Grains.Subscribers;
 
 namespace OrleansPim.Tests.Grains.Verification;
 
-/// <summary>A region that does not delete, or does not answer, keeps its own garbage and blocks no other region.</summary>
+/// <summary>A region that does not delete, keeps its own garbage and blocks no other region. One that does not answer only limits them.</summary>
 public sealed class WeakRegionTests
 {
     private const int Weak = 2;
@@ -45,10 +45,13 @@ public sealed class WeakRegionTests
         var collected = await CollectAsync();
 
         Assert.Equal("r2", Assert.Single(collected.Failures).Key);
-        Assert.Equal([0, 0, Photos], CountPhotos());
+        var left = CountPhotos()[0];
+
+        // A region that cannot be listed keeps the first blobs on the list.
+        Assert.InRange(left, answers ? 0 : Photos - CondemnedBlobs.Maximum, answers ? 0 : Photos / 2);
         _world.Cluster.Heal(Weak);
         await ScrubAsync();
-        Assert.Equal([0, 0, Photos], CountPhotos());
+        Assert.Equal([left, left, Photos], CountPhotos());
         _world.Cluster.Faults[Weak].RefusesDeletes = false;
         Assert.Empty((await CollectAsync()).Failures);
         Assert.Equal([0, 0, 0], CountPhotos());
