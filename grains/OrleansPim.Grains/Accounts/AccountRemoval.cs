@@ -103,7 +103,9 @@ internal sealed class AccountRemoval(SubscriberLedger subscriber, SubscriberChan
         var past = await HistoryGap.ExplainAsync(ledger, () => ledger.ReplayAsync(deletion.BeforeSequence, cancellationToken), cancellationToken);
 
         // A new order, because the continuation of an earlier one would skip the items that a deletion has removed since.
-        await historyRestore.RunAsync(new RestoreRequest { Sequence = deletion.BeforeSequence, Order = NewRequest() }, cancellationToken);
+        // It stops once another return has opened the account, or it would remove what the phones have added.
+        var request = new RestoreRequest { Sequence = deletion.BeforeSequence, Order = NewRequest() };
+        await historyRestore.RunAsync(request, needsDeletedAccount: true, cancellationToken);
         await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => AccountDecider.DecideDeviceReturn(state, past), cancellationToken);
         await changes.RunAsync(NewRequest(), DeviceId.Administration, (state, _) => DecideCompleteReturn(state, past), cancellationToken);
         await _profile.FollowAsync(cancellationToken);

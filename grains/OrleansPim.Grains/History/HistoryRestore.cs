@@ -23,19 +23,24 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
 
     /// <summary>Restores.</summary>
     /// <exception cref="InvalidException">There is no such entry, or content of that time was deleted since.</exception>
-    public async Task<RestoreResult> RunAsync(RestoreRequest request, CancellationToken cancellationToken)
+    public Task<RestoreResult> RunAsync(RestoreRequest request, CancellationToken cancellationToken) =>
+        RunAsync(request, needsDeletedAccount: false, cancellationToken);
+
+    /// <summary>Restores, with or without <see cref="RestoreScope.NeedsDeletedAccount"/>.</summary>
+    public async Task<RestoreResult> RunAsync(RestoreRequest request, bool needsDeletedAccount, CancellationToken cancellationToken)
     {
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
         var condemnationsSeen = ledger.Condemnations;
         BeganAfter = ledger.Committed.Sequence;
         using var replay = await subscriber.StartRestoreAsync(ledger);
         return await HistoryGap.ExplainAsync(ledger, () => FindAsync(ledger, request, cancellationToken), cancellationToken) is var (past, scope)
-            ? await BringBackAsync(ledger, past, scope, condemnationsSeen, RestoreIdentity.Of(request), cancellationToken)
+            ? await BringBackAsync(
+                ledger, past, scope with { NeedsDeletedAccount = needsDeletedAccount }, condemnationsSeen, RestoreIdentity.Of(request), cancellationToken)
             : new RestoreResult(ledger.Committed.Sequence, ledger.Committed.Sequence, 0, 0);
     }
 
-    /// <summary>Tells what <see cref="RunAsync"/> would do.</summary>
-    /// <inheritdoc cref="RunAsync"/>
+    /// <summary>Tells what <see cref="RunAsync(RestoreRequest, CancellationToken)"/> would do.</summary>
+    /// <inheritdoc cref="RunAsync(RestoreRequest, CancellationToken)"/>
     public async Task<RestoreResult> PreviewAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
         var ledger = await subscriber.OpenFreshAsync(ReadConsistency.Linearizable, cancellationToken);
@@ -268,7 +273,7 @@ internal sealed class HistoryRestore(SubscriberLedger subscriber, SubscriberChan
 
     private static Decision<long>? FindRefusal(SubscriberState state, RestoreScope scope, RestoreIdentity identity) =>
         identity.Share?.IsValidIn(state) == false ? Refuse("The share ended or changed during the undo, which may be incomplete.")
-        : scope.NeedsDeletedAccount && state.Stored.Deletion is null ? Refuse("The account was restored during its deletion, and is not deleted now.")
+        : scope.NeedsDeletedAccount && state.Stored.Deletion is null ? Refuse("Another request has restored the account meanwhile, and it is not deleted now.")
         : null;
 
     // Earlier entries of the same restore may have committed.

@@ -151,6 +151,20 @@ public sealed class AccountRemovalTests
     });
 
     [Fact]
+    public Task Restore_of_a_slow_return_removes_nothing_that_a_phone_added_after_another_return() => GrainScheduler.RunAsync(async () =>
+    {
+        await FillAsync();
+        var request = new RestoreRequest { Sequence = (await _world.Ledger.ReadAsync(ReadConsistency.Linearizable, Stop)).Sequence };
+        await _removal.DeleteAsync(Stop);
+        await _removal.ReturnAsync(Stop);
+        await _world.ChangeAsync(StateWorld.NewContact("new"));
+
+        await Assert.ThrowsAsync<UnknownOutcomeException>(() => _world.HistoryRestore.RunAsync(request, needsDeletedAccount: true, Stop));
+
+        Assert.Equal((true, 3), await ReadAccountAsync());
+    });
+
+    [Fact]
     public Task After_its_grace_nothing_is_left_in_any_region_but_the_name() => GrainScheduler.RunAsync(async () =>
     {
         await FillAsync();
