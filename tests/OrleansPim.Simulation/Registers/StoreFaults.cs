@@ -48,6 +48,10 @@ internal sealed class StoreFaults(RegisterWorld world)
             _harmedBlobs.Remove(harm);
         var forgetful = _harmed.Select(harm => harm.Region).Concat(_harmedBlobs.Keys.Select(harm => harm.Region)).Concat(_forgetting).ToHashSet();
 
+        // A rebuilt region votes before it has the photos. For these it is still the one region that was lost.
+        if (world.HasLedgers && world.Configuration() is { } known)
+            forgetful.UnionWith(Enumerable.Range(0, world.Stores.Length).Where(store => known.LacksContent(new RegionName($"r{store}"))));
+
         // A region that is being replaced is one of those that may be lost, until the other is a whole member or it is rebuilt itself.
         if (world.Profile.Spares > 0 && world.IsReplacing)
             forgetful.Add(0);
