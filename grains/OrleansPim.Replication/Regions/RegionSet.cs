@@ -120,7 +120,7 @@ public sealed class RegionSet
     internal WaitingLedgers WaitingForContent { get; } = new();
 
     /// <summary>Finds the blobs that the ledger with an id references, so that a scrub leaves garbage alone; <see langword="null"/> in any doubt.</summary>
-    internal Func<string, CancellationToken, Task<IReadOnlySet<Stores.BlobKey>?>>? FindLiveBlobsAsync { get; set; }
+    internal Func<string, CancellationToken, Task<IReadOnlySet<Stores.BlobKey>?>>? FindLiveBlobsAsync { get => field ?? _whole?.FindLiveBlobsAsync; set; }
 
     /// <summary>Whoever chooses a version because of a loss takes a turn.</summary>
     internal AsyncLock Losses { get; } = new();
