@@ -10,8 +10,8 @@ namespace OrleansPim.Tests.Tidy;
 [UnsupportedOSPlatform("windows")]
 public sealed partial class CiScriptTests : IDisposable
 {
-    private const string Gate = "simulation fuzz format tests drill silo-kill upgrade";
-    private const string Rest = "vault integration slow drills long game-days packages kubernetes failover determinism mutants models seeds";
+    private const string Gate = "simulation fuzz format tests drill upgrade";
+    private const string Rest = "vault silo-kill integration slow drills long game-days packages kubernetes failover determinism mutants models seeds";
     private const string Mutants = "*--mutants*";
 
     private readonly CiCheckout _checkout = new();
@@ -36,7 +36,7 @@ public sealed partial class CiScriptTests : IDisposable
     [Fact]
     public async Task Full_run_is_complete_only_when_every_part_has_passed_on_the_commit()
     {
-        (await _checkout.RunAsync("")).Expect(0, Gate, "--check-mutants", "--seeds 2000 --regressions", "13 of 20 parts have no pass");
+        (await _checkout.RunAsync("")).Expect(0, Gate, "--check-mutants", "--seeds 2000 --regressions", "14 of 20 parts have no pass");
         (await _checkout.RunAsync("status")).Expect(3, "", "seeds        never run");
         (await _checkout.RunAsync("full")).Expect(0, Rest, "--filter Category=Timed", "All 20 parts have passed");
         (await _checkout.RunAsync("full --for 60")).Expect(0, "", "All 20 parts have passed");
