@@ -14,11 +14,11 @@ internal sealed class S3Admission(S3Probe probe)
     private volatile string? _defect;
     private volatile bool _isAdmitted;
     private volatile bool _deletesConditionally;
-    private volatile bool _ignoresDeleteConditions;
+    private volatile string? _deletionDefect;
 
-    /// <summary>The warning about a server whose deletions are unsafe, or <see langword="null"/>.</summary>
-    public string? Warning => _ignoresDeleteConditions
-        ? "Its server ignores If-Match on a deletion (the probe's step \"delete\"), so nothing is deleted there, and garbage accumulates."
+    /// <summary>The warning about a server whose deletions are unsafe or never succeed, or <see langword="null"/>.</summary>
+    public string? Warning => _deletionDefect is { } defect
+        ? $"Its server {defect} (the probe's step \"delete\"), so nothing is deleted there, and garbage accumulates."
         : null;
 
     /// <summary>Throws if the probe has refused the store.</summary>
@@ -52,7 +52,7 @@ internal sealed class S3Admission(S3Probe probe)
     public async ValueTask AdmitDeletionAsync(CancellationToken cancellationToken)
     {
         await AdmitAsync(cancellationToken).ConfigureAwait(false);
-        if (!_deletesConditionally && !_ignoresDeleteConditions)
+        if (!_deletesConditionally && _deletionDefect is null)
             await ProbeDeletionAsync(cancellationToken).ConfigureAwait(false);
         if (Warning is { } warning)
             throw new RegionUnavailableException(RegionFailure.Denied, warning);
@@ -96,9 +96,9 @@ internal sealed class S3Admission(S3Probe probe)
 
     private async Task ProbeDeletionAsync(CancellationToken cancellationToken)
     {
-        if (await probe.DeletesConditionallyAsync(cancellationToken).ConfigureAwait(false))
-            _deletesConditionally = true;
+        if (await probe.FindDeletionDefectAsync(cancellationToken).ConfigureAwait(false) is { } defect)
+            _deletionDefect = defect;
         else
-            _ignoresDeleteConditions = true;
+            _deletesConditionally = true;
     }
 }

@@ -20,7 +20,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     public const string Raced = "probe.s3-race";
 
     /// <summary>About the largest number of the probe's objects.</summary>
-    public const int MostObjects = 12 + MostCreated;
+    public const int MostObjects = 13 + MostCreated;
 
     /// <summary>How many objects of creation races may remain in a bucket whose credentials cannot delete.</summary>
     public const int MostCreated = 8;
@@ -33,6 +33,7 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
     private const string Written = Prefix + "write";
     private const string Absent = Prefix + "absent";
     private const string Deleted = Prefix + "delete";
+    private const string Removed = Prefix + "remove";
     private const string Created = Prefix + "create-";
     private const string CreatedTwice = Prefix + "twice";
     private const string Listed = Prefix + "list-";
@@ -69,15 +70,32 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
         return null;
     }
 
-    /// <summary>Tells whether the server refuses a deletion with a wrong version.</summary>
+    /// <summary>Tests that the server refuses a deletion with a wrong version, and accepts one with the current version.</summary>
+    /// <returns>The server's defect, as a sentence without its subject, or <see langword="null"/> if it has none.</returns>
     /// <exception cref="RegionUnavailableException">Nothing is known, for example because the credential may not delete.</exception>
-    public async Task<bool> DeletesConditionallyAsync(CancellationToken cancellationToken)
+    public async Task<string?> FindDeletionDefectAsync(CancellationToken cancellationToken)
     {
         // If the probe of another process deleted the object in between, the refusal proves nothing. The object then has another version, or none.
         var version = await EnsureAsync(Deleted, cancellationToken).ConfigureAwait(false);
-        return !await WhileBusyAsync(() => bucket.TryDeleteAsync(Deleted, S3Bucket.NeverIssued, cancellationToken), cancellationToken)
-            .ConfigureAwait(false)
-            && version is not null && (await ReadAsync(Deleted, cancellationToken).ConfigureAwait(false))?.Version == version;
+        if (await DeleteAsync(Deleted, S3Bucket.NeverIssued, cancellationToken).ConfigureAwait(false)
+            || version is null || (await ReadAsync(Deleted, cancellationToken).ConfigureAwait(false))?.Version != version)
+            return "ignores If-Match on a deletion";
+        return await IsDeletableAsync(cancellationToken).ConfigureAwait(false) ? null : "refuses a deletion with the correct If-Match";
+    }
+
+    // Such a refusal looks like a lost race, so no caller would report it. If this object changes or vanishes, the probe of another process has deleted it.
+    private async Task<bool> IsDeletableAsync(CancellationToken cancellationToken)
+    {
+        if (await EnsureAsync(Removed, cancellationToken).ConfigureAwait(false) is not { } version)
+            return true;
+        for (var attempt = 0; attempt < Refusals; attempt++)
+        {
+            if (await DeleteAsync(Removed, version, cancellationToken).ConfigureAwait(false)
+                || (await ReadAsync(Removed, cancellationToken).ConfigureAwait(false))?.Version != version)
+                return true;
+        }
+
+        return false;
     }
 
     private async Task<string?> AccessAsync(CancellationToken cancellationToken)
@@ -233,6 +251,9 @@ internal sealed class S3Probe(S3Bucket bucket, int racers, TimeProvider time)
 
     private Task<BlobVersion?> WriteAsync(string name, BlobVersion? expected, CancellationToken cancellationToken) =>
         WhileBusyAsync(() => bucket.TryWriteAsync(name, ReadOnlyMemory<byte>.Empty, expected, cancellationToken), cancellationToken);
+
+    private Task<bool> DeleteAsync(string name, BlobVersion expected, CancellationToken cancellationToken) =>
+        WhileBusyAsync(() => bucket.TryDeleteAsync(name, expected, cancellationToken), cancellationToken);
 
     // The probe has some fifty requests. If each throttled one ended it, a busy bucket would never pass.
     private async Task<T> WhileBusyAsync<T>(Func<Task<T>> send, CancellationToken cancellationToken)

@@ -43,6 +43,20 @@ public sealed class S3ProviderTests
     }
 
     [Fact]
+    public async Task Server_that_refuses_every_deletion_is_reported_and_not_taken_for_a_lost_race()
+    {
+        using var server = new MemoryS3 { RefusesDeletions = true };
+        using var store = server.Open();
+        var version = (await store.TryWriteAsync(Key, Content, null, Stop))!.Value;
+
+        var failure = await FailureOfAsync(() => store.TryDeleteAsync(Key, version, Stop).AsTask());
+
+        Assert.Equal(RegionFailure.Denied, failure.Reason);
+        Assert.Contains("refuses a deletion with the correct If-Match", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(failure.Message, store.Warnings);
+    }
+
+    [Fact]
     public async Task Server_without_path_style_URLs_works_with_virtual_hosted_ones()
     {
         using var server = new MemoryS3 { IsVirtualHosted = true };

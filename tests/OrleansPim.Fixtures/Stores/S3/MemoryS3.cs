@@ -33,6 +33,9 @@ internal sealed class MemoryS3 : HttpMessageHandler
     /// <summary>Whether the credential may delete.</summary>
     public bool MayDelete { get; init; } = true;
 
+    /// <summary>Whether no <c>If-Match</c> of a deletion ever matches.</summary>
+    public bool RefusesDeletions { get; init; }
+
     /// <summary>The headers of the last request.</summary>
     public string LastHeaders { get; private set; } = string.Empty;
 
@@ -103,6 +106,8 @@ internal sealed class MemoryS3 : HttpMessageHandler
             return Error(HttpStatusCode.PreconditionFailed, "PreconditionFailed");
         if (request.Method == HttpMethod.Put)
             return Put(name, body);
+        if (RefusesDeletions)
+            return Error(HttpStatusCode.PreconditionFailed, "PreconditionFailed");
         _objects.Remove(name);
         return Response(HttpStatusCode.NoContent, []);
     }
